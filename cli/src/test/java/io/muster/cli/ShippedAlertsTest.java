@@ -11,12 +11,11 @@ import io.muster.config.ConfigKey;
 import io.muster.config.ConfigKeys;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
+import io.muster.net.FreePorts;
 import io.muster.node.MusterNode;
 import io.muster.node.config.NodeConfigReader;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,12 +27,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -59,13 +61,10 @@ class ShippedAlertsTest {
     }
 
     @Test
+    @Tag("slow")
     void promtoolAcceptsTheRulesAndTheyFireWhenTheyShould() throws Exception {
         Optional<Path> promtool = onPath("promtool");
-        if (promtool.isEmpty()) {
-            String why = "promtool is not installed (Debian package prometheus)";
-            System.out.println("skipped: " + why);
-            Assumptions.abort(why);
-        }
+        Assumptions.assumeTrue(promtool.isPresent(), "promtool is not installed (Debian package prometheus)");
         run(promtool.orElseThrow(), "check", "rules", ALERTS.toString());
         run(promtool.orElseThrow(), "test", "rules", "src/test/resources/alerts-test.yml");
     }
@@ -128,7 +127,8 @@ class ShippedAlertsTest {
     }
 
     private static String metricsOfANode(Path dir) throws Exception {
-        int[] ports = freePorts();
+        int[] ports =
+                IntStream.generate(new FreePorts(new Random())::next).limit(3).toArray();
         Path config = Files.writeString(
                 dir.resolve("node.properties"),
                 "node.id=1\nprocess.roles=controller,broker\nlog.dir=" + dir.resolve("data") + "\nlistener=127.0.0.1:"
@@ -142,15 +142,6 @@ class ShippedAlertsTest {
             return HttpClient.newHttpClient()
                     .send(HttpRequest.newBuilder(metrics).build(), BodyHandlers.ofString())
                     .body();
-        }
-    }
-
-    private static int[] freePorts() throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket a = new ServerSocket(0, 1, loopback);
-                ServerSocket b = new ServerSocket(0, 1, loopback);
-                ServerSocket c = new ServerSocket(0, 1, loopback)) {
-            return new int[] {a.getLocalPort(), b.getLocalPort(), c.getLocalPort()};
         }
     }
 

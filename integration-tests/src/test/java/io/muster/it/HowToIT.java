@@ -20,8 +20,8 @@ class HowToIT {
     @TempDir
     Path dir;
 
-    /** Below the range for outgoing connections. */
-    private final int thousands = ThreadLocalRandom.current().nextInt(20, 32);
+    /** Below the range of {@code PortBlock}, from which the tests in other JVMs take their ports. */
+    private final int thousands = ThreadLocalRandom.current().nextInt(10, 15);
 
     @Test
     void everyCommandOfEveryPageWorks() throws Exception {

@@ -10,13 +10,13 @@ import io.muster.agent.Workload;
 import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
 import io.muster.error.MusterException;
+import io.muster.net.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,15 +44,10 @@ class MusterAutoConfigurationTest {
     private ApplicationContextRunner applications = new ApplicationContextRunner();
 
     @BeforeEach
-    void aClusterOfOne() throws IOException {
-        String listener;
-        String quorum;
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket first = new ServerSocket(0, 1, loopback);
-                ServerSocket second = new ServerSocket(0, 1, loopback)) {
-            listener = "127.0.0.1:" + first.getLocalPort();
-            quorum = "127.0.0.1:" + second.getLocalPort();
-        }
+    void aClusterOfOne() {
+        FreePorts ports = new FreePorts(new Random());
+        String listener = "127.0.0.1:" + ports.next();
+        String quorum = "127.0.0.1:" + ports.next();
         applications = new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(MusterAutoConfiguration.class))
                 .withPropertyValues(

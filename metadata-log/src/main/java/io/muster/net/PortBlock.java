@@ -1,22 +1,23 @@
-package io.muster.testkit.cluster;
+package io.muster.net;
 
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ports on the loopback address for one test cluster. The first port of a block stays bound until the block is closed. So no other test
+ * Ports on the loopback address for one local cluster. The first port of a block stays bound until the block is closed. So no other test
  * run gets the same block, whichever process it is in, and the ports of a killed member stay its own. All are below the range for
  * outgoing connections.
  */
-final class PortBlock implements AutoCloseable {
-    static final String HOST = "127.0.0.1";
+public final class PortBlock implements AutoCloseable {
+    public static final String HOST = "127.0.0.1";
     /** How many ports a block has, besides the one that stays bound. */
-    static final int SIZE = 31;
+    public static final int SIZE = 31;
 
     private static final int LOWEST = 15_000;
     private static final int BLOCKS = 530;
@@ -27,13 +28,14 @@ final class PortBlock implements AutoCloseable {
         this.claim = claim;
     }
 
-    static PortBlock claim() {
-        int first = ThreadLocalRandom.current().nextInt(BLOCKS);
+    /** @param random chooses where the search for a free block starts */
+    public static PortBlock claim(RandomGenerator random) {
+        int first = random.nextInt(BLOCKS);
         for (int i = 0; i < BLOCKS; i++) {
             ServerSocket claim = bind(LOWEST + (first + i) % BLOCKS * (SIZE + 1));
             if (claim != null) {
                 PortBlock block = new PortBlock(claim);
-                if (block.isFree()) {
+                if (IntStream.rangeClosed(1, SIZE).map(block::port).allMatch(PortBlock::isFree)) {
                     return block;
                 }
                 block.close();
@@ -46,19 +48,16 @@ final class PortBlock implements AutoCloseable {
     }
 
     /** One of the ports, from 1 to {@link #SIZE}. */
-    int port(int number) {
+    public int port(int number) {
         return claim.getLocalPort() + number;
     }
 
-    private boolean isFree() {
-        for (int number = 1; number <= SIZE; number++) {
-            ServerSocket socket = bind(port(number));
-            if (socket == null) {
-                return false;
-            }
+    static boolean isFree(int port) {
+        ServerSocket socket = bind(port);
+        if (socket != null) {
             close(socket);
         }
-        return true;
+        return socket != null;
     }
 
     private static @Nullable ServerSocket bind(int port) {
