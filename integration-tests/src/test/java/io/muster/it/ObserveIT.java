@@ -2,6 +2,7 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.lab.Skip;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -73,7 +74,7 @@ class ObserveIT {
 
     private void checkWithPromtool(String metrics) throws Exception {
         if (!Files.isExecutable(Path.of("/usr/bin/promtool"))) {
-            System.out.println("skipped: promtool is not installed (Debian package prometheus)");
+            Skip.note("promtool is not installed (Debian package prometheus)");
             return;
         }
         Process promtool = new ProcessBuilder("/usr/bin/promtool", "check", "metrics")

@@ -2,7 +2,6 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.it.lab.Skip;
 import io.muster.it.lab.SlowDisk;
 import io.muster.rpc.v1.ListBrokersRequest;
 import java.nio.file.Path;
@@ -12,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,9 +27,7 @@ class SlowDiskIT {
         try {
             cluster.setPatience(Duration.ofMinutes(2));
             for (NodeProcess node : cluster.nodes()) {
-                Optional<SlowDisk> prepared = SlowDisk.prepare(dir, node.dir());
-                Skip.unless(prepared.isPresent(), "a slow disk needs a C compiler (gcc)");
-                SlowDisk disk = prepared.orElseThrow();
+                SlowDisk disk = SlowDisk.prepare(dir, node.dir());
                 disks.put(node.id(), disk);
                 node.setEnvironment(disk.environment());
                 node.start();

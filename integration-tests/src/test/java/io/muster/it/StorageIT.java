@@ -1,9 +1,8 @@
 package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.muster.it.lab.Skip;
 import io.muster.rpc.v1.BrokerInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +72,12 @@ class StorageIT {
 
     @Test
     void aDirectoryOfAnotherUserIsNotCalledUnformatted() throws Exception {
-        assumeTrue("root".equals(System.getProperty("user.name")), "only root can be another user");
+        Skip.unless("root".equals(System.getProperty("user.name")), "only root can be another user");
+        Script.require("setpriv");
+        // The other user may have no access to the source tree.
+        Script.run(
+                dir,
+                "mkdir -p dist/lib; cp -r \"$DIST\"/{bin,conf} dist; cp \"$DIST\"/lib/*.jar dist/lib; chmod -R a+rX dist");
         try (ProcessCluster cluster = ProcessCluster.prepare(dir, 1, 0, List.of(), Map.of())) {
             for (Path way = dir; way != null && Files.getOwner(way).getName().equals("root"); way = way.getParent()) {
                 if (way.startsWith("/tmp") && way.getNameCount() > 1) {
@@ -95,13 +99,14 @@ class StorageIT {
                         "--regid",
                         "65534",
                         "--clear-groups",
-                        Distribution.muster().toString()));
+                        dir.resolve("dist/bin/muster").toString()));
                 line.addAll(command);
-                Process process =
-                        new ProcessBuilder(line).redirectErrorStream(true).start();
+                Process process = new ProcessBuilder(line)
+                        .directory(dir.toFile())
+                        .redirectErrorStream(true)
+                        .start();
                 process.getOutputStream().close();
                 String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-                assumeFalse(said.contains("setpriv"), said);
                 assertThat(process.waitFor()).as(said).isEqualTo(1);
                 assertThat(said).contains("permission denied", data.toString()).doesNotContain("is not formatted");
             }

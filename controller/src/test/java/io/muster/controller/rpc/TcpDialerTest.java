@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class TcpDialerTest {
     /** Two addresses of this machine, so that a name can mean more than one. */
@@ -57,6 +59,7 @@ class TcpDialerTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the loopback address 127.0.0.2")
     void everyAddressOfANameIsDialledAndThoseThatAreKnown() throws IOException {
         try (ServerSocket second = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.2"))) {
             Dialled met = knock("two", second.getLocalPort(), List.of("127.0.0.3"));

@@ -3,8 +3,9 @@ package io.muster.it.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
 import io.muster.it.lab.CrashingDisk;
-import io.muster.it.lab.Skip;
 import io.muster.metadata.image.Generation;
 import io.muster.net.FreePorts;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -66,9 +66,7 @@ class CrashPointsIT {
     @Tag("trust-7")
     void nothingAcknowledgedIsLostWhereverACrashHits() throws Exception {
         // Named like those of the other runs, because its own sync is an event too.
-        Optional<CrashingDisk> watched = CrashingDisk.prepare(dir, dir.resolve("point-0"));
-        Skip.unless(watched.isPresent(), "crash points need a C compiler (gcc)");
-        CrashingDisk disk = watched.orElseThrow();
+        CrashingDisk disk = CrashingDisk.prepare(dir, dir.resolve("point-0"));
         Remains whole = run(dir.resolve("point-0"), ports(), disk.watch());
         assertThat(whole.exitCode()).isZero();
         assertThat(whole.restores()).isTrue();
@@ -90,8 +88,6 @@ class CrashPointsIT {
     /** Before and after the new snapshot gets its place. A voter stayed behind for ever after the second. */
     @Test
     void aVoterThatIsKilledWhileItInstallsASnapshotCatchesUp() throws Exception {
-        Skip.unless(
-                CrashingDisk.prepare(dir, dir.resolve("aside")).isPresent(), "crash points need a C compiler (gcc)");
         crash(new Point("rename sm.tmp#-#_#", 1, false), dir.resolve("aside"));
         crash(new Point("rename sm", 1, false), dir.resolve("installed"));
     }
@@ -131,15 +127,17 @@ class CrashPointsIT {
     /** Proves the judge: disks that forget what was synced are no disks to vote on. */
     @Test
     void aDiskThatForgetsIsNoticed() throws Exception {
-        Skip.unless(
-                CrashingDisk.prepare(dir, dir.resolve("forgets")).isPresent(), "crash points need a C compiler (gcc)");
         int[] ports = ports();
         Point late = new Point("sync log_inprogress_#", 60, true);
         Remains left = runUntil(late, dir.resolve("forgets"), ports, disk -> disk.forget("log_inprogress_"));
         assertThat(left.acknowledged()).isPositive();
         try (FragileQuorum quorum = new FragileQuorum(dir.resolve("forgets"), ports, offset -> {})) {
-            assertThatThrownBy(() -> assertThat(quorum.goOn()).isGreaterThanOrEqualTo(left.acknowledged()))
-                    .isNotNull();
+            assertThatThrownBy(quorum::goOn)
+                    .rootCause()
+                    .isInstanceOfSatisfying(
+                            MusterException.class,
+                            refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.CORRUPT))
+                    .hasMessageContaining("the end of the log is lost");
         }
     }
 
@@ -149,7 +147,7 @@ class CrashPointsIT {
 
     /** @param harm what happens to the disk while there is no power */
     private Remains runUntil(Point point, Path files, int[] ports, Harm harm) throws Exception {
-        CrashingDisk disk = CrashingDisk.prepare(dir, files).orElseThrow();
+        CrashingDisk disk = CrashingDisk.prepare(dir, files);
         if (!point.isPowerCut()) {
             return run(files, ports, disk.crashAt(point.event(), point.nth()));
         }

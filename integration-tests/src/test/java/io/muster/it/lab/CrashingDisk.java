@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,13 +31,13 @@ public final class CrashingDisk {
     }
 
     /**
-     * Prepares one; empty where there is no C compiler.
+     * Prepares one; skips the test without Linux or gcc.
      *
      * @param work where files of its own may be made
      * @param files the directory that is concerned
      */
-    public static Optional<CrashingDisk> prepare(Path work, Path files) {
-        return Preload.build(work, "durability").map(library -> new CrashingDisk(library, files));
+    public static CrashingDisk prepare(Path work, Path files) {
+        return new CrashingDisk(Preload.build(work, "durability"), files);
     }
 
     /** The environment of a process that runs to its end. */

@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 
 /** A disk whose fsyncs take as long as one wishes, for one node: a library that is preloaded into its process. */
 public final class SlowDisk {
@@ -22,15 +21,14 @@ public final class SlowDisk {
     }
 
     /**
-     * Prepares one; empty where there is no C compiler.
+     * Prepares one; skips the test without Linux or gcc.
      *
      * @param work where files of its own may be made
      * @param storage the storage directory whose files are concerned
      */
-    public static Optional<SlowDisk> prepare(Path work, Path storage) {
-        return Preload.build(work, "slowdisk")
-                .map(library ->
-                        new SlowDisk(library, storage.resolveSibling(storage.getFileName() + ".slow"), storage));
+    public static SlowDisk prepare(Path work, Path storage) {
+        return new SlowDisk(
+                Preload.build(work, "slowdisk"), storage.resolveSibling(storage.getFileName() + ".slow"), storage);
     }
 
     /** What the node's process needs in its environment. */

@@ -12,6 +12,8 @@ import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class RefusalTest {
     private static final int TIMEOUT_MS = 800;
@@ -29,6 +31,7 @@ class RefusalTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the loopback address 127.0.0.2")
     void oneAddressThatAnswersIsEnoughForNoRefusal() throws IOException {
         InetAddress other = InetAddress.getByName("127.0.0.2");
         int port;

@@ -1,0 +1,17 @@
+package io.muster.it.lab;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PreloadIT {
+    @Test
+    void compileErrorFailsTheTestInsteadOfSkippingIt(@TempDir Path dir) {
+        Preload.skipUnlessSupported();
+        assertThatThrownBy(() -> Preload.build(dir, "broken"))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("planted for PreloadIT");
+    }
+}
