@@ -1,6 +1,7 @@
 package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.muster.client.transport.Channels;
 import io.muster.it.lab.Places;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -33,9 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with certificates that {@code muster cert} has issued. */
 class TlsIT {
-    /** A node reads its files every ten seconds, and then replaces its connections. */
-    private static final int STEP_SECONDS = 20;
-
     @TempDir
     Path dir;
 
@@ -155,22 +152,23 @@ class TlsIT {
             long term = cluster.quorum().getLeaderEpoch();
 
             replace(used.file("ca.pem"), both);
-            goOn(cluster);
+            writeUntilReloaded(cluster, 1);
             for (int id = 1; id <= 3; id++) {
                 for (String name : List.of("node-" + id + ".key", "node-" + id + ".pem")) {
                     Files.move(next.file(name), used.file(name), StandardCopyOption.ATOMIC_MOVE);
                 }
             }
-            goOn(cluster);
+            writeUntilReloaded(cluster, 2);
 
             replace(used.file("ca.pem"), nextAuthority);
-            TimeUnit.SECONDS.sleep(STEP_SECONDS);
+            cluster.awaitThat("every node has dropped the old authority", () -> hasReloaded(cluster, 3));
 
             assertThat(cluster.tryController(stub -> stub.describeQuorum(DescribeQuorumRequest.getDefaultInstance())))
                     .as("an answer on the open connections")
                     .isEmpty();
             cluster.connectWith(Channels.tls(newAnna));
             cluster.create("by-the-new-certificate", 1, 1);
+            awaitRecovered(cluster);
             witness.seesAllServedByOneOwner(cluster);
             assertThat(upSince(cluster)).as("nobody was fenced").isEqualTo(upSince);
             assertThat(cluster.quorum().getLeaderEpoch())
@@ -180,11 +178,37 @@ class TlsIT {
         }
     }
 
-    private static void goOn(ProcessCluster cluster) throws InterruptedException {
-        for (int i = 0; i < STEP_SECONDS; i++) {
-            cluster.create("made-" + UUID.randomUUID(), 1, 1);
-            TimeUnit.SECONDS.sleep(1);
+    private static void writeUntilReloaded(ProcessCluster cluster, int times) {
+        await("every node has reloaded its files")
+                .atMost(Duration.ofSeconds(45))
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> {
+                    cluster.create("made-" + UUID.randomUUID(), 1, 1);
+                    return hasReloaded(cluster, times);
+                });
+    }
+
+    private static boolean hasReloaded(ProcessCluster cluster, int times) {
+        return cluster.nodes().stream()
+                .allMatch(node -> Script.found("(TLS connections were reset)", node.output())
+                                .size()
+                        >= times);
+    }
+
+    /** Every session and every Raft stream works with the new certificates, so no timeout is still pending. */
+    private static void awaitRecovered(ProcessCluster cluster) throws IOException {
+        for (NodeProcess node : cluster.nodes()) {
+            double before = leaseRenewals(node);
+            cluster.awaitThat("node " + node.id() + " renews its lease", () -> leaseRenewals(node) >= before + 3);
         }
+        cluster.awaitThat(
+                "every voter has the whole log",
+                () -> cluster.quorum().getCurrentVotersList().stream().allMatch(voter -> voter.getLag() == 0));
+    }
+
+    private static double leaseRenewals(NodeProcess node) throws IOException {
+        return Double.parseDouble(Script.found("(?m)^muster_agent_lease_renewals_total\\S* (.*)", node.metrics())
+                .get(0));
     }
 
     private static void replace(Path file, String text) throws IOException {

@@ -75,7 +75,10 @@ public final class Identity implements AutoCloseable {
 
     private void renewConnections() {
         if (!reloading.isShutdown()) {
-            reloading.execute(servers::renew);
+            reloading.execute(() -> {
+                servers.renew();
+                LOG.info("TLS connections were reset after a certificate change");
+            });
         }
     }
 

@@ -8,6 +8,7 @@ import io.muster.agent.core.UnfinishedLead;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,14 +72,22 @@ class LeadMarksTest {
 
     @Test
     void moreThanThereIsRoomForGoUnmarked() {
-        LeadMarks marks = LeadMarks.inMemory();
+        Path file = dir.resolve("leads");
+        LeadMarks marks = LeadMarks.in(file);
         for (int i = 0; i < 3000; i++) {
             marks.ended(marks.begins(ownership(i, i)));
         }
         for (int i = 0; i < 3000; i++) {
             marks.begins(ownership(i, i));
         }
-        marks.ended(marks.begins(ownership(1, 1)));
+        int place = marks.begins(ownership(1, 1));
+        marks.ended(place);
+
+        assertThat(place).isEqualTo(LeadMarks.NONE);
+        assertThat(LeadMarks.in(file).found())
+                .isEqualTo(IntStream.range(0, 1024)
+                        .mapToObj(i -> new UnfinishedLead(7, i, i))
+                        .toList());
     }
 
     @Test

@@ -4,17 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.metadata.image.ImageFixture;
 import io.muster.metadata.image.MetadataImage;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A million partitions: loaded in the time that the budget gives, several times over for a busy machine. */
+/** A million partitions survive a snapshot. {@code benchmarks/run.sh snapshot} measures the speed. */
 class LargeSnapshotTest {
     private static final int PARTITIONS = 1_000_000;
-    private static final long BUDGET_MS = 3000;
-    private static final long ALLOWANCE = 5;
 
     @TempDir
     Path dir;
@@ -30,15 +28,14 @@ class LargeSnapshotTest {
         MetadataImage image = fixture.image();
         Path file = dir.resolve("s");
 
-        long start = System.nanoTime();
         SnapshotFile.write(image, file);
-        long written = System.nanoTime();
         MetadataImage read = SnapshotFile.read(file);
-        long readMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - written);
 
         assertThat(read.partitionCount()).isEqualTo(PARTITIONS);
-        assertThat(readMs)
-                .as("written in %d ms, %d bytes", TimeUnit.NANOSECONDS.toMillis(written - start), Files.size(file))
-                .isLessThan(BUDGET_MS * ALLOWANCE);
+        assertThat(IntStream.range(0, PARTITIONS)
+                        .filter(slot -> !Arrays.equals(read.partitionAt(slot).replicas(), replicas[slot]))
+                        .findFirst())
+                .as("first partition with other replicas")
+                .isEmpty();
     }
 }

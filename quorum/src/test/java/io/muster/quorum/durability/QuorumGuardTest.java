@@ -9,15 +9,20 @@ import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.wire.RatisIds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
@@ -25,9 +30,12 @@ import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,6 +104,51 @@ class QuorumGuardTest {
     @Test
     @Tag("trust-7")
     void candidateMakesItsOwnVoteDurableBeforeItAsksOthers() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 2, settings -> settings)) {
+            Node candidate = quorum.start(1);
+            var peer = new PreVoteGranter();
+            Server server = NettyServerBuilder.forAddress(new InetSocketAddress(
+                            InetAddress.getLoopbackAddress(), quorum.settings(2).bindPort()))
+                    .addService(peer)
+                    .build()
+                    .start();
+            try {
+                long term = peer.firstVoteTerm.get(20, TimeUnit.SECONDS);
+
+                // The mark is written after the directory fsync. The candidate has replied to nobody, so only its vote
+                // can have caused one.
+                CommittedMark.Content mark = CommittedMark.read(candidate.storage.committedMark());
+                assertThat(mark.reached().term()).isGreaterThanOrEqualTo(term);
+                assertThat(mark.voted()).isTrue();
+            } finally {
+                server.shutdownNow();
+            }
+        }
+    }
+
+    /** A voter that grants pre-votes and leaves real vote requests unanswered. */
+    private static final class PreVoteGranter extends RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase {
+        final CompletableFuture<Long> firstVoteTerm = new CompletableFuture<>();
+
+        @Override
+        public void requestVote(RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> reply) {
+            if (!request.getPreVote()) {
+                firstVoteTerm.complete(request.getCandidateTerm());
+                return;
+            }
+            reply.onNext(RequestVoteReplyProto.newBuilder()
+                    .setServerReply(RaftRpcReplyProto.newBuilder()
+                            .setRequestorId(request.getServerRequest().getRequestorId())
+                            .setReplyId(request.getServerRequest().getReplyId())
+                            .setSuccess(true))
+                    .build());
+            reply.onCompleted();
+        }
+    }
+
+    @Test
+    @Tag("trust-7")
+    void voteRequestFailsIfTheVoteCannotBeSynced() throws Exception {
         ByteString group = ByteString.copyFromUtf8("group");
         ByteString peer = ByteString.copyFromUtf8("1");
         VoteDurability.cover(group, peer, term(dir.resolve("not-there")));

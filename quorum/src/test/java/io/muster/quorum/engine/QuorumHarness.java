@@ -3,6 +3,7 @@ package io.muster.quorum.engine;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.muster.config.SecurityMode;
 import io.muster.config.Voter;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.ClusterRecord;
@@ -20,6 +21,8 @@ import io.muster.net.FreePorts;
 import io.muster.net.HostPort;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.leadership.DiskHandover;
+import io.muster.security.Refusals;
+import io.muster.security.TransportSecurity;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +38,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.jspecify.annotations.Nullable;
 
 /** Voters of one quorum in this process, on real files and loopback sockets. Not thread-safe. */
@@ -49,6 +54,9 @@ public final class QuorumHarness implements AutoCloseable {
     private final QuorumSettings common;
     private final Map<Integer, Node> nodes = new TreeMap<>();
     private final Map<Integer, Integer> laterPorts = new HashMap<>();
+    private final AtomicInteger refusedVotes = new AtomicInteger();
+    private final TransportSecurity security =
+            new TransportSecurity(SecurityMode.OFF, false, Optional.empty(), new Refusals(this::refused));
 
     /** One voter. */
     public static final class Node {
@@ -147,7 +155,7 @@ public final class QuorumHarness implements AutoCloseable {
     private Node open(int id, QuorumSettings settings) {
         StorageDirectory storage = StorageDirectory.open(directory(id), id);
         try {
-            Node node = new Node(storage, new RatisMetadataLog(settings, storage));
+            Node node = new Node(storage, new RatisMetadataLog(settings, storage, security));
             node.log.start(node.listener);
             return node;
         } catch (RuntimeException e) {
@@ -177,6 +185,18 @@ public final class QuorumHarness implements AutoCloseable {
                 .atMost(PATIENCE)
                 .until(() -> Optional.ofNullable(leader()), Optional::isPresent)
                 .orElseThrow();
+    }
+
+    private void refused(String role, String method) {
+        if (method.equals(RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName())) {
+            refusedVotes.incrementAndGet();
+        }
+    }
+
+    /** Waits until a former voter has had several vote requests refused, or has shut down instead of asking. */
+    void awaitFailedCampaigns(Node former) {
+        int before = refusedVotes.get();
+        await().atMost(PATIENCE).until(() -> refusedVotes.get() >= before + 6 || !former.listener.failures.isEmpty());
     }
 
     public boolean hasNoLeader() {

@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The majority of a quorum is lost, and one disk goes on. */
+@Tag("slow")
 class QuorumRecoveryTest {
     private static final long GENERATION = 7;
 
@@ -90,7 +92,7 @@ class QuorumRecoveryTest {
             // another one comes back with its old disk: it understands nobody, and nobody understands it
             long newTerm = leader.log.leadership().epoch();
             Node old = quorum.start(1);
-            TimeUnit.SECONDS.sleep(2);
+            quorum.awaitFailedCampaigns(old);
             assertThat(old.log.image().nextOffset()).isLessThanOrEqualTo(100);
             assertThat(quorum.awaitLeader().log.leadership().epoch()).isEqualTo(newTerm);
 

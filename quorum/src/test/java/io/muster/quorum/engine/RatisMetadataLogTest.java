@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.Batch;
@@ -17,14 +21,17 @@ import io.muster.quorum.files.DamagedFiles;
 import io.muster.quorum.files.RaftFiles;
 import io.muster.quorum.files.RatisLogReader;
 import io.muster.quorum.files.VoterMilestones;
+import io.muster.quorum.leadership.EarlyElection;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** The log on real files and loopback sockets: one voter, then three. */
 class RatisMetadataLogTest {
@@ -258,6 +265,12 @@ class RatisMetadataLogTest {
 
     @Test
     void voterThatKnowsItsLeaderIsGoneStandsAtOnce() throws Exception {
+        var logger = (Logger) LoggerFactory.getLogger(EarlyElection.class);
+        var logged = new ListAppender<ILoggingEvent>();
+        logged.list = new CopyOnWriteArrayList<>();
+        logged.start();
+        logger.addAppender(logged);
+        logger.setLevel(Level.INFO);
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(2000, 3000))) {
             quorum.startAll();
             Node leader = quorum.awaitLeader();
@@ -266,16 +279,21 @@ class RatisMetadataLogTest {
             int dead = leader.storage.identity().nodeId();
             quorum.stop(dead);
 
-            long before = System.nanoTime();
             for (Node node : quorum.nodes()) {
                 node.log.leaderIsGone(dead, () -> true);
             }
             Node next = quorum.awaitLeader();
 
-            long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - before);
-            assertThat(tookMs).isLessThan(1200);
+            assertThat(logged.list)
+                    .as("the election was not started by a timeout")
+                    .extracting(ILoggingEvent::getFormattedMessage)
+                    .contains("Voter %d starts an election in epoch %d, because leader %d is dead"
+                            .formatted(next.storage.identity().nodeId(), next.listener.leadingEpoch, dead));
             QuorumHarness.appendMany(next, 10);
             quorum.awaitOffset(20);
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(logged);
         }
     }
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Voters come and go while the log grows. */
+@Tag("slow")
 class VoterChangeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -151,7 +152,7 @@ class VoterChangeTest {
             Files.move(old, quorum.directory(3));
             long term = quorum.awaitLeader().log.leadership().epoch();
             quorum.start(3); // nobody listens to it: it is voter 3 of before
-            Thread.sleep(3_000);
+            quorum.awaitFailedCampaigns(quorum.node(3));
             assertThat(quorum.awaitLeader().log.leadership().epoch()).isEqualTo(term);
             assertThat(quorum.node(3).log.image().nextOffset()).isLessThan(60);
         }
@@ -172,7 +173,7 @@ class VoterChangeTest {
                             .filter(seat -> seat.nodeId() != gone)
                             .toList());
             long term = leader.log.leadership().epoch();
-            Thread.sleep(3_000);
+            quorum.awaitFailedCampaigns(quorum.node(gone));
             QuorumHarness.appendMany(leader, 10);
             assertThat(leader.log.leadership().epoch()).isEqualTo(term);
             assertThat(leader.log.voters()).hasSize(2);
