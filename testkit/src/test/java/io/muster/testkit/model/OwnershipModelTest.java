@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,6 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The ownership protocol, model-checked: no reachable state breaks an invariant; each rule that is switched off lets TLC find
  * the invariant that rests on it broken; and what the protocol is for does happen.
  */
+@Tag("slow")
+@Tag("compute")
 class OwnershipModelTest {
     /** Longer histories of fewer brokers, and time in which a lease can be half over. */
     private static final Map<String, String> DEEPER =

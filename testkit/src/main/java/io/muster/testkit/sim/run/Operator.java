@@ -206,7 +206,11 @@ final class Operator {
         if (live.size() < 2) {
             return;
         }
-        int id = live.get(random.nextInt(live.size()));
+        fence(live.get(random.nextInt(live.size())));
+    }
+
+    /** Fences a broker for up to ten seconds. */
+    void fence(int id) {
         SetBrokerFenceRequest request = SetBrokerFenceRequest.newBuilder()
                 .setId(id)
                 .setFenced(true)

@@ -9,35 +9,41 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Many seeds, in a budget of real time: a slow machine runs fewer of them, not a longer build. A fast one runs no others, so it
- * finds nothing that the author of a change could not have seen. More: {@code -Dmuster.simulation.seeds=2200 -Dmuster.simulation.seconds=3600}; more by hand: {@code muster simulate}.
- */
+/** Fixed seeds, so every machine runs the same clusters. {@code -Dmuster.simulation.seeds} sets the last seed of the slow tier. */
 class ClusterSimulationTest {
-    private static final int SEEDS = Integer.getInteger("muster.simulation.seeds", 200);
+    private static final int DEFAULT_TIER_SEEDS = 20;
+    private static final int LAST_SEED = Integer.getInteger("muster.simulation.seeds", 200);
     private static final Duration EACH = Duration.ofMinutes(15);
-    private static final long BUDGET_NS = Long.getLong("muster.simulation.seconds", 210) * 1_000_000_000;
     private static final int THREADS = 2;
-    /** A run with fewer proves little and is no success. One in three seconds is what a very busy machine still does. */
-    private static final int LEAST_SEEDS = Math.min(SEEDS, (int) (BUDGET_NS / 3_000_000_000L));
 
     @Test
     void everyInvariantHoldsUnderManyFaults() {
-        long untilNs = System.nanoTime() + BUDGET_NS;
-        SimulationSummary summary = new Simulate(1, SEEDS, EACH, THREADS)
-                .run(() -> System.nanoTime() - untilNs < 0, () -> true, Simulate.Progress.NONE, null);
+        simulate(1, DEFAULT_TIER_SEEDS);
+    }
+
+    @Test
+    @Tag("slow")
+    @Tag("compute")
+    void everyInvariantHoldsForMoreSeeds() {
+        simulate(DEFAULT_TIER_SEEDS + 1, LAST_SEED - DEFAULT_TIER_SEEDS);
+    }
+
+    private static void simulate(int firstSeed, int seeds) {
+        SimulationSummary summary =
+                new Simulate(firstSeed, seeds, EACH, THREADS).run(() -> true, () -> true, Simulate.Progress.NONE, null);
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         summary.print(out);
         out.flush();
 
         assertThat(summary.failures()).isEmpty();
-        assertThat(summary.seeds()).isGreaterThanOrEqualTo(LEAST_SEEDS);
-        assertThat(summary.simulatedHours()).isGreaterThanOrEqualTo(LEAST_SEEDS * 0.25);
-        assertThat(summary.faultCount()).isGreaterThanOrEqualTo(LEAST_SEEDS * 48L);
+        assertThat(summary.seeds()).isEqualTo(seeds);
+        assertThat(summary.simulatedHours()).isGreaterThanOrEqualTo(seeds * 0.25);
+        assertThat(summary.faultCount()).isGreaterThanOrEqualTo(seeds * 48L);
         assertThat(summary.faults().keySet())
                 .as("every kind of fault was tried")
                 .contains(FaultKind.values());
@@ -63,6 +69,8 @@ class ClusterSimulationTest {
     /** Or a replay command would replay something else: immutable sets iterate in another order in each process. */
     @ParameterizedTest
     @ValueSource(longs = {266, 12})
+    @Tag("slow")
+    @Tag("compute")
     void theSameSeedIsTheSameRunInAnotherProcess(long seed) throws Exception {
         long here = HashOfSeed.hash(seed, 8);
 

@@ -26,6 +26,8 @@ final class HashOfSeed {
         Process process = new ProcessBuilder(List.of(
                         Path.of(System.getProperty("java.home", ""), "bin", "java")
                                 .toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
                         "-cp",
                         System.getProperty("java.class.path", ""),
                         HashOfSeed.class.getName(),

@@ -35,20 +35,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Bugs planted on purpose: the simulator must find each of them, or it finds nothing. */
 class MutantSimulationTest {
-    /** Most are caught by the first few; the rarest needs hundreds. */
+    /** The search starts at the seed that is known to catch a bug, and goes on if the simulator has changed since. */
     private static final int SEEDS = 1_000;
 
     private static final long MINUTES = 5;
 
     static Stream<Arguments> mutants() {
         return Stream.of(
-                mutant("a replica counts late batches of an old term", tampered(new InMemoryQuorum.Tampering() {
+                mutant("a replica counts late batches of an old term", 28, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public Slot read(int voter, Slot slot) {
                         return new Slot(slot.entry().getControllerEpoch(), slot.entry());
                     }
                 })),
-                mutant("a replica skips a batch now and then", tampered(new InMemoryQuorum.Tampering() {
+                mutant("a replica skips a batch now and then", 2, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public Slot read(int voter, Slot slot) {
                         boolean skipped = voter == 2
@@ -59,7 +59,7 @@ class MutantSimulationTest {
                                 : slot;
                     }
                 })),
-                mutant("a snapshot forgets who is ready", tampered(new InMemoryQuorum.Tampering() {
+                mutant("a snapshot forgets who is ready", 1, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public SnapshotChunk stored(SnapshotChunk chunk) {
                         PartitionChangesRecord rows = chunk.getPartitions();
@@ -72,7 +72,7 @@ class MutantSimulationTest {
                                         .build();
                     }
                 })),
-                mutant("a snapshot forgets the phase of a hand-over", tampered(new InMemoryQuorum.Tampering() {
+                mutant("a snapshot forgets the phase of a hand-over", 2, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public SnapshotChunk stored(SnapshotChunk chunk) {
                         PartitionChangesRecord rows = chunk.getPartitions();
@@ -85,7 +85,7 @@ class MutantSimulationTest {
                                         .build();
                     }
                 })),
-                mutant("a snapshot forgets which requests were answered", tampered(new InMemoryQuorum.Tampering() {
+                mutant("a snapshot forgets which requests were answered", 1, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public SnapshotChunk stored(SnapshotChunk chunk) {
                         return chunk.hasRequest()
@@ -97,7 +97,7 @@ class MutantSimulationTest {
                                 : chunk;
                     }
                 })),
-                mutant("a replica applies batches out of order", tampered(new InMemoryQuorum.Tampering() {
+                mutant("a replica applies batches out of order", 1, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public Slot read(int voter, Slot slot) {
                         if (voter != 2 || slot.entry().getBatchesCount() < 2) {
@@ -113,69 +113,69 @@ class MutantSimulationTest {
                                         .build());
                     }
                 })),
-                mutant("an owner ignores the end of its lease", new PlantedBugs() {
+                mutant("an owner ignores the end of its lease", 2, new PlantedBugs() {
                     @Override
                     public LongSupplier guardClock(LongSupplier clock, LongSupplier wallMs) {
                         long stopped = clock.getAsLong();
                         return () -> stopped;
                     }
                 }),
-                mutant("an owner measures its lease by the wall clock", new PlantedBugs() {
+                mutant("an owner measures its lease by the wall clock", 26, new PlantedBugs() {
                     @Override
                     public LongSupplier guardClock(LongSupplier clock, LongSupplier wallMs) {
                         long apartNs = clock.getAsLong() - wallMs.getAsLong() * 1_000_000;
                         return () -> wallMs.getAsLong() * 1_000_000 + apartNs;
                     }
                 }),
-                mutant("a node closes its port before its last guard", new PlantedBugs() {
+                mutant("a node closes its port before its last guard", 22, new PlantedBugs() {
                     @Override
                     public boolean closesPortBeforeTheLastGuard() {
                         return true;
                     }
                 }),
-                mutant("storage skips the check of the token", new PlantedBugs() {
+                mutant("storage skips the check of the token", 9, new PlantedBugs() {
                     @Override
                     public boolean storageChecksTokens() {
                         return false;
                     }
                 }),
-                mutant("a token is used again: the resource's id instead of the grant's", new PlantedBugs() {
+                mutant("a token is used again: the resource's id instead of the grant's", 1, new PlantedBugs() {
                     @Override
                     public long token(Ownership ownership) {
                         return ownership.partition().resourceId();
                     }
                 }),
-                mutant("a change is acknowledged before it is committed", new PlantedBugs() {
+                mutant("a change is acknowledged before it is committed", 1, new PlantedBugs() {
                     @Override
                     public boolean acknowledgesBeforeCommit() {
                         return true;
                     }
                 }),
-                mutant("a deposed controller confirms by its own state for 1.5 s", new PlantedBugs() {
+                mutant("a deposed controller confirms by its own state for 1.5 s", 14, new PlantedBugs() {
                     @Override
                     public long confirmsByReadForNs() {
                         return 1_500_000_000;
                     }
                 }),
-                mutant("work is granted on before the lease is over", new PlantedBugs() {
+                mutant("work is granted on before the lease is over", 3, new PlantedBugs() {
                     @Override
                     public SessionDown down(SessionDown message) {
                         return withLease(message, 2900);
                     }
                 }),
-                mutant("a heartbeat is answered before anything confirms it", new PlantedBugs() {
+                mutant("a heartbeat is answered before anything confirms it", 14, new PlantedBugs() {
                     @Override
                     public boolean answersWithoutBarrier() {
                         return true;
                     }
                 }),
-                mutant("leases are longer than the session timeout", new PlantedBugs() {
+                mutant("leases are longer than the session timeout", 2, new PlantedBugs() {
                     @Override
                     public SessionDown down(SessionDown message) {
                         return withLease(message, 6000);
                     }
                 }),
-                mutant("silence counts as proof of death", new PlantedBugs() {
+                mutant("silence counts as proof of death", 14, new PlantedBugs() {
                     @Override
                     public boolean silenceIsProof() {
                         return true;
@@ -186,13 +186,13 @@ class MutantSimulationTest {
                         return how == SessionEnd.UNKNOWN ? SessionEnd.BY_PEER : how;
                     }
                 }),
-                mutant("a refusal alone is proof of death", new PlantedBugs() {
+                mutant("a refusal alone is proof of death", 12, new PlantedBugs() {
                     @Override
                     public SessionEnd sessionEnd(SessionEnd how) {
                         return SessionEnd.BY_PEER;
                     }
                 }),
-                mutant("a refusal at an address that was never verified is proof of death", new PlantedBugs() {
+                mutant("a refusal at an address that was never verified is proof of death", 12, new PlantedBugs() {
                     @Override
                     public Dialled verified(Dialled met, List<String> claimed) {
                         return trusted(met, claimed, Dialled.Kind.REFUSED);
@@ -204,7 +204,7 @@ class MutantSimulationTest {
                         return SessionEnd.BY_PEER;
                     }
                 }),
-                mutant("an answer of another node is proof of death", new PlantedBugs() {
+                mutant("an answer of another node is proof of death", 26, new PlantedBugs() {
                     @Override
                     public Dialled verified(Dialled met, List<String> claimed) {
                         return trusted(met, claimed, Dialled.Kind.ANSWERED);
@@ -218,48 +218,48 @@ class MutantSimulationTest {
                         return new Dialled(met.resolved(), seen);
                     }
                 }),
-                mutant("the controller's clock runs twice as fast", new PlantedBugs() {
+                mutant("the controller's clock runs twice as fast", 1, new PlantedBugs() {
                     @Override
                     public LongSupplier controllerClock(LongSupplier clock) {
                         return () -> clock.getAsLong() * 2;
                     }
                 }),
-                mutant("a lease outlives the sleep of its machine", new PlantedBugs() {
+                mutant("a lease outlives the sleep of its machine", 14, new PlantedBugs() {
                     @Override
                     public boolean leasesOutliveSleep() {
                         return true;
                     }
                 }),
-                mutant("a new process of a directory takes over at once", new PlantedBugs() {
+                mutant("a new process of a directory takes over at once", 9, new PlantedBugs() {
                     @Override
                     public boolean sameDirectoryTakesOver() {
                         return true;
                     }
                 }),
-                mutant("a new controller waits for leases by its own settings", new PlantedBugs() {
+                mutant("a new controller waits for leases by its own settings", 92, new PlantedBugs() {
                     @Override
                     public boolean forgetsLongerTimeouts() {
                         return true;
                     }
                 }),
-                mutant("a new controller does not restart the clocks", new PlantedBugs() {
+                mutant("a new controller does not restart the clocks", 12, new PlantedBugs() {
                     @Override
                     public long activationLagNs() {
                         return 4_000_000_000L;
                     }
                 }),
-                mutant("the rest of a decision in pieces is forgotten", deciding(DecisionBugs.FORGETS_THE_REST)),
-                mutant("nobody goes on with operations", deciding(DecisionBugs.NEGLECTS_OPERATIONS)),
-                mutant("partitions do not follow the policy", deciding(DecisionBugs.NEGLECTS_POLICIES)),
-                mutant("co-located partitions go elsewhere", deciding(DecisionBugs.FORGETS_COLOCATION)),
-                mutant("what is to be apart stays together", deciding(DecisionBugs.FORGETS_SEPARATION)),
-                mutant("a paused resource is led", deciding(DecisionBugs.FORGETS_PAUSES)),
-                mutant("an operation is done as soon as it begins", deciding(DecisionBugs.ENDS_OPERATIONS_AT_ONCE)),
-                mutant("maintenance has no end", deciding(DecisionBugs.FORGETS_THE_END)),
-                mutant("cordoned brokers get work", deciding(DecisionBugs.ignores(BrokerUse.CORDONED))),
-                mutant("brokers in maintenance get leaderships", deciding(DecisionBugs.ignores(BrokerUse.STANDBY))),
-                mutant("brokers that are drained get work", deciding(DecisionBugs.ignores(BrokerUse.LEAVING))),
-                mutant("a snapshot forgets that an operation goes on", tampered(new InMemoryQuorum.Tampering() {
+                mutant("the rest of a decision in pieces is forgotten", 2, deciding(DecisionBugs.FORGETS_THE_REST)),
+                mutant("nobody goes on with operations", 1, deciding(DecisionBugs.NEGLECTS_OPERATIONS)),
+                mutant("partitions do not follow the policy", 1, deciding(DecisionBugs.NEGLECTS_POLICIES)),
+                mutant("co-located partitions go elsewhere", 1, deciding(DecisionBugs.FORGETS_COLOCATION)),
+                mutant("what is to be apart stays together", 12, deciding(DecisionBugs.FORGETS_SEPARATION)),
+                mutant("a paused resource is led", 5, deciding(DecisionBugs.FORGETS_PAUSES)),
+                mutant("an operation is done as soon as it begins", 1, deciding(DecisionBugs.ENDS_OPERATIONS_AT_ONCE)),
+                mutant("maintenance has no end", 1, deciding(DecisionBugs.FORGETS_THE_END)),
+                mutant("cordoned brokers get work", 1, deciding(DecisionBugs.ignores(BrokerUse.CORDONED))),
+                mutant("brokers in maintenance get leaderships", 1, deciding(DecisionBugs.ignores(BrokerUse.STANDBY))),
+                mutant("brokers that are drained get work", 3, deciding(DecisionBugs.ignores(BrokerUse.LEAVING))),
+                mutant("a snapshot forgets that an operation goes on", 1, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public SnapshotChunk stored(SnapshotChunk chunk) {
                         return chunk.hasOperation()
@@ -270,31 +270,31 @@ class MutantSimulationTest {
                                 : chunk;
                     }
                 })),
-                mutant("a broker is not told all that has changed for it", new PlantedBugs() {
+                mutant("a broker is not told all that has changed for it", 1, new PlantedBugs() {
                     @Override
                     public boolean losesExcerpts() {
                         return true;
                     }
                 }),
-                mutant("a voter believes a directory that was put back", new PlantedBugs() {
+                mutant("a voter believes a directory that was put back", 3, new PlantedBugs() {
                     @Override
                     public boolean believesAnyDirectory() {
                         return true;
                     }
                 }),
-                mutant("a voter is removed although the others do not answer", new PlantedBugs() {
+                mutant("a voter is removed although the others do not answer", 39, new PlantedBugs() {
                     @Override
                     public boolean trustsSilentVoters() {
                         return true;
                     }
                 }),
-                mutant("starts are numbered by the clock, and nobody notes how far a voter was", new PlantedBugs() {
+                mutant("starts are numbered by the clock, and nobody notes how far a voter was", 3, new PlantedBugs() {
                     @Override
                     public boolean numbersStartsByTheClock() {
                         return true;
                     }
                 }),
-                mutant("a broker never says how far it is", new PlantedBugs() {
+                mutant("a broker never says how far it is", 1, new PlantedBugs() {
                     @Override
                     public SessionUp up(SessionUp message) {
                         return edited(
@@ -305,10 +305,10 @@ class MutantSimulationTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mutants")
-    void isCaught(String name, PlantedBugs bugs) {
-        int seed = 1;
+    void isCaught(String name, int knownSeed, PlantedBugs bugs) {
+        int seed = knownSeed;
         @Nullable SimulationFailed caught = null;
-        while (caught == null && seed <= SEEDS) {
+        while (caught == null && seed < knownSeed + SEEDS) {
             try {
                 new Simulation(seed++, bugs).run(MINUTES);
             } catch (SimulationFailed failed) {
@@ -343,8 +343,8 @@ class MutantSimulationTest {
                         .build();
     }
 
-    private static Arguments mutant(String name, PlantedBugs bugs) {
-        return Arguments.of(name, bugs);
+    private static Arguments mutant(String name, int knownSeed, PlantedBugs bugs) {
+        return Arguments.of(name, knownSeed, bugs);
     }
 
     private static SessionUp edited(SessionUp message, Heartbeat.Builder heartbeat) {

@@ -32,9 +32,9 @@ class ScenarioSimulationTest {
         return form(seed).cluster();
     }
 
-    private record Formed(SimCluster cluster, Operator operator) {}
+    record Formed(SimCluster cluster, Operator operator) {}
 
-    private static Formed form(long seed) {
+    static Formed form(long seed) {
         SimCluster cluster = new SimCluster(new ClusterShape(seed, 3, 4, false, 500, 300_000), PlantedBugs.NONE);
         Operator operator = new Operator(cluster, new SplittableRandom(seed));
         cluster.runFor(8 * SECOND);

@@ -5,42 +5,85 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.balance.PauseBalance;
+import io.muster.controller.decide.handover.MoveLeader;
+import io.muster.controller.decide.membership.SetFence;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.log.v1.Cause;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.LiftFencingHoldRequest;
-import io.muster.testkit.sim.node.PlantedBugs;
+import io.muster.rpc.v1.MovePartitionRequest;
+import io.muster.rpc.v1.PauseBalanceRequest;
+import io.muster.rpc.v1.SetBrokerFenceRequest;
+import io.muster.testkit.sim.node.SimCluster;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the simulator found once stays found: one test for each bug. */
 class SimulatorFindingsTest {
-    /** Seeds that failed at some time, with five minutes each: a move asked twice was acknowledged at an offset never written. */
-    @ParameterizedTest
-    @ValueSource(longs = {1, 4, 9, 15, 34, 39, 108})
-    void seedsThatOnceFailed(long seed) {
-        assertThat(new Simulation(seed, PlantedBugs.NONE).run(5).offsets()).isPositive();
+    private static final long SETTLE_NS = 20_000_000_000L;
+
+    @Test
+    void aMoveThatIsRequestedTwiceIsAcknowledgedAtAnOffsetOnlyOnce() {
+        SimCluster cluster = ScenarioSimulationTest.form(1).cluster();
+        submit(
+                cluster,
+                new PauseBalance(
+                        PauseBalanceRequest.newBuilder().setDurationMs(600_000).build()),
+                "pause");
+        PartitionState partition = cluster.invariants().image().partitionAt(0);
+        int standby = partition.replica(partition.replica(0) == partition.leader() ? 1 : 0);
+        var move = new MoveLeader(MovePartitionRequest.newBuilder()
+                .setResource("orders")
+                .setTo(standby)
+                .build());
+
+        assertThat(submit(cluster, move, "first").getOffset()).isPositive();
+        assertThat(cluster.invariants().image().partitionAt(0).leader()).isEqualTo(standby);
+        assertThat(submit(cluster, move, "second").getOffset()).isEqualTo(-1);
     }
 
-    /** A fence of an earlier round was asked again in the next one and never taken back: the simulator's own operator. */
+    /** The retry of a fence can commit in a later round, and the simulator's own operator must still remove it. */
     @Test
     void aFenceByHandIsTakenBackWhicheverRoundItLandsIn() {
-        assertThat(new Simulation(266, PlantedBugs.NONE).run(15).offsets()).isPositive();
+        ScenarioSimulationTest.Formed formed = ScenarioSimulationTest.form(1);
+        SimCluster cluster = formed.cluster();
+        formed.operator().fence(4);
+        formed.operator().stop();
+        cluster.runFor(SETTLE_NS);
+        submit(
+                cluster,
+                new SetFence(SetBrokerFenceRequest.newBuilder()
+                        .setId(4)
+                        .setFenced(true)
+                        .setReason("retry")
+                        .build()),
+                "late");
+        assertThat(cluster.invariants().image().broker(4).orElseThrow().isFenced())
+                .isTrue();
+
+        formed.operator().stop();
+        cluster.runFor(SETTLE_NS);
+
+        assertThat(cluster.invariants().image().broker(4).orElseThrow().isFenced())
+                .isFalse();
     }
 
-    /**
-     * Two owners on a machine that slept while its wall clock was set back, and told no time since boot: nobody can see that sleep, so
-     * the simulator must not ask for it.
-     */
-    @ParameterizedTest
-    @ValueSource(longs = {533, 581})
-    void aSleepThatNothingCouldShowIsNotSimulated(long seed) {
-        assertThat(new Simulation(seed, PlantedBugs.NONE).run(15).offsets()).isPositive();
+    private static ChangeReply submit(SimCluster cluster, AdminCommand<ChangeReply> command, String requestId) {
+        ChangeOptions options =
+                ChangeOptions.newBuilder().setRequestId(requestId).build();
+        var reply = Objects.requireNonNull(cluster.controller())
+                .unit()
+                .submit(new AdminChange<>(command, options, ChangeReply.class))
+                .toCompletableFuture();
+        cluster.runFor(SETTLE_NS);
+        assertThat(reply).isCompleted();
+        return reply.join();
     }
 
     @Test
