@@ -44,9 +44,9 @@
     <module>spring-boot-starter</module>
     <module>testkit</module>
     <module>cli</module>
+    <module>benchmarks</module>
     <module>consumers</module>
     <module>integration-tests</module>
-    <module>benchmarks</module>
   </modules>
 
   <properties>
@@ -82,6 +82,13 @@
     <!-- Most tests end before the optimising compiler has paid for itself. Modules whose tests compute much say 4. -->
     <test.jit.level>1</test.jit.level>
     <test.jvm.args>-XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx1500m</test.jvm.args>
+    <!-- Test JVMs of one module that run in parallel. Modules whose tests mostly wait for real nodes raise it. -->
+    <test.forks>1</test.forks>
+    <it.forks>1</it.forks>
+    <!-- The default tier (docs/testing.md), as JUnit tag expressions: *Test unless it is "slow", *IT only if it is "smoke". -->
+    <test.excluded>slow</test.excluded>
+    <it.excluded>!smoke</it.excluded>
+    <consumers.skip>true</consumers.skip>
   </properties>
 
   <dependencyManagement>
@@ -425,6 +432,8 @@
           <configuration>
             <argLine>${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <forkCount>${test.forks}</forkCount>
+            <excludedGroups>${test.excluded}</excludedGroups>
           </configuration>
         </plugin>
         <plugin>
@@ -434,6 +443,8 @@
           <configuration>
             <argLine>${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <forkCount>${it.forks}</forkCount>
+            <excludedGroups>${it.excluded}</excludedGroups>
           </configuration>
         </plugin>
         <plugin>
@@ -460,111 +471,199 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-parameters</arg>
-            <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
             <!-- The JVM makes a hidden class for each shape of string concatenation, at every start; this way there is none. -->
             <arg>-XDstringConcat=inline</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(generated-sources|generated-test-sources)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.muster -XepOpt:NullAway:UnannotatedSubPackages=io.muster.log.v1,io.muster.rpc.v1 -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
-        <dependencies>
-          <dependency>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>extra-enforcer-rules</artifactId>
-            <version>1.10.0</version>
-          </dependency>
-        </dependencies>
-        <executions>
-          <execution>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireMavenVersion>
-                  <version>[3.8.7,)</version>
-                </requireMavenVersion>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                </requireJavaVersion>
-                <requirePluginVersions/>
-                <dependencyConvergence/>
-                <banDuplicateClasses>
-                  <findAllDuplicates>true</findAllDuplicates>
-                  <ignoreClasses>
-                    <!-- carried unshaded inside ratis-thirdparty-misc -->
-                    <ignoreClass>org.jspecify.annotations.*</ignoreClass>
-                    <ignoreClass>android.annotation.*</ignoreClass>
-                  </ignoreClasses>
-                  <scopes>
-                    <scope>compile</scope>
-                    <scope>runtime</scope>
-                  </scopes>
-                </banDuplicateClasses>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- the sources that an IDE shows for a published jar -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>jar-no-fork</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
-        <configuration>
-          <java>
-            <includes>
-              <include>src/main/java/**/*.java</include>
-              <include>src/test/java/**/*.java</include>
-            </includes>
-            <palantirJavaFormat>
-              <version>2.90.0</version>
-            </palantirJavaFormat>
-            <removeUnusedImports/>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The slow tier: exactly the tests that the default tier leaves out. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <test.excluded>!slow</test.excluded>
+        <it.excluded>smoke</it.excluded>
+        <it.forks>2</it.forks>
+        <consumers.skip>${skipTests}</consumers.skip>
+        <!-- a class can have tests in both tiers; keep both reports -->
+        <surefire.reportNameSuffix>slow</surefire.reportNameSuffix>
+      </properties>
+    </profile>
+    <!-- Tests that are selected by name or by tag run whichever tier they are in. -->
+    <profile>
+      <id>by-test-name</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded/>
+      </properties>
+    </profile>
+    <profile>
+      <id>by-it-name</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <it.excluded/>
+      </properties>
+    </profile>
+    <profile>
+      <id>by-tag</id>
+      <activation>
+        <property>
+          <name>groups</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded/>
+        <it.excluded/>
+      </properties>
+    </profile>
+    <!-- What bin/muster builds: the jars, without tests or checks. It compiles into directories of its own, so that a later build
+         does not take unchecked classes for up to date. -->
+    <profile>
+      <id>launcher</id>
+      <activation>
+        <property>
+          <name>launcher</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/launcher</directory>
+      </build>
+    </profile>
+    <!-- Every other build: Error Prone, NullAway, dependency rules, formatting and source jars. -->
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>!launcher</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(generated-sources|generated-test-sources)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.muster -XepOpt:NullAway:UnannotatedSubPackages=io.muster.log.v1,io.muster.rpc.v1 -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.7.0</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>extra-enforcer-rules</artifactId>
+                <version>1.10.0</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireMavenVersion>
+                      <version>[3.8.7,)</version>
+                    </requireMavenVersion>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                    </requireJavaVersion>
+                    <requirePluginVersions/>
+                    <dependencyConvergence/>
+                    <banDuplicateClasses>
+                      <findAllDuplicates>true</findAllDuplicates>
+                      <ignoreClasses>
+                        <!-- carried unshaded inside ratis-thirdparty-misc -->
+                        <ignoreClass>org.jspecify.annotations.*</ignoreClass>
+                        <ignoreClass>android.annotation.*</ignoreClass>
+                      </ignoreClasses>
+                      <scopes>
+                        <scope>compile</scope>
+                        <scope>runtime</scope>
+                      </scopes>
+                    </banDuplicateClasses>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- the sources that an IDE shows for a published jar -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <version>3.11.0</version>
+            <configuration>
+              <java>
+                <includes>
+                  <include>src/main/java/**/*.java</include>
+                  <include>src/test/java/**/*.java</include>
+                </includes>
+                <palantirJavaFormat>
+                  <version>2.90.0</version>
+                </palantirJavaFormat>
+                <removeUnusedImports/>
+              </java>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -10,6 +10,10 @@
   <name>Muster :: broker-agent</name>
   <description>Embeds Muster in a program: it joins a cluster and is given work.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>

@@ -63,7 +63,8 @@
           </filterProperties>
           <mavenOpts>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</mavenOpts>
           <streamLogs>false</streamLogs>
-          <skipInvocation>${skipTests}</skipInvocation>
+          <skipInstallation>${consumers.skip}</skipInstallation>
+          <skipInvocation>${consumers.skip}</skipInvocation>
         </configuration>
         <executions>
           <execution>

@@ -11,6 +11,7 @@
   <description>What makes a node a voter: the metadata log on Apache Ratis, and the controller. Brings all of Muster.</description>
 
   <properties>
+    <test.forks>2</test.forks>
     <inside.jar.phase>package</inside.jar.phase>
   </properties>
 

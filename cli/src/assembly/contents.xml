@@ -1,19 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What the distribution holds; directory.xml and archive.xml say in which form. -->
+<!-- What the distribution holds besides runtime.xml; directory.xml and archive.xml say in which form. -->
 <component xmlns="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0 http://maven.apache.org/xsd/component-2.2.0.xsd">
   <fileSets>
-    <fileSet>
-      <directory>src/dist</directory>
-      <outputDirectory>.</outputDirectory>
-      <excludes>
-        <exclude>bin/**</exclude>
-      </excludes>
-    </fileSet>
-    <fileSet>
-      <directory>src/dist/bin</directory>
-      <outputDirectory>bin</outputDirectory>
-      <fileMode>0755</fileMode>
-    </fileSet>
     <fileSet>
       <directory>../docs</directory>
       <outputDirectory>docs</outputDirectory>
@@ -52,10 +40,4 @@
       <outputDirectory>.</outputDirectory>
     </fileSet>
   </fileSets>
-  <dependencySets>
-    <dependencySet>
-      <outputDirectory>lib</outputDirectory>
-      <scope>runtime</scope>
-    </dependencySet>
-  </dependencySets>
 </component>

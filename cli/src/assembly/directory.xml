@@ -6,6 +6,7 @@
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
   <componentDescriptors>
+    <componentDescriptor>src/assembly/runtime.xml</componentDescriptor>
     <componentDescriptor>src/assembly/contents.xml</componentDescriptor>
   </componentDescriptors>
 </assembly>

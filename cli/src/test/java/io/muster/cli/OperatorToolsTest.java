@@ -23,11 +23,13 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.MDC;
 
 /** The commands that look at a cluster, against real nodes. */
+@Tag("slow")
 class OperatorToolsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@link System#exit} in every {@link Place}, and every {@link Deed} in a shutdown hook, in a JVM of its own. */
 @Timeout(180)
+@Tag("slow")
 class ApplicationExitMatrixTest {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final AtomicInteger NUMBER = new AtomicInteger();

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * ApplicationExitMatrixTest}.
  */
 @Timeout(180)
+@Tag("slow")
 class ApplicationMatrixTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Set<Deed> ENDING = EnumSet.of(Deed.CLOSE, Deed.RE_ENTER);

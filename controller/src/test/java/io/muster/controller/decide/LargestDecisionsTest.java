@@ -32,6 +32,7 @@ import io.muster.rpc.v1.SetBrokerFenceRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -39,6 +40,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Every kind of decision in clusters as large as the documented limits allow: {@link Decider} encodes each piece, which refuses what
  * no log entry holds, and applies it, which checks the invariants.
  */
+@Tag("slow")
+@Tag("compute")
 class LargestDecisionsTest {
     /** Larger than in a real cluster: what fits then fits always, and there are fewer pieces to wait for. */
     private static final int LARGE_PIECES = 2_000_000;
