@@ -16,9 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The picture of modules and packages in docs/architecture.md is what the classes say. */
+/** The picture of modules and packages in docs/packages.md is what the classes say. */
 class DependencyPictureTest {
-    private static final Path PAGE = Path.of("..", "docs", "architecture.md");
+    private static final Path PAGE = Path.of("..", "docs", "packages.md");
     private static final String BEGIN = "<!-- picture:begin -->\n";
     private static final String END = "<!-- picture:end -->";
     /** A module's classes are in its target/classes, or in its jar there. */
@@ -41,7 +41,7 @@ class DependencyPictureTest {
             Files.writeString(PAGE, drawn);
         }
         assertThat(Files.readString(PAGE))
-                .as("docs/architecture.md is stale; write it anew by running this test with -Drewrite=true")
+                .as("docs/packages.md is stale; write it anew by running this test with -Drewrite=true")
                 .isEqualTo(drawn);
     }
 
@@ -88,7 +88,7 @@ class DependencyPictureTest {
                         .append(" --> ")
                         .append(used)
                         .append('\n')));
-        picture.append("```\n\n<details><summary>Packages</summary>\n\n```\n");
+        picture.append("```\n\n## Packages\n\n```\n");
         packages.forEach((module, rooms) -> {
             picture.append(module).append('\n');
             rooms.forEach((room, uses) -> {
@@ -105,7 +105,7 @@ class DependencyPictureTest {
                 picture.append('\n');
             });
         });
-        return picture.append("```\n\n</details>\n").toString();
+        return picture.append("```\n").toString();
     }
 
     private static String shorten(String room) {
