@@ -367,6 +367,8 @@
                 <classesDirectory>${project.basedir}/../docs</classesDirectory>
                 <includes>
                   <include>architecture.md</include>
+                  <include>bounds.md</include>
+                  <include>packages.md</include>
                   <include>glossary.md</include>
                 </includes>
               </configuration>
