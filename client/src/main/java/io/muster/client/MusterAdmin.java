@@ -81,7 +81,6 @@ import io.muster.task.Threads;
 import io.muster.text.OneLine;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -175,39 +174,13 @@ public final class MusterAdmin implements AutoCloseable {
      *
      * <p>An existing resource stays as it is: operators may have given it more partitions, other replicas, tags or properties. Only if it
      * has fewer partitions than {@code spec}, or another state or ownership, this fails with FAILED_PRECONDITION.
+     *
+     * <p>A new resource needs as many eligible brokers as it has replicas. While there are fewer, as in a cluster that is starting, this
+     * waits. When the timeout expires, it fails with FAILED_PRECONDITION and the number of eligible brokers; nothing was created. Other
+     * refusals, such as an invalid name or an exceeded limit, do not wait.
      */
     public CompletionStage<ResourceInfo> ensureResource(String name, ResourceSpec spec) {
-        return run(() -> {
-            ResourceInfo found = find(name);
-            if (found == null) {
-                try {
-                    return create(spec.toRequest(name).build()).getResource();
-                } catch (MusterException e) {
-                    found = e.code() == ErrorCode.ALREADY_EXISTS ? find(name) : null; // another caller created it first
-                    if (found == null) {
-                        throw e;
-                    }
-                }
-            }
-            List<String> differences = spec.differences(found);
-            if (!differences.isEmpty()) {
-                throw new MusterException(
-                        ErrorCode.FAILED_PRECONDITION,
-                        "The resource " + name + " exists with " + String.join("; ", differences)
-                                + ". 'muster resources alter' adds partitions; for the rest, delete the resource first.");
-            }
-            return found;
-        });
-    }
-
-    private @Nullable ResourceInfo find(String name) {
-        return call()
-                .ask(stub -> stub.listResources(ListResourcesRequest.getDefaultInstance()))
-                .getResourcesList()
-                .stream()
-                .filter(resource -> resource.getName().equals(name))
-                .findFirst()
-                .orElse(null);
+        return run(() -> new EnsureResourceCall(name, spec, by(ChangeOptions.getDefaultInstance()), call()).run());
     }
 
     /**
@@ -215,14 +188,10 @@ public final class MusterAdmin implements AutoCloseable {
      * resource of that name.
      */
     public CompletionStage<CreateResourceReply> createResource(CreateResourceRequest request) {
-        return run(() -> create(request));
-    }
-
-    private CreateResourceReply create(CreateResourceRequest request) {
-        return call().change(
-                        by(request.getOptions()),
-                        (stub, options) -> stub.createResource(
-                                request.toBuilder().setOptions(options).build()));
+        return change(
+                request.getOptions(),
+                (stub, options) -> stub.createResource(
+                        request.toBuilder().setOptions(options).build()));
     }
 
     /** Gives a resource more partitions. Those that exist stay as they are. */

@@ -28,8 +28,8 @@ import org.springframework.core.env.Environment;
  * <p>The application joins when its context is ready, the web server included, and leaves before any of that closes. A bean that takes
  * {@link Muster} or {@link MusterAdmin} makes it join while that bean is made; one that takes an {@code ObjectProvider} of them does not.
  *
- * <p>An {@code ApplicationRunner} is the place to create resources. In a new cluster it has to wait for {@link Muster#awaitBrokers} first:
- * there is no broker yet.
+ * <p>An {@code ApplicationRunner} is the place to create resources. {@link MusterAdmin#ensureResource} waits within its timeout for the
+ * brokers of a new cluster; if the nodes may start further apart, call {@link Muster#awaitBrokers} first.
  *
  * <p>Properties: see {@link MemberProperties}. {@code muster.enabled=false} turns everything off, for tests.
  * {@code management.health.muster.enabled=false} leaves out the health.

@@ -76,7 +76,7 @@ class SecuredHttpTest {
         start();
         // two counters appear with their first refusal
         MusterAdmin admin = cluster.member(1).admin();
-        assertThatThrownBy(() -> Answers.await(admin.ensureResource("orders", ResourceSpec.of(1, 2))))
+        assertThatThrownBy(() -> Answers.await(admin.ensureResource("orders", ResourceSpec.of(0, 1))))
                 .isInstanceOf(MusterException.class);
         assertThatThrownBy(() -> Answers.await(admin.dumpNode(cluster.bootstrap())))
                 .hasMessageContaining("node/1 may not call");

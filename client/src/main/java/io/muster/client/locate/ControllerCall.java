@@ -56,9 +56,25 @@ public final class ControllerCall {
 
     /** @param timeout how long it may take from now, including elections */
     public ControllerCall(KnownCluster cluster, Duration timeout) {
+        this(cluster, timeout, System.nanoTime() + timeout.toNanos());
+    }
+
+    private ControllerCall(KnownCluster cluster, Duration timeout, long deadlineNanos) {
         this.cluster = cluster;
         this.timeout = timeout;
-        this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /** A further call with the same deadline. */
+    public ControllerCall next() {
+        ControllerCall next = new ControllerCall(cluster, timeout, deadlineNanos);
+        next.everAnswered = everAnswered;
+        return next;
+    }
+
+    /** The timeout from which the deadline was set. */
+    public Duration timeout() {
+        return timeout;
     }
 
     /**
@@ -248,11 +264,19 @@ public final class ControllerCall {
     }
 
     private void pauseOrGiveUp() {
-        if (leftMs() <= PAUSE_MS) {
+        if (!pause()) {
             throw giveUp();
+        }
+    }
+
+    /** Pauses before a retry. Returns false at once if the deadline leaves no time for one. */
+    public boolean pause() {
+        if (leftMs() <= PAUSE_MS) {
+            return false;
         }
         try {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+            return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MusterException(ErrorCode.TIMED_OUT, "Interrupted while looking for the controller.", e);

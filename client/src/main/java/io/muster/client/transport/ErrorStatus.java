@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.net.HostPort;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,9 @@ public final class ErrorStatus {
     /** The controller's address, "host:port"; sent by a node that is not the controller but knows it. */
     private static final Metadata.Key<String> CONTROLLER =
             Metadata.Key.of("muster-controller", Metadata.ASCII_STRING_MARSHALLER);
+    /** Present if the only obstacle to a request is that too few brokers are eligible. */
+    private static final Metadata.Key<String> BROKER_SHORTAGE =
+            Metadata.Key.of("muster-broker-shortage", Metadata.ASCII_STRING_MARSHALLER);
 
     private ErrorStatus() {}
 
@@ -35,6 +39,18 @@ public final class ErrorStatus {
             trailers.put(CONTROLLER, controller);
         }
         return status(error.code()).withDescription(error.getMessage()).asRuntimeException(trailers);
+    }
+
+    /** Converts a refusal that more brokers would resolve. Its code stays the same; a trailer marks it. */
+    public static StatusRuntimeException ofBrokerShortage(MusterException refusal) {
+        StatusRuntimeException status = of(refusal, "");
+        Objects.requireNonNull(status.getTrailers()).put(BROKER_SHORTAGE, "true");
+        return status;
+    }
+
+    /** True if a call failed with a reply made by {@link #ofBrokerShortage}. */
+    public static boolean isBrokerShortage(MusterException failure) {
+        return failure.getCause() instanceof StatusRuntimeException reply && trailer(reply, BROKER_SHORTAGE) != null;
     }
 
     private static Status status(ErrorCode code) {

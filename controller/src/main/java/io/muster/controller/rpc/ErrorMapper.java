@@ -2,7 +2,9 @@ package io.muster.controller.rpc;
 
 import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.ErrorStatus;
+import io.muster.controller.decide.resource.BrokerShortage;
 import io.muster.controller.submit.Errors;
+import io.muster.error.MusterException;
 
 /** What a caller is told of a failure. Stateless. */
 public final class ErrorMapper {
@@ -10,6 +12,9 @@ public final class ErrorMapper {
 
     /** @param controller where the controller is; empty when not known */
     public static StatusRuntimeException toStatus(Throwable error, String controller) {
-        return ErrorStatus.of(Errors.of(error), controller);
+        MusterException known = Errors.of(error);
+        return known.getCause() instanceof BrokerShortage
+                ? ErrorStatus.ofBrokerShortage(known)
+                : ErrorStatus.of(known, controller);
     }
 }

@@ -71,7 +71,8 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.FAILED_PRECONDITION,
                         refused(NewPartitions.whyNot(resource, brokers)
-                                + "; ask for fewer replicas, or start more brokers")));
+                                + "; ask for fewer replicas, or start more brokers"),
+                        new BrokerShortage()));
         int first = Math.min(
                 resource.planned(), PieceLimits.partitions(context.pieceBytes(), resource.replicationFactor()));
         boolean isWhole = first == resource.planned();

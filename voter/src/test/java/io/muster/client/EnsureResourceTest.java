@@ -1,0 +1,110 @@
+package io.muster.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.muster.Muster;
+import io.muster.agent.Ownership;
+import io.muster.agent.Workload;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import io.muster.node.LocalCluster;
+import io.muster.rpc.v1.ResourceInfo;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code ensureResource} in a cluster that has too few brokers: one at first, and never more than two. */
+@Timeout(120)
+class EnsureResourceTest {
+    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final SimpleMeterRegistry METERS = new SimpleMeterRegistry();
+
+    private static LocalCluster cluster;
+    private static Muster voter;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws InterruptedException {
+        cluster = new LocalCluster(dir, 1, 1);
+        voter = Muster.builder(cluster.config(1)).meterRegistry(METERS).join(new Workload() {
+            @Override
+            public void lead(Ownership ownership) {}
+
+            @Override
+            public void release(Ownership ownership, Duration timeLeft) {}
+        });
+        assertThat(voter.awaitUnfenced(SOON)).isTrue();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+        voter.kill();
+    }
+
+    @Test
+    void callersWaitForAJoiningBrokerAndGetTheSameResource() {
+        try (MusterAdmin admin = connect(SOON)) {
+            double before = refusals();
+            CompletableFuture<ResourceInfo> one =
+                    admin.ensureResource("orders", ResourceSpec.of(4, 2)).toCompletableFuture();
+            CompletableFuture<ResourceInfo> other =
+                    admin.ensureResource("orders", ResourceSpec.of(4, 2)).toCompletableFuture();
+            await().atMost(SOON).until(() -> refusals() >= before + 2);
+
+            cluster.start(2);
+
+            assertThat(one.join().getReplicas()).isEqualTo(2);
+            assertThat(other.join().getResourceId()).isEqualTo(one.join().getResourceId());
+            await().atMost(SOON).until(() -> cluster.image(2).resource("orders").isPresent());
+        }
+    }
+
+    @Test
+    void aTimeoutIsARefusalThatNamesTheMissingBrokers() {
+        try (MusterAdmin admin = connect(Duration.ofSeconds(3))) {
+            assertThatThrownBy(() -> Answers.await(admin.ensureResource("wide", ResourceSpec.of(1, 3))))
+                    .hasMessageContainingAll(
+                            "Too few brokers were available within 3", "wants 3 replicas", "start more brokers")
+                    .isInstanceOfSatisfying(
+                            MusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FAILED_PRECONDITION));
+        }
+    }
+
+    @Test
+    void aRequestThatMoreBrokersCannotSatisfyDoesNotWait() {
+        assertRefusedWithoutWaiting(ResourceSpec.of(0, 3), ErrorCode.INVALID_ARGUMENT, "0 partitions");
+        assertRefusedWithoutWaiting(
+                ResourceSpec.of(1_000_000, 7), ErrorCode.FAILED_PRECONDITION, "the limit of a cluster");
+    }
+
+    private static void assertRefusedWithoutWaiting(ResourceSpec spec, ErrorCode code, String why) {
+        try (MusterAdmin admin = connect(Duration.ofDays(1))) {
+            assertThat(admin.ensureResource("impossible", spec))
+                    .failsWithin(SOON)
+                    .withThrowableThat()
+                    .havingCause()
+                    .withMessageContaining(why)
+                    .isInstanceOfSatisfying(
+                            MusterException.class, e -> assertThat(e.code()).isEqualTo(code));
+        }
+    }
+
+    private static MusterAdmin connect(Duration timeout) {
+        return MusterAdmin.connect("127.0.0.1:" + cluster.rpcPort(1), timeout);
+    }
+
+    private static double refusals() {
+        return METERS.find("muster.commands.failed").counters().stream()
+                .mapToDouble(Counter::count)
+                .sum();
+    }
+}
