@@ -5,6 +5,8 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.storage.FileTree;
 import io.muster.net.FreePorts;
+import io.muster.task.Waits;
+import io.muster.text.Lengths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import java.util.UUID;
 
 /** A cluster of one node whose data lasts as long as the process. Stateless. */
 final class DevCluster {
+    private static final Duration START_MAX = Duration.ofMinutes(1);
     private static final Duration CLOSING_MAX = Duration.ofSeconds(30);
 
     private DevCluster() {}
@@ -35,10 +38,28 @@ final class DevCluster {
                     .formatIfBlank(UUID.randomUUID().toString())
                     .join(workload);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteAfter(muster, dir), "muster-dev-end"));
+            awaitReady(muster);
             return muster;
         } catch (IOException e) {
             throw new MusterException(ErrorCode.UNAVAILABLE, "Cannot make a cluster for development: " + e + ".", e);
         }
+    }
+
+    /** An unhealthy workload ends the wait: it may need the returned member to become healthy. */
+    private static void awaitReady(Muster muster) {
+        String problem;
+        try {
+            if (Waits.until(() -> muster.state() == MemberState.ACTIVE || !muster.isApplicationHealthy(), START_MAX)) {
+                return;
+            }
+            problem = "it was not ready within " + Lengths.words(START_MAX) + " "
+                    + muster.health().problems() + ". Check the log of io.muster.";
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            problem = "the thread was interrupted.";
+        }
+        muster.kill();
+        throw new MusterException(ErrorCode.UNAVAILABLE, "Cannot make a cluster for development: " + problem);
     }
 
     /** Runs while the JVM shuts down; the member closes at the same time. */

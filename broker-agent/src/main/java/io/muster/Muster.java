@@ -115,10 +115,17 @@ public final class Muster implements RouteSource, AutoCloseable {
 
     /**
      * A cluster of one, for development: a temporary directory and free ports on the loopback interface. Its data is gone when the process
-     * ends. Create the work with {@link #admin}.
+     * ends. Returns when its broker is unfenced, so work can be created at once with {@link #admin}. It does not wait for a workload that
+     * reports itself {@linkplain Workload#unhealthyReason unhealthy}.
+     *
+     * @throws io.muster.error.MusterException UNAVAILABLE if the cluster is not ready within a minute, or the thread is interrupted
      */
     public static Muster dev(Workload workload) {
         return DevCluster.join(workload);
+    }
+
+    boolean isApplicationHealthy() {
+        return node.isApplicationHealthy();
     }
 
     /** Options for joining. Not thread-safe. */
@@ -266,8 +273,8 @@ public final class Muster implements RouteSource, AutoCloseable {
     }
 
     /**
-     * Waits until {@code count} brokers of the cluster are unfenced. A new cluster begins with none, and a resource can be created when
-     * there are as many as it has replicas. A timeout of zero or less checks once.
+     * Waits until {@code count} brokers of the cluster are unfenced. {@link MusterAdmin#ensureResource} waits for enough brokers by
+     * itself; call this first to wait longer than its timeout, or for more brokers than replicas. A timeout of zero or less checks once.
      *
      * @return false if the timeout passed first, or this member was closed
      */

@@ -40,6 +40,12 @@ class MusterTest {
     private static final class Names implements Workload {
         final Set<String> led = ConcurrentHashMap.newKeySet();
         volatile @Nullable Ownership last;
+        volatile String problem = "";
+
+        @Override
+        public String unhealthyReason() {
+            return problem;
+        }
 
         @Override
         public void lead(Ownership ownership) {
@@ -124,10 +130,21 @@ class MusterTest {
     }
 
     @Test
+    void aClusterForDevelopmentDoesNotWaitForAnUnhealthyWorkload() throws Exception {
+        Names names = new Names();
+        names.problem = "the store is not open yet";
+        try (Muster muster = Muster.dev(names)) {
+            assertThat(muster.state()).isNotEqualTo(MemberState.ACTIVE);
+            names.problem = "";
+            assertThat(muster.awaitUnfenced(SOON)).isTrue();
+        }
+    }
+
+    @Test
     void aClusterForDevelopmentIsOneLine() throws Exception {
         Names names = new Names();
         try (Muster muster = Muster.dev(names)) {
-            assertThat(muster.awaitUnfenced(SOON)).isTrue();
+            assertThat(muster.state()).isEqualTo(MemberState.ACTIVE);
             muster.admin()
                     .ensureResource("orders", ResourceSpec.of(3, 1))
                     .toCompletableFuture()

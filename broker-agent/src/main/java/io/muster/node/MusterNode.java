@@ -363,6 +363,11 @@ public final class MusterNode implements AutoCloseable {
         return Waits.until(() -> unfencedBrokers() >= count || ending.isDecided(), timeout) && !ending.isDecided();
     }
 
+    /** False while the workload's health check reports a problem, which keeps this broker fenced. */
+    public boolean isApplicationHealthy() {
+        return agent == null || agent.isApplicationHealthy();
+    }
+
     private long unfencedBrokers() {
         return routes.routes().members().stream()
                 .filter(member -> member.state() == BrokerState.UNFENCED)

@@ -231,6 +231,11 @@ public final class Agent implements AutoCloseable {
         }
     }
 
+    /** False while the application's health check reports a problem. */
+    public boolean isApplicationHealthy() {
+        return health.unhealthyReason().isEmpty();
+    }
+
     /** A snapshot of where the agent stands. */
     public AgentStatus status() {
         return status;
