@@ -6,11 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Resource;
 import io.muster.node.LocalCluster;
+import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program in the README is what newcomers start with: it compiles, leads, and hands over when it is told to end. */
+/** Runs the blocks of README.md and docs/embedding.md; {@link DocBlocksTest} checks that none is left out. */
 @Timeout(180)
 class ReadmeExampleTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -47,15 +48,14 @@ class ReadmeExampleTest {
     @TempDir
     Path dir;
 
-    private static String example() throws IOException {
-        Matcher block = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../README.md"), StandardCharsets.UTF_8));
-        assertThat(block.find()).isTrue();
-        return block.group(1);
+    private static String block(String fence) throws IOException {
+        String pages = DocBlocksTest.pages();
+        assertThat(pages).containsOnlyOnce(fence);
+        int start = pages.indexOf(fence) + fence.length();
+        return pages.substring(start, pages.indexOf("```", start));
     }
 
-    private String compiled() throws IOException {
-        String program = example();
+    private String compiled(String program) throws IOException {
         Matcher name = Pattern.compile("public final class (\\w+)").matcher(program);
         assertThat(name.find()).isTrue();
         Path source = Files.writeString(dir.resolve(name.group(1) + ".java"), program);
@@ -76,26 +76,75 @@ class ReadmeExampleTest {
         return name.group(1);
     }
 
+    private Process start(String program, Path out, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + dir,
+                "-cp",
+                dir.resolve("classes") + File.pathSeparator + System.getProperty("java.class.path"),
+                compiled(program)));
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(out.toFile())
+                .start();
+    }
+
+    /** DemoIT runs the first command. The second is the build itself. */
+    @Test
+    void ciRunsTheTestCommand() throws IOException {
+        List<String> commands =
+                block("```sh two-commands\n").replaceAll(" *#.*", "").lines().toList();
+        assertThat(commands).containsExactly("bin/muster demo", "mvn -B verify");
+        assertThat(Files.readAllLines(Path.of("../.ci/run")))
+                .as("a line of .ci/run starts with '%s'", commands.get(1))
+                .anyMatch(line -> (line + " ").startsWith(commands.get(1) + " "));
+    }
+
+    @Test
+    void theDependencyIsTheOneThatAnExampleIsBuiltWith() throws IOException {
+        String pom = Files.readString(Path.of("../examples/hello/pom.xml"));
+        Matcher version = Pattern.compile("<muster.version>(.*?)<").matcher(pom);
+        assertThat(version.find()).isTrue();
+        assertThat(pom.replace("${muster.version}", version.group(1)))
+                .containsIgnoringWhitespaces(block("```xml dependency\n"));
+    }
+
+    @Test
+    void theFirstExampleLeadsAndReleasesAllPartitions() throws Exception {
+        Path out = dir.resolve("out");
+        Process program = start(block("```java first-example\n"), out);
+        try {
+            await().atMost(SOON).until(() -> !program.isAlive() || printed(out, "leading orders/") == 12);
+            program.destroy();
+            assertThat(program.waitFor()).as(Files.readString(out)).isEqualTo(SIGTERM_CODE);
+            assertThat(printed(out, "released orders/")).isEqualTo(12);
+        } finally {
+            program.destroyForcibly().waitFor();
+        }
+    }
+
+    private static long printed(Path out, String prefix) throws IOException {
+        return Files.readAllLines(out).stream()
+                .filter(line -> line.startsWith(prefix))
+                .distinct()
+                .count();
+    }
+
     @Test
     void handsItsWorkOverOnSigterm() throws Exception {
-        String main = compiled();
         Path out = dir.resolve("out");
         try (LocalCluster cluster = new LocalCluster(dir, 1, 1)) {
             cluster.start(1);
-            Process program = new ProcessBuilder(List.of(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-cp",
-                            dir.resolve("classes") + java.io.File.pathSeparator + System.getProperty("java.class.path"),
-                            main,
-                            cluster.config(2).toString()))
-                    .redirectErrorStream(true)
-                    .redirectOutput(out.toFile())
-                    .start();
+            Process program =
+                    start(block("```java member\n"), out, cluster.config(2).toString());
             try {
-                await().atMost(SOON).until(() -> unfenced(cluster.image(1)) == 2);
-                cluster.create("orders", 8, 2);
-                await().atMost(SOON).until(() -> ledBy(cluster.image(1), 2) == 4);
+                await().atMost(SOON)
+                        .untilAsserted(() -> assertThat(printed(out, "open "))
+                                .as(Files.readString(out))
+                                .isEqualTo(6));
+                await().atMost(SOON).until(() -> ledBy(cluster.image(1), 2) == 6);
                 program.destroy();
                 assertThat(program.waitFor(60, TimeUnit.SECONDS)).isTrue();
                 assertThat(program.exitValue()).isEqualTo(SIGTERM_CODE);
@@ -109,17 +158,11 @@ class ReadmeExampleTest {
                                 .satisfies(broker -> assertThat(broker.losses().count())
                                         .as("it left, it was not lost")
                                         .isZero()));
-                assertThat(ledBy(cluster.image(1), 1)).isEqualTo(8);
+                assertThat(ledBy(cluster.image(1), 1)).isEqualTo(12);
             } finally {
                 program.destroyForcibly().waitFor();
             }
         }
-    }
-
-    private static long unfenced(MetadataImage image) {
-        return IntStream.of(1, 2)
-                .filter(id -> image.broker(id).filter(b -> b.isUnfenced()).isPresent())
-                .count();
     }
 
     private static long ledBy(MetadataImage image, int broker) {

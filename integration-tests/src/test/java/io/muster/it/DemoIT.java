@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.it.lab.NetworkLab;
 import io.muster.it.lab.Skip;
 import io.muster.net.Loopback;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,37 +13,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The main job, as a newcomer runs it. Its figures are for docs/benchmarks.md; here only what must hold is asserted. */
 class DemoIT {
     @TempDir
     Path dir;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"broker", "controller"})
-    void aKilledNodesWorkIsServedAgainAndNothingOverlaps(String victim) {
-        Distribution.Result result = Distribution.run(
-                Duration.ofSeconds(150),
-                Map.of(),
-                "demo",
-                "--kill",
-                victim,
-                "--partitions",
-                "60",
-                "--dir",
-                dir.resolve("demo").toString(),
-                "-o",
-                "json");
-        assertThat(result.exitCode()).as(result.all()).isZero();
+    /** The README's command, word for word, in the source tree. */
+    @Test
+    @Tag("smoke")
+    @Timeout(150)
+    void aKilledNodesWorkIsServedAgainAndNothingOverlaps() throws Exception {
+        String line = Script.found("```sh two-commands\n(.*)", Files.readString(Path.of("../README.md")))
+                .get(0);
+
+        assertThat(Script.run(dir, "cd \"$DIST/../../..\"; export MUSTER_SKIP_BUILD=1\n" + line))
+                .contains("300 partitions", "is back and leads again", "overlaps: 0)")
+                .containsPattern("kill -9 of node \\d, which leads [1-9]")
+                .containsPattern("last partition served again +\\+ +[1-9]\\d* ms");
+    }
+
+    @Test
+    void aKilledControllersWorkIsServedAgainAndNothingOverlaps() {
+        Distribution.Result result = demo("--kill", "controller");
         assertThat(number(result.out(), "overlaps")).isZero();
         assertThat(number(result.out(), "lastServedMs")).isPositive();
         assertThat(number(result.out(), "rejoinedMs")).isPositive();
         assertThat(number(result.out(), "partitions")).isEqualTo(60);
-        assertThat(result.out()).contains("\"killedWasController\": " + victim.equals("controller"));
+        assertThat(result.out()).contains("\"killedWasController\": true");
     }
 
     @Test

@@ -67,8 +67,8 @@ final class DocSite {
     private String render(Path page, String up) throws IOException {
         return HtmlRenderer.builder()
                 .extensions(EXTENSIONS)
-                .attributeProviderFactory(context -> (node, tag, attributes) ->
-                        attributes.computeIfPresent("href", (name, link) -> relink(page, link, up)))
+                .attributeProviderFactory(context -> (node, tag, attributes) -> attributes.computeIfPresent(
+                        tag.equals("img") ? "src" : "href", (name, link) -> relink(page, link, up)))
                 .build()
                 .render(Parser.builder().extensions(EXTENSIONS).build().parse(Files.readString(root.resolve(page))));
     }

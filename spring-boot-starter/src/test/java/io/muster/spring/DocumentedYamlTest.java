@@ -1,0 +1,108 @@
+package io.muster.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.muster.Muster;
+import io.muster.agent.Ownership;
+import io.muster.agent.Workload;
+import io.muster.client.Answers;
+import io.muster.client.MusterAdmin;
+import io.muster.client.ResourceSpec;
+import io.muster.net.FreePorts;
+import io.muster.node.config.NodeConfigReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+
+/** The {@code application.yaml} of docs/embedding.md. Its addresses are validated, but never bound or dialed. */
+@Timeout(120)
+class DocumentedYamlTest {
+    @Test
+    void isValidAsWritten() throws IOException {
+        Map<String, String> keys = new HashMap<>(new Binder(ConfigurationPropertySources.from(load(documented())))
+                .bind("muster", Bindable.mapOf(String.class, String.class))
+                .get());
+        keys.remove("cluster-id"); // belongs to the starter
+
+        assertThat(NodeConfigReader.read(keys).nodeId()).isEqualTo(4);
+
+        keys.remove("security.mode");
+        assertThatThrownBy(() -> NodeConfigReader.read(keys)).hasMessageContaining("security.mode");
+    }
+
+    @Test
+    void joinsANewClusterAndCreatesWorkWithoutWaitingFirst(@TempDir Path dir) throws IOException {
+        FreePorts ports = new FreePorts(new Random());
+        String controller = "127.0.0.1:" + ports.next();
+        PropertySource<?> yaml = load(documented()
+                .replaceAll("listener: .*", "listener: 127.0.0.1:" + ports.next())
+                .replaceAll("servers: .*", "servers: " + controller));
+        Work work = new Work(new CompletableFuture<>());
+        try (Muster voter = Muster.builder()
+                .set("node.id", "1")
+                .set("process.roles", "controller")
+                .set("log.dir", dir.resolve("voter").toString())
+                .set("listener", controller)
+                .set("controller.quorum.voters", "1@127.0.0.1:" + ports.next())
+                .set("controller.quorum.bootstrap.servers", controller)
+                .formatIfBlank(String.valueOf(yaml.getProperty("muster.cluster-id")))
+                .join(work)) {
+            new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(MusterAutoConfiguration.class))
+                    .withInitializer(context ->
+                            context.getEnvironment().getPropertySources().addLast(yaml))
+                    .withPropertyValues("muster.log.dir=" + dir.resolve("broker"))
+                    .withBean(Workload.class, () -> work)
+                    .run(application -> {
+                        Answers.await(
+                                application.getBean(MusterAdmin.class).ensureResource("orders", ResourceSpec.of(1, 1)));
+                        assertThat(work.leader())
+                                .succeedsWithin(Duration.ofSeconds(30))
+                                .isEqualTo(4);
+                    });
+        }
+    }
+
+    private static String documented() throws IOException {
+        Matcher block = Pattern.compile("(?s)```yaml spring\n(.*?)```")
+                .matcher(Files.readString(Path.of("../docs/embedding.md")));
+        assertThat(block.find()).as("docs/embedding.md has the block").isTrue();
+        return block.group(1);
+    }
+
+    private static PropertySource<?> load(String yaml) throws IOException {
+        return new YamlPropertySourceLoader()
+                .load("application.yaml", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)))
+                .get(0);
+    }
+
+    private record Work(CompletableFuture<Integer> leader) implements Workload {
+        @Override
+        public void lead(Ownership ownership) {
+            leader.complete(ownership.nodeId());
+        }
+
+        @Override
+        public void release(Ownership ownership, Duration timeLeft) {}
+    }
+}
