@@ -484,12 +484,12 @@
   </build>
 
   <profiles>
-    <!-- The slow tier: exactly the tests that the default tier leaves out. -->
+    <!-- The slow tier: exactly the tests that the default tier leaves out. integration-tests/pom.xml runs the "serial" ones. -->
     <profile>
       <id>slow</id>
       <properties>
         <test.excluded>!slow</test.excluded>
-        <it.excluded>smoke</it.excluded>
+        <it.excluded>smoke | serial</it.excluded>
         <it.forks>2</it.forks>
         <consumers.skip>${skipTests}</consumers.skip>
         <!-- a class can have tests in both tiers; keep both reports -->

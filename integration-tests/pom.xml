@@ -11,6 +11,7 @@
   <description>What is promised: real processes from the distribution.</description>
 
   <properties>
+    <test.forks>2</test.forks>
     <!-- not published -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -85,4 +86,54 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>slow</id>
+      <build>
+        <plugins>
+          <!-- Hundreds of JVMs follow: have the launcher's class archive ready before the first. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>class-archive</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/../cli/target/muster-${project.version}/bin/muster</executable>
+                  <commandlineArgs>--version</commandlineArgs>
+                  <environmentVariables>
+                    <MUSTER_CDS>now</MUSTER_CDS>
+                  </environmentVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Tests that a second cluster on the machine would disturb run last, one at a time. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>serial</id>
+                <phase>post-integration-test</phase>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <forkCount>1</forkCount>
+                  <excludedGroups>!serial</excludedGroups>
+                  <reportNameSuffix>serial</reportNameSuffix>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

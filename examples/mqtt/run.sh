@@ -11,9 +11,9 @@ mkdir -p "$dir"
 touch "$dir/out"
 trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT
 
-PORTS=$((100 + RANDOM % 220)) # what the ports of this cluster begin with
+PORTS=$((100 + RANDOM % 30)) # what the ports of this cluster begin with
 while (exec 3<>"/dev/tcp/127.0.0.1/${PORTS}01") 2>/dev/null; do
-    PORTS=$((100 + RANDOM % 220))
+    PORTS=$((100 + RANDOM % 30))
 done
 export PORTS
 

@@ -8,9 +8,9 @@ mkdir -p "$dir"
 dir=$(cd "$dir" && pwd)
 trap 'kill -CONT $(jobs -p) 2>/dev/null || true; kill $(jobs -p) 2>/dev/null || true; wait' EXIT
 
-PORTS=$((100 + RANDOM % 220)) # what the ports of this cluster begin with
+PORTS=$((100 + RANDOM % 30)) # what the ports of this cluster begin with
 while (exec 3<>"/dev/tcp/127.0.0.1/${PORTS}01") 2>/dev/null; do
-    PORTS=$((100 + RANDOM % 220))
+    PORTS=$((100 + RANDOM % 30))
 done
 export PORTS
 url="jdbc:h2:tcp://127.0.0.1:${PORTS}30/./store"

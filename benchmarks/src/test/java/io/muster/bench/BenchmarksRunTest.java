@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.controller.decide.membership.RegisterBroker;
 import java.nio.file.Path;
 import java.util.Collection;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openjdk.jmh.annotations.Mode;
@@ -15,6 +16,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Each JMH benchmark runs once, in this JVM, with its smallest parameters: no figure, only proof that it works. */
+@Tag("slow")
 class BenchmarksRunTest {
     /** Fifteen methods; a benchmark of a million partitions sets up in a second or two. */
     private static final int FEWEST = 15;

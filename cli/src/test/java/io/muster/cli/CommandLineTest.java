@@ -20,6 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -198,6 +199,7 @@ class CommandLineTest {
     }
 
     @Test
+    @Tag("slow")
     void aStaleHintIsNotFollowedForEver() {
         follower.controller = "127.0.0.1:1";
         Outcome outcome = at(follower.address(), "brokers", "list", "--timeout", "5s");
@@ -334,6 +336,7 @@ class CommandLineTest {
     }
 
     @Test
+    @Tag("slow")
     void aControllerThatDoesNotAnswerIsExitFive() {
         controller.silent = true;
         Outcome outcome = at(controller.address(), "brokers", "list", "--timeout", "5s");
@@ -343,6 +346,7 @@ class CommandLineTest {
     }
 
     @Test
+    @Tag("slow")
     void aSlowNodeIsWaitedForUntilTheTimeout() {
         controller.describeAfterMs = 2_500;
         Outcome outcome = at(controller.address(), "brokers", "list", "--timeout", "60s");
@@ -360,6 +364,7 @@ class CommandLineTest {
     }
 
     @Test
+    @Tag("slow")
     void aChangeThatWasNotAnsweredMayHaveBeenDone() {
         controller.silent = true;
         controller.appliedOffset = 71;
@@ -389,6 +394,7 @@ class CommandLineTest {
     }
 
     @Test
+    @Tag("slow")
     void aChangeThatWasNeverSentOrOnlyTriedIsNotInDoubt() throws IOException {
         assertThat(at(closedPort(), "partitions", "move", "a/7", "--to", "2").code())
                 .isEqualTo(ExitCodes.CANNOT_CONNECT);
@@ -399,6 +405,7 @@ class CommandLineTest {
     }
 
     @Test
+    @Tag("slow")
     void noControllerIsExitFour() {
         controller.controllerId = -1;
         Outcome outcome = at(controller.address(), "brokers", "list", "--timeout", "5s");

@@ -147,13 +147,14 @@ class ShippedAlertsTest {
 
     @Test
     void everyCommandAndConfigKeyThatAPageNamesExists() throws IOException {
+        CommandLine root = new MusterCommand().commandLine();
         Set<String> keys = ConfigKeys.all().stream().map(ConfigKey::name).collect(Collectors.toSet());
         for (Map.Entry<String, String> page : pages().entrySet()) {
             for (String key : found("`((?:broker|quorum|controller|replacement)\\.[a-z.]+)`", page.getValue())) {
                 assertThat(keys).as(page.getKey()).contains(key);
             }
             for (String line : found("`muster ([^`]+)`", page.getValue())) {
-                assertThat(isCommand(line))
+                assertThat(isCommand(root, line))
                         .as(page.getKey() + ": muster " + line)
                         .isTrue();
             }
@@ -161,8 +162,8 @@ class ShippedAlertsTest {
     }
 
     /** True if the words up to the first argument lead to a command that does something. */
-    private static boolean isCommand(String line) {
-        CommandLine at = new MusterCommand().commandLine();
+    private static boolean isCommand(CommandLine root, String line) {
+        CommandLine at = root;
         for (String word : line.split(" ", -1)) {
             CommandLine next = at.getSubcommands().get(word);
             if (next == null) {

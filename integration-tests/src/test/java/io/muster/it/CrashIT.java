@@ -11,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,28 +23,48 @@ class CrashIT {
     @TempDir
     Path dir;
 
+    /** For the scenarios that lose one of three nodes once. Together they stay below the number of losses that counts as flapping. */
+    private static ProcessCluster shared;
+
+    @BeforeAll
+    static void startSharedCluster(@TempDir Path sharedDir) {
+        shared = ProcessCluster.start(sharedDir, 3, 0);
+        shared.create("orders", PARTITIONS, 2);
+    }
+
+    @AfterAll
+    static void stopSharedCluster() {
+        shared.close();
+    }
+
+    /** Restarts what an earlier scenario left stopped, and waits until every node leads. */
+    private static ProcessCluster healthyCluster() {
+        shared.nodes().stream().filter(node -> !node.isAlive()).forEach(NodeProcess::start);
+        shared.awaitUnfenced(1, 2, 3);
+        IntStream.of(1, 2, 3).forEach(shared::awaitLeads);
+        shared.awaitAllLedBy(1, 2, 3);
+        return shared;
+    }
+
     @Test
     void killedBrokerIsFencedAndItsWorkMovesAndItComesBack() {
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 0)) {
-            cluster.create("orders", PARTITIONS, 2);
-            cluster.awaitAllLedBy(1, 2, 3);
-            Map<String, Long> epochs = epochs(cluster.partitions());
-            int victim = otherThan(cluster.controllerId());
-            cluster.awaitLeads(victim);
+        ProcessCluster cluster = healthyCluster();
+        Map<String, Long> epochs = epochs(cluster.partitions());
+        int victim = otherThan(cluster.controllerId());
+        cluster.awaitLeads(victim);
 
-            cluster.node(victim).kill();
+        cluster.node(victim).kill();
 
-            cluster.awaitAllLedBy(without(victim));
-            cluster.awaitState(BrokerState.FENCED, victim);
-            assertThat(cluster.broker(victim).getReason()).isNotEmpty();
-            assertEpochsRose(epochs, cluster.partitions());
-            long oldEpoch = cluster.broker(victim).getBrokerEpoch();
+        cluster.awaitAllLedBy(without(victim));
+        cluster.awaitState(BrokerState.FENCED, victim);
+        assertThat(cluster.broker(victim).getReason()).isNotEmpty();
+        assertEpochsRose(epochs, cluster.partitions());
+        long oldEpoch = cluster.broker(victim).getBrokerEpoch();
 
-            cluster.node(victim).start();
-            cluster.awaitUnfenced(victim);
-            cluster.awaitLeads(victim);
-            assertThat(cluster.broker(victim).getBrokerEpoch()).isGreaterThan(oldEpoch);
-        }
+        cluster.node(victim).start();
+        cluster.awaitUnfenced(victim);
+        cluster.awaitLeads(victim);
+        assertThat(cluster.broker(victim).getBrokerEpoch()).isGreaterThan(oldEpoch);
     }
 
     /** A cluster that waited for this session would not be done in time: the old process is proved dead before the new one asks. */
@@ -69,22 +91,19 @@ class CrashIT {
 
     @Test
     void killedControllerIsReplacedAndItsWorkMoves() {
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 0)) {
-            cluster.create("orders", PARTITIONS, 2);
-            cluster.awaitAllLedBy(1, 2, 3);
-            int victim = cluster.controllerId();
-            long term = cluster.quorum().getLeaderEpoch();
+        ProcessCluster cluster = healthyCluster();
+        int victim = cluster.controllerId();
+        long term = cluster.quorum().getLeaderEpoch();
 
-            cluster.node(victim).kill();
+        cluster.node(victim).kill();
 
-            cluster.awaitAllLedBy(without(victim));
-            assertThat(cluster.quorum().getLeaderEpoch()).isGreaterThan(term);
-            assertThat(cluster.controllerId()).isNotEqualTo(victim);
+        cluster.awaitAllLedBy(without(victim));
+        assertThat(cluster.quorum().getLeaderEpoch()).isGreaterThan(term);
+        assertThat(cluster.controllerId()).isNotEqualTo(victim);
 
-            cluster.node(victim).start();
-            cluster.awaitUnfenced(1, 2, 3);
-            cluster.awaitLeads(victim);
-        }
+        cluster.node(victim).start();
+        cluster.awaitUnfenced(1, 2, 3);
+        cluster.awaitLeads(victim);
     }
 
     @Test
@@ -120,20 +139,17 @@ class CrashIT {
 
     @Test
     void pausedControllerIsDeposedAndFollowsWhenItWakes() {
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 0)) {
-            cluster.create("orders", PARTITIONS, 2);
-            cluster.awaitAllLedBy(1, 2, 3);
-            int victim = cluster.controllerId();
+        ProcessCluster cluster = healthyCluster();
+        int victim = cluster.controllerId();
 
-            cluster.node(victim).pause();
-            try {
-                cluster.awaitAllLedByAsking(without(victim));
-            } finally {
-                cluster.node(victim).resume();
-            }
-            cluster.awaitUnfenced(1, 2, 3);
-            cluster.awaitLeads(victim);
+        cluster.node(victim).pause();
+        try {
+            cluster.awaitAllLedByAsking(without(victim));
+        } finally {
+            cluster.node(victim).resume();
         }
+        cluster.awaitUnfenced(1, 2, 3);
+        cluster.awaitLeads(victim);
     }
 
     @Test
@@ -159,17 +175,14 @@ class CrashIT {
 
     @Test
     void gracefulStopHandsOverEverything() {
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 0)) {
-            cluster.create("orders", PARTITIONS, 2);
-            cluster.awaitAllLedBy(1, 2, 3);
-            int victim = otherThan(cluster.controllerId());
+        ProcessCluster cluster = healthyCluster();
+        int victim = otherThan(cluster.controllerId());
 
-            assertThat(cluster.node(victim).stop()).isIn(0, 143);
+        assertThat(cluster.node(victim).stop()).isIn(0, 143);
 
-            cluster.awaitAllLedBy(without(victim));
-            BrokerInfo gone = cluster.broker(victim);
-            assertThat(gone.getState()).isEqualTo(BrokerState.FENCED);
-        }
+        cluster.awaitAllLedBy(without(victim));
+        BrokerInfo gone = cluster.broker(victim);
+        assertThat(gone.getState()).isEqualTo(BrokerState.FENCED);
     }
 
     private static int otherThan(int id) {

@@ -55,6 +55,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag("serial")
     void aRollingRestartOfAllNodesLeavesNoPartitionUnservedForLong() {
         Distribution.Result result = demo("--fault", "restart");
         assertThat(number(result.out(), "overlaps")).isZero();

@@ -20,8 +20,8 @@ class HowToIT {
     @TempDir
     Path dir;
 
-    /** Below the range of {@code PortBlock}, from which the tests in other JVMs take their ports. */
-    private final int thousands = ThreadLocalRandom.current().nextInt(10, 15);
+    /** Between the ports of the examples and those of {@code PortBlock}, which parallel tests use. */
+    private final int thousands = ThreadLocalRandom.current().nextInt(13, 15);
 
     @Test
     void everyCommandOfEveryPageWorks() throws Exception {

@@ -13,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * lease. The lease is long, so that a slow machine does not outlast it.
  */
 @Timeout(180)
+@Tag("slow")
 class CloseWhileGuardedTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     /** Long, and short of the session timeout by more than the margin. */

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The followers of a dead leader elect the next one in one election. The election timeout is so long that a second election
  * would be noticed.
  */
+@Tag("slow")
 class LostLeaderTest {
     @TempDir
     private Path dir;

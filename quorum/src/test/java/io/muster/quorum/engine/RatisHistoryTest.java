@@ -11,9 +11,11 @@ import io.muster.quorum.files.RaftFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class RatisHistoryTest {
     @TempDir
     private Path dir;

@@ -8,10 +8,12 @@ import io.muster.quorum.engine.QuorumHarness;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With an election timeout of 8 s Ratis sends heartbeats every few seconds: far longer than this test waits. */
+@Tag("slow")
 class CommitTellerTest {
     @TempDir
     Path dir;

@@ -9,10 +9,12 @@ import io.muster.agent.Workload;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Tag("slow")
 class TestClusterTest {
     /** What the members were told, in order. */
     private final List<String> calls = new CopyOnWriteArrayList<>();

@@ -16,10 +16,13 @@ import io.muster.testkit.sim.nemesis.Nemesis;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimCluster;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever happened to a cluster, its past can be replayed, and with the settings that were in force nothing differs. */
+@Tag("slow")
+@Tag("compute")
 class HindsightSimulationTest {
     private static final long SECOND = 1_000_000_000;
 
