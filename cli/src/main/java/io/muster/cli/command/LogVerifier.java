@@ -40,6 +40,7 @@ final class LogVerifier implements Consumer<Item> {
     private long entries;
     private long barriers;
     private boolean unfinished;
+    private boolean predatesClusterClock;
     private @Nullable InvariantBroken broken;
     private long brokenAtIndex = -1;
     private long brokenAtOffset = -1;
@@ -91,6 +92,7 @@ final class LogVerifier implements Consumer<Item> {
         entries++;
         barriers += entry.getBarrierId() != 0 ? 1 : 0;
         terms.add(term);
+        predatesClusterClock |= entry.getBatchesList().stream().anyMatch(batch -> batch.getClockMs() == 0);
         long before = invariants.image().nextOffset();
         judge(index, () -> invariants.committed(term, entry));
         MetadataImage image = invariants.image();
@@ -104,10 +106,18 @@ final class LogVerifier implements Consumer<Item> {
                     index,
                     () -> invariants.judge(
                             2,
-                            ImageHash.of(snapshot) == ImageHash.of(invariants.image()),
+                            hash(snapshot) == hash(invariants.image()),
                             "the snapshot of index " + index + " differs from the replayed log at offset "
                                     + invariants.image().nextOffset()));
         }
+    }
+
+    /**
+     * Versions without the cluster clock stored no absences in snapshots. Loading estimates them and later snapshots inherit the
+     * estimate, while a replay computes them exactly.
+     */
+    private long hash(MetadataImage image) {
+        return predatesClusterClock ? ImageHash.withoutAbsences(image) : ImageHash.of(image);
     }
 
     /** Checks that the final image survives being written as a snapshot and read back. */
