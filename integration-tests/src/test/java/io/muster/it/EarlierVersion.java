@@ -1,80 +1,99 @@
 package io.muster.it;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
- * The last version of an older format level, built from this repository's own history: the commit before the one that raised {@code
- * LogCodec.NEWEST_LEVEL}. Stateless.
+ * The last version of the previous format level, built from this repository's history. The result is cached by commit in {@code
+ * $XDG_CACHE_HOME/muster-build}, by default below {@code ~/.cache}, so it survives a clean build. Stateless.
  */
 final class EarlierVersion {
+    /** The last commit whose newest format level is 1. */
+    static final String COMMIT = "1d792c49e653510c1bb6a87b0dd56c261c085917";
+
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final String LEVEL = "metadata-log/src/main/java/io/muster/metadata/record/LogCodec.java";
     private static final int GIT_SECONDS = 60;
     private static final int BUILD_SECONDS = 1_200;
 
     private EarlierVersion() {}
 
-    /** Its distribution; empty if the history is not there, as in a shallow clone. */
+    /** Its distribution; empty if it is neither cached nor in the history, as in a shallow clone or a source archive. */
     static Optional<Path> distribution() throws IOException, InterruptedException {
-        Path log = Files.createDirectories(Path.of("target", "earlier")).toAbsolutePath();
-        Path list = log.resolve("commits");
-        boolean hasHistory = run(
-                GIT_SECONDS,
-                list,
-                ROOT,
-                List.of("git", "log", "-1", "--format=%P", "-G", "NEWEST_LEVEL = [0-9]", "--", LEVEL));
-        String parents = hasHistory ? Files.readString(list).strip() : "";
-        if (parents.isEmpty()) {
-            return Optional.empty();
-        }
-        Path home = log.resolve(parents.split(" ")[0]);
-        if (!Files.isDirectory(home)) {
-            Path source = Files.createTempDirectory(log, "source");
-            build(home.getFileName().toString(), source);
-            try (var made = Files.newDirectoryStream(source.resolve("cli/target"), "muster-*")) {
-                for (Path entry : made) {
-                    if (Files.isExecutable(entry.resolve("bin/muster"))) {
-                        Files.move(entry, home);
-                    }
+        Path cache = cache();
+        Path home = cache.resolve(COMMIT);
+        // Parallel test JVMs and other checkouts share the cache.
+        try (FileChannel lock =
+                        FileChannel.open(cache.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                FileLock unused = lock.lock()) {
+            if (!Files.isDirectory(home)) {
+                Path log = cache.resolve("build.log");
+                if (!Files.exists(ROOT.resolve(".git"))
+                        || !run(GIT_SECONDS, log, ROOT, List.of("git", "cat-file", "-e", COMMIT))) {
+                    return Optional.empty();
+                }
+                Path source = Files.createTempDirectory(cache, "source");
+                try {
+                    Files.move(build(source, log), home);
+                } finally {
+                    FileTree.delete(source);
                 }
             }
-            FileTree.delete(source); // the guards of this build read all sources below its root
         }
         return Optional.of(home);
     }
 
-    private static void build(String commit, Path source) throws IOException, InterruptedException {
+    private static Path cache() throws IOException {
+        String given = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
+        Path base = given.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(given);
+        try {
+            return Files.createDirectories(base.resolve("muster-build")).toAbsolutePath();
+        } catch (IOException noWritableHome) {
+            return Files.createDirectories(Path.of("target", "earlier")).toAbsolutePath();
+        }
+    }
+
+    /** Builds only the distribution's directory, and returns it. The commit's checks ran when it was new. */
+    private static Path build(Path source, Path log) throws IOException, InterruptedException {
         Path archive = source.resolve("source.tar");
-        Path log = source.resolveSibling("build.log");
-        require(run(GIT_SECONDS, archive, ROOT, List.of("git", "archive", "--format=tar", commit)), archive);
+        require(run(GIT_SECONDS, log, ROOT, List.of("git", "archive", "-o", archive.toString(), COMMIT)), log);
         require(run(GIT_SECONDS, log, source, List.of("tar", "-xf", archive.toString())), log);
-        // Its static analysis was done when it was new, and takes most of the time of a build.
-        Path pom = source.resolve("pom.xml");
-        Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne.*</arg>", ""));
-        require(
-                run(
-                        BUILD_SECONDS,
-                        log,
-                        source,
-                        List.of(
-                                "mvn",
-                                "-B",
-                                "-ntp",
-                                "package",
-                                "-pl",
-                                "cli",
-                                "-am",
-                                "-Dmaven.test.skip=true",
-                                "-Denforcer.skip=true",
-                                "-Dmaven.javadoc.skip=true",
-                                "-Dspotless.check.skip=true")),
-                log);
+        replace(source.resolve("pom.xml"), "<arg>-Xplugin:ErrorProne.*</arg>", "<arg>-proc:none</arg>");
+        replace(source.resolve("cli/pom.xml"), "<descriptor>src/assembly/archive.xml</descriptor>", "");
+        Files.writeString(source.resolve(".mvn/jvm.config"), "-Xmx1g\n-XX:TieredStopAtLevel=1\n");
+        List<String> maven = List.of(
+                "mvn",
+                "-B",
+                "-ntp",
+                "package",
+                "-pl",
+                "cli",
+                "-am",
+                "-Dmaven.test.skip",
+                "-Denforcer.skip",
+                "-Dmaven.javadoc.skip",
+                "-Dmaven.source.skip",
+                "-Dinside.jar.phase=none",
+                "-Dlicense.skipAddThirdParty",
+                "-Dspotless.check.skip");
+        require(run(BUILD_SECONDS, log, source, maven), log);
+        try (Stream<Path> built = Files.list(source.resolve("cli/target"))) {
+            return built.filter(entry -> Files.isExecutable(entry.resolve("bin/muster")))
+                    .findFirst()
+                    .orElseThrow(() -> new AssertionError("the build made no distribution; see " + log));
+        }
+    }
+
+    private static void replace(Path file, String regex, String replacement) throws IOException {
+        Files.writeString(file, Files.readString(file).replaceAll(regex, replacement));
     }
 
     private static void require(boolean isDone, Path log) throws IOException {
@@ -91,7 +110,7 @@ final class EarlierVersion {
         Process process = new ProcessBuilder(command)
                 .directory(in.toFile())
                 .redirectOutput(out.toFile())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .redirectErrorStream(true)
                 .start();
         if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A live cluster is upgraded node by node, taken back to the earlier version, and upgraded for good. */
+/** A live cluster of {@link EarlierVersion#COMMIT} is upgraded node by node, rolled back, and upgraded for good. */
 class UpgradeIT {
     private static final Path NEW = Distribution.home();
 
@@ -29,7 +29,8 @@ class UpgradeIT {
     void aClusterGoesForthAndBackUntilItsLevelIsFinal() throws Exception {
         Optional<Path> earlier = EarlierVersion.distribution();
         Skip.unless(
-                earlier.isPresent(), "the repository has no history, so there is no earlier version to upgrade from");
+                earlier.isPresent(),
+                "the repository has no history with commit " + EarlierVersion.COMMIT + " to upgrade from");
         Path old = earlier.orElseThrow();
         try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 1, List.of(), Map.of())) {
             cluster.setPatience(Duration.ofSeconds(90));
