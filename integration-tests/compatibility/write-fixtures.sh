@@ -1,0 +1,117 @@
+#!/usr/bin/env bash
+# Writes the fixtures of one format level with a distribution whose newest level it is. See docs/compatibility.md.
+# Usage: write-fixtures.sh DISTRIBUTION LEVEL     Needs the loopback ports 14700 to 14704.
+set -euo pipefail
+
+die() {
+    echo "write-fixtures: $1" >&2
+    exit 1
+}
+
+[[ $# == 2 && -x $1/bin/muster && $2 =~ ^[1-9][0-9]*$ ]] || die "usage: $0 DISTRIBUTION LEVEL"
+muster=$(cd "$1" && pwd)/bin/muster
+level=$2
+target=$(cd "$(dirname "$0")" && pwd)/fixtures/level-$level
+[[ ! -e $target ]] || die "$target exists. Released fixtures are never rewritten; add a format level."
+
+work=$(cd "$(mktemp -d)" && pwd -P)
+trap 'kill -9 $(jobs -p) 2>/dev/null || true; echo "write-fixtures: failed; the logs are in $work" >&2' EXIT
+cd "$work"
+mkdir -p out/answers
+# The log records the user of each change.
+export MUSTER_OPTS="-XX:TieredStopAtLevel=1 -Duser.name=operator" MUSTER_CDS=off XDG_CONFIG_HOME=$work/out
+bootstrap=127.0.0.1:14701
+pids=()
+
+admin() { "$muster" "$@" --bootstrap $bootstrap; }
+anonymize() { sed "s#$work#/srv/muster#g"; }
+unfenced() { [[ $(admin brokers list -o json | grep -c '"state": "UNFENCED"') == "$1" ]]; }
+has_new_snapshot() { [[ -n $(find node-1 -name 'snapshot.*[0-9]' -newer changed) ]]; }
+
+await() {
+    local deadline=$((SECONDS + 90))
+    until "$@"; do
+        ((SECONDS < deadline)) || die "timed out waiting for: $*"
+        sleep 0.5
+    done
+}
+
+start() { # ID [KEY=VALUE...]
+    printf '%s\n' "node.id=$1" "log.dir=$work/node-$1" "listener=127.0.0.1:1470$1" shutdown.timeout.ms=1000 \
+        broker.heartbeat.interval.ms=200 "controller.quorum.bootstrap.servers=$bootstrap" "${@:2}" >"$1.properties"
+    "$muster" storage format -c "$1.properties" --cluster-id 6d757374-6572-4000-8000-000000000001 -o json |
+        anonymize >"identity-$1.json"
+    "$muster" node -c "$1.properties" >"$1.log" 2>&1 &
+    pids[$1]=$!
+}
+
+start_broker() {
+    start "$1" process.roles=broker "broker.rack=rack-$1" broker.tags=disk=ssd "broker.endpoints=http=app-$1.invalid:80"
+}
+
+stop() {
+    kill "${pids[$1]}"
+    wait "${pids[$1]}"
+}
+
+start 1 process.roles=controller quorum.listener=127.0.0.1:14700 controller.quorum.voters=1@127.0.0.1:14700 \
+    snapshot.interval.batches=100
+start_broker 2
+start_broker 3
+await unfenced 2
+
+# These changes are in both the log and a snapshot.
+admin resources create orders --partitions 4 --replicas 2 --request-id create-orders -o json >out/create-orders.json
+admin resources create deleted --partitions 2 --replicas 1
+admin resources create ledger --partitions 2 --replicas 2 --state durable --ownership fenced --tags disk=ssd
+admin resources delete deleted
+admin brokers lift-hold --for 1h
+answers=("brokers list" "resources list" "partitions list")
+if ((level >= 2)); then
+    admin balance pause --for 1h
+    start_broker 4
+    await unfenced 3
+    admin brokers cordon 4
+    stop 4
+    admin brokers remove 4 --reason retired
+    admin brokers free-id 4
+    admin resources alter orders --partitions 5
+    admin resources alter orders --property owner=shop --weight 200 --replacement-delay 1h
+    admin partitions reassign orders/0 --replicas 3,2
+    admin brokers set 3 --capacity 150
+    admin settings set moves.per.broker.max=7 --reason tuning
+    admin access revoke operator/former --reason left
+    answers+=("operations list" "access list" "settings describe moves.per.broker.max")
+fi
+touch changed
+await has_new_snapshot
+
+# These follow the snapshot. Without brokers the state no longer changes, so the answers describe the files exactly.
+admin resources create late --partitions 1 --replicas 1
+stop 3
+stop 2
+await unfenced 0
+for answer in "${answers[@]}"; do
+    # shellcheck disable=SC2086 # one word for each argument
+    admin $answer -o json >"out/answers/${answer// /_}.json"
+done
+if ((level >= 2)); then
+    admin backup create out/cluster.backup
+    admin resources alter orders --property owner=billing --dry-run -o json >out/plan.json
+    "$muster" cert ca --dir tls
+    "$muster" cert user admin --ca tls --dir tls
+    "$muster" context set staging --bootstrap staging.invalid:9090
+    "$muster" context set production --bootstrap one.invalid:9090,two.invalid:9090 --config tls/*admin.properties
+    "$muster" context use production
+    anonymize <out/muster/contexts.properties >contexts
+    mv contexts out/muster/contexts.properties
+fi
+kill -9 "${pids[1]}" # no final snapshot: the next start must replay the log
+wait "${pids[1]}" || true
+"$muster" log dump -c 1.properties --all -o json | anonymize >log-dump.json
+
+# An archive keeps empty directories and compresses the preallocated log segment.
+jar --create --no-manifest --file out/nodes.zip node-[123] identity-[123].json log-dump.json
+mv out "$target"
+trap - EXIT
+rm -r "$work"

@@ -1,0 +1,90 @@
+package io.muster.it.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The files that {@code write-fixtures.sh} wrote with the release of one format level. */
+record Fixture(int level) {
+    /** Fields that describe the answering process or the time of the answer, not stored data. */
+    private static final Set<String> TRANSIENT = Set.of("file", "directory", "lastContactMs", "leaseLeftMs");
+
+    Path file(String name) {
+        Path file = Baseline.HOME.resolve("fixtures/level-" + level).resolve(name);
+        assertThat(file)
+                .as("Each format level needs fixtures; see docs/compatibility.md")
+                .exists();
+        return file;
+    }
+
+    void unpack(Path dir) throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(file("nodes.zip"));
+                Stream<Path> entries = Files.walk(zip.getPath("/"))) {
+            for (Path entry : entries.skip(1).toList()) {
+                Files.copy(entry, dir.resolve(entry.toString().substring(1)));
+            }
+        }
+    }
+
+    /** Repeats each command whose answer the release recorded, and returns the differences. */
+    List<String> differences(Nodes nodes) throws IOException {
+        List<String> found = new ArrayList<>();
+        try (Stream<Path> files = Files.list(file("answers"))) {
+            for (Path answer : files.sorted().toList()) {
+                String command =
+                        answer.getFileName().toString().replace(".json", "").replace('_', ' ');
+                found.addAll(differences(answer, nodes.ask(command)));
+            }
+        }
+        return found;
+    }
+
+    /** Each recorded value that the current JSON lacks or changes. New fields are allowed. */
+    List<String> differences(Path recorded, String current) throws IOException {
+        List<String> found = new ArrayList<>();
+        compare("", JsonParser.parseString(Files.readString(recorded)), JsonParser.parseString(current), found);
+        return found;
+    }
+
+    private void compare(String path, JsonElement recorded, JsonElement current, List<String> found) {
+        if (recorded instanceof JsonObject before && current instanceof JsonObject now) {
+            before.asMap().forEach((name, value) -> {
+                if (!now.has(name)) {
+                    found.add(path + "." + name + " is missing");
+                } else if (!TRANSIENT.contains(name)) {
+                    compare(path + "." + name, value, now.get(name), found);
+                }
+            });
+        } else if (recorded instanceof JsonArray before
+                && current instanceof JsonArray now
+                && before.size() == now.size()) {
+            for (int i = 0; i < before.size(); i++) {
+                compare(path + "[" + i + "]", before.get(i), now.get(i), found);
+            }
+        } else if (!matches(path, recorded, current)) {
+            found.add(path + " was " + recorded + ", is " + current);
+        }
+    }
+
+    private boolean matches(String path, JsonElement recorded, JsonElement current) {
+        if (path.equals(".offset")) { // a new controller appends to the log
+            return current.getAsLong() >= recorded.getAsLong();
+        }
+        if (level == 1 && path.endsWith(".phase")) { // lower case in that release; see docs/upgrading.md
+            return recorded.getAsString().replace(' ', '_').equalsIgnoreCase(current.getAsString());
+        }
+        return recorded.equals(current);
+    }
+}

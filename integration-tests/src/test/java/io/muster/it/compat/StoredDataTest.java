@@ -1,0 +1,178 @@
+package io.muster.it.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.muster.Muster;
+import io.muster.agent.Ownership;
+import io.muster.agent.Workload;
+import io.muster.cli.cluster.Contexts;
+import io.muster.metadata.record.LogCodec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Opens copies of the files that each release wrote. The expected content is that release's own output. */
+class StoredDataTest {
+    @TempDir
+    Path dir;
+
+    static Stream<Fixture> levels() {
+        return IntStream.rangeClosed(1, LogCodec.NEWEST_LEVEL).mapToObj(Fixture::new);
+    }
+
+    /** Level 1 had no backups, plans or contexts. */
+    static Stream<Fixture> levelsFromTwo() {
+        return levels().skip(1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("levels")
+    void theLogAndTheSnapshotsHaveTheRecordedContent(Fixture fixture) throws IOException {
+        fixture.unpack(dir);
+        Path voter = voter(new Nodes(dir));
+
+        assertThat(fixture.differences(dir.resolve("log-dump.json"), Cli.ok("log dump --all -o json -c", voter)))
+                .isEmpty();
+        JsonObject verified = parse(Cli.ok("log verify -o json -c", voter));
+        assertThat(verified.get("firstOffset").getAsLong()).isZero();
+        assertThat(verified.get("snapshotsCompared").getAsInt()).isPositive();
+    }
+
+    @ParameterizedTest
+    @MethodSource("levels")
+    void theVoterAndTheBrokersResumeFromTheirDirectories(Fixture fixture) throws Exception {
+        fixture.unpack(dir);
+        try (Nodes nodes = new Nodes(dir)) {
+            nodes.start(voter(nodes));
+
+            assertThat(fixture.differences(nodes)).isEmpty();
+            assertThat(parse(nodes.ask("features describe")).get("formatLevel").getAsInt())
+                    .isEqualTo(fixture.level());
+            String retried =
+                    nodes.ask("resources create orders --partitions 4 --replicas 2 --request-id create-orders");
+            assertThat(fixture.differences(fixture.file("create-orders.json"), retried))
+                    .isEmpty();
+
+            assertBrokersLeadEverything(fixture, nodes);
+            for (int id = 1; id <= 3; id++) {
+                String identity = Cli.ok("storage info -o json -c", dir.resolve(id + ".properties"));
+                assertThat(fixture.differences(dir.resolve("identity-" + id + ".json"), identity))
+                        .isEmpty();
+            }
+            nodes.ask("features finalize");
+            assertThat(parse(nodes.ask("features describe")).get("formatLevel").getAsInt())
+                    .isEqualTo(LogCodec.NEWEST_LEVEL);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("levelsFromTwo")
+    void theBackupIsRestored(Fixture fixture) throws IOException {
+        try (Nodes nodes = new Nodes(dir)) {
+            Path voter = voter(nodes);
+            Cli.ok("storage restore --new-cluster-id -c", voter, "--from", fixture.file("cluster.backup"));
+            nodes.start(voter);
+            nodes.ask("resources resume ledger"); // a restore pauses durable resources
+
+            assertThat(fixture.differences(nodes)).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("levelsFromTwo")
+    void theSavedPlanIsApplied(Fixture fixture) throws IOException {
+        fixture.unpack(dir);
+        try (Nodes nodes = new Nodes(dir)) {
+            nodes.start(voter(nodes));
+
+            nodes.ask("plan apply", fixture.file("plan.json"));
+
+            // This also shows that the comparison notices changed content.
+            assertThat(fixture.differences(nodes))
+                    .containsExactly(".resources[2].properties.owner was \"shop\", is \"billing\"");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("levelsFromTwo")
+    void theContextsAreRead(Fixture fixture) {
+        Contexts contexts =
+                new Contexts(Map.of("XDG_CONFIG_HOME", fixture.file("").toString()));
+
+        assertThat(contexts.names()).containsExactly("production", "staging");
+        assertThat(contexts.current()).contains("production");
+        assertThat(contexts.get("staging")).isEqualTo(new Contexts.Target("staging.invalid:9090", null));
+        assertThat(contexts.get("production"))
+                .isEqualTo(new Contexts.Target(
+                        "one.invalid:9090,two.invalid:9090", Path.of("/srv/muster/tls/operator-admin.properties")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {a: [{b: 2}]}         | .a[0].b was 1, is 2
+            {a: [{c: 1}]}         | .a[0].b is missing
+            {a: []}               | .a was
+            {a: [{b: 1}, {b: 1}]} | .a was
+            """)
+    void plantedMisreadingsAreFound(String misread, String finding) throws IOException {
+        Path recorded = Files.writeString(dir.resolve("answer.json"), "{a: [{b: 1}]}");
+
+        assertThat(new Fixture(1).differences(recorded, misread))
+                .singleElement()
+                .asString()
+                .startsWith(finding);
+    }
+
+    /** Without proof of death, the controller has no reason to connect to the ports that the fixture's brokers had. */
+    private static Path voter(Nodes nodes) throws IOException {
+        return nodes.configure(1, "controller", "broker.proof.of.death.enabled=false");
+    }
+
+    private static void assertBrokersLeadEverything(Fixture fixture, Nodes nodes) throws Exception {
+        Map<String, Long> epochs = new ConcurrentHashMap<>();
+        Workload workload = new Workload() {
+            @Override
+            public void lead(Ownership ownership) {
+                epochs.merge(ownership.partition().toString(), ownership.epoch(), Math::min);
+            }
+
+            @Override
+            public void release(Ownership ownership, Duration timeLeft) {}
+        };
+        List<Muster> brokers = new ArrayList<>();
+        for (int id = 2; id <= 3; id++) {
+            brokers.add(nodes.start(
+                    nodes.configure(id, "broker", "broker.rack=rack-" + id, "broker.tags=disk=ssd"), workload));
+        }
+        for (Muster broker : brokers) {
+            assertThat(broker.awaitUnfenced(Nodes.TIMEOUT))
+                    .as("broker %d is unfenced", broker.nodeId())
+                    .isTrue();
+        }
+        JsonObject recorded = parse(Files.readString(fixture.file("answers/partitions_list.json")));
+        await().atMost(Nodes.TIMEOUT)
+                .untilAsserted(() -> assertThat(epochs)
+                        .hasSize(recorded.getAsJsonArray("partitions").size()));
+        assertThat(epochs.values())
+                .as("fencing tokens keep rising")
+                .allMatch(epoch -> epoch >= recorded.get("offset").getAsLong());
+    }
+
+    private static JsonObject parse(String json) {
+        return JsonParser.parseString(json).getAsJsonObject();
+    }
+}
