@@ -229,8 +229,11 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAnyPackage("io.muster.controller..", "io.muster.agent.."));
 
     @ArchTest
-    static final ArchRule PACKAGES_HAVE_NO_CYCLES =
-            slices().assignedFrom(EACH_PACKAGE).should().beFreeOfCycles();
+    static final ArchRule PACKAGES_HAVE_NO_CYCLES = slices().assignedFrom(EACH_PACKAGE)
+            .should()
+            .beFreeOfCycles()
+            // A type implements its deprecated former name.
+            .ignoreDependency("io.muster.exit.NodeExit", "io.muster.node.NodeExit");
 
     private static DescribedPredicate<JavaClass> notSerializable() {
         return DescribedPredicate.not(DescribedPredicate.describe(

@@ -53,7 +53,7 @@ class DependencyPictureTest {
                     .computeIfAbsent(user.getPackageName(), p -> new TreeSet<>());
             user.getDirectDependenciesFromSelf().forEach(dependency -> {
                 JavaClass used = dependency.getTargetClass().getBaseComponentType();
-                if (!isOurs(used)) {
+                if (!isOurs(used) || PublicApi.FORMER_NAMES.stream().anyMatch(used::isEquivalentTo)) {
                     return;
                 }
                 if (!moduleOf(used).equals(module)) {
