@@ -3,6 +3,7 @@ package io.muster.controller.duties;
 import io.muster.controller.decide.cluster.BeginGeneration;
 import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.cluster.RecordTiming;
+import io.muster.controller.decide.membership.MigrateOperatorFences;
 import io.muster.controller.liveness.FailureDetector;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
@@ -70,6 +71,13 @@ public final class Duties {
                     nowNs,
                     written -> {},
                     error -> Errors.tell(LOG, error, "Could not note in the history that the quorum was recovered"));
+        }
+        if (MigrateOperatorFences.isNeeded(image)) {
+            commands.urgent(
+                    new MigrateOperatorFences(),
+                    nowNs,
+                    written -> {},
+                    error -> Errors.tell(LOG, error, "Could not migrate the operator fences of the earlier version"));
         }
     }
 

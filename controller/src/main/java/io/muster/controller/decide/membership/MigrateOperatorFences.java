@@ -1,0 +1,58 @@
+package io.muster.controller.decide.membership;
+
+import io.muster.controller.decide.Command;
+import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.DecisionContext;
+import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.Duty;
+import io.muster.log.v1.Record;
+import io.muster.metadata.image.Broker;
+import io.muster.metadata.image.MetadataImage;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Converts the operator fences of commit 2e2b2144, which stored them as a prefix of the broker's reason, to {@link Duty#HELD}. True if
+ * there were any. A new controller runs it before any registration, which would replace the reason.
+ *
+ * <p>This is a decision and not part of the replay, so that logs in which 0.1.0 has since unfenced such a broker still apply.
+ */
+public record MigrateOperatorFences() implements Command<Boolean> {
+    /** Part of that stored format: never reword it. */
+    private static final String STORED_PREFIX = "Held by an operator: ";
+
+    /** True if the image has such a fence. */
+    public static boolean isNeeded(MetadataImage image) {
+        return !records(image).isEmpty();
+    }
+
+    @Override
+    public String name() {
+        return "migrate-operator-fences";
+    }
+
+    @Override
+    public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
+        List<Record> records = records(image);
+        if (records.isEmpty()) {
+            return Decision.nothing(false);
+        }
+        return new Decision<>(
+                Decision.cause(
+                        CauseKind.OPERATOR,
+                        Decision.CONTROLLER,
+                        "Operator fences from before the upgrade stay in force"),
+                records,
+                offset -> true);
+    }
+
+    private static List<Record> records(MetadataImage image) {
+        List<Record> records = new ArrayList<>();
+        for (Broker broker : image.brokers()) {
+            if (broker.isFenced() && !broker.isHeld() && broker.reason().startsWith(STORED_PREFIX)) {
+                records.add(StateRecords.of(broker, broker.state(), broker.reason(), Duty.HELD, broker.losses()));
+            }
+        }
+        return records;
+    }
+}
