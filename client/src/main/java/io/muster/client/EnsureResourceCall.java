@@ -13,6 +13,9 @@ import java.util.Optional;
 
 /** One run of {@link MusterAdmin#ensureResource}. All its requests share one deadline. Blocks. Used once, by one thread. */
 final class EnsureResourceCall {
+    /** The wait for brokers ends this long before the deadline at most, so that a creation that follows can complete. */
+    private static final long CREATE_RESERVE_MS_MAX = 1000;
+
     private final String name;
     private final ResourceSpec spec;
     private final ChangeOptions options;
@@ -57,7 +60,8 @@ final class EnsureResourceCall {
     /** Polls with dry runs: a real request that the deadline cuts short would have an unknown outcome. */
     private void awaitBrokers(MusterException refusal) {
         MusterException latest = refusal;
-        while (first.pause()) {
+        long reserveMs = Math.min(CREATE_RESERVE_MS_MAX, first.timeout().toMillis() / 4);
+        while (first.pause(reserveMs)) {
             try {
                 var unused = create(options.toBuilder().setDryRun(true).build());
                 return;

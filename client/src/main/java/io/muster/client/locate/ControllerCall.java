@@ -264,14 +264,14 @@ public final class ControllerCall {
     }
 
     private void pauseOrGiveUp() {
-        if (!pause()) {
+        if (!pause(0)) {
             throw giveUp();
         }
     }
 
-    /** Pauses before a retry. Returns false at once if the deadline leaves no time for one. */
-    public boolean pause() {
-        if (leftMs() <= PAUSE_MS) {
+    /** Pauses before a retry. Returns false at once unless more than {@code reserveMs} would be left for the retry. */
+    public boolean pause(long reserveMs) {
+        if (leftMs() <= PAUSE_MS + reserveMs) {
             return false;
         }
         try {
