@@ -61,7 +61,7 @@
           </environmentVariables>
         </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions></plugin>
-      <!-- This is the last module: list the tests that the whole build skipped. -->
+      <!-- This module takes longest and starts last: list the tests that the build has skipped. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -126,6 +126,7 @@
                 </goals>
                 <configuration>
                   <forkCount>1</forkCount>
+                  <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
                   <excludedGroups>!serial</excludedGroups>
                   <reportNameSuffix>serial</reportNameSuffix>
                 </configuration>

@@ -82,7 +82,8 @@ class DemoIT {
     @Test
     void nodesAtIpv6AddressesTakeOverFromOneAnother() {
         Skip.unless(Loopback.hasIpv6(), "there is no IPv6 loopback address");
-        Distribution.Result result = demo("--ipv6");
+        Distribution.Result result = demo("--ipv6", "--kill", "broker");
+        assertThat(result.out()).contains("\"killedWasController\": false");
         assertThat(number(result.out(), "overlaps")).isZero();
         assertThat(number(result.out(), "lastServedMs")).isPositive();
     }

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive of classes that the first start of an installation makes for the next ones. */
+@Tag("serial")
 class FirstStartIT {
     private static final Duration MAKING_MAX = Duration.ofMinutes(3);
     private static final String NOBODY = "65534";
@@ -54,7 +56,8 @@ class FirstStartIT {
     }
 
     @Test
-    void twoFirstStartsAtOnceMakeOne() {
+    void twoFirstStartsAtOnceMakeOne() throws IOException {
+        listOnlyMain();
         List<Process> both = IntStream.range(0, 2).mapToObj(i -> start("")).toList();
         both.forEach(FirstStartIT::succeeds);
 
@@ -64,6 +67,7 @@ class FirstStartIT {
 
     @Test
     void aDamagedOneIsIgnored() throws IOException {
+        listOnlyMain();
         succeeds(start(""));
         Path archive = awaitArchive(home.resolve("lib"));
         byte[] whole = Files.readAllBytes(archive);
@@ -80,6 +84,7 @@ class FirstStartIT {
     /** Root may write everywhere, so it starts the command as another user. */
     @Test
     void whereTheInstallationIsReadOnlyItsUserGetsOne() throws Exception {
+        listOnlyMain();
         boolean root = "root".equals(System.getProperty("user.name"));
         String[] asNobody = root
                 ? new String[] {"setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups"}
@@ -95,6 +100,11 @@ class FirstStartIT {
         assertThat(archives(home.resolve("lib"))).isEmpty();
         assertThat(output(start("-Xlog:class+load", asNobody)))
                 .contains("io.muster.cli.Main source: shared objects file");
+    }
+
+    /** An archive of the whole list takes many seconds; one test with it is enough. */
+    private void listOnlyMain() throws IOException {
+        Files.writeString(home.resolve("lib/classes.txt"), "io/muster/cli/Main\n");
     }
 
     private static void run(String... command) throws IOException, InterruptedException {

@@ -42,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>A failure prints its seed; {@code -Dmuster.nemesis.seed=} does the same harm again, {@code -Dmuster.nemesis.seconds=} does
  * more of it; {@code -Dmuster.nemesis.upgrade=true} has nodes change between an earlier version and this one. Only a machine that is very slow fails for its slowness.
  */
+@Tag("serial")
 class NemesisIT {
     private static final int VOTERS = 3;
     private static final int BROKERS = 5;

@@ -79,6 +79,10 @@ class SharedClassesIT {
     }
 
     private Map<String, String> recorded(String name) {
-        return Map.of("MUSTER_CDS", "off", "MUSTER_OPTS", "-XX:DumpLoadedClassList=" + dir.resolve(name + ".classes"));
+        return Map.of(
+                "MUSTER_CDS",
+                "off",
+                "MUSTER_OPTS",
+                "-XX:TieredStopAtLevel=1 -XX:DumpLoadedClassList=" + dir.resolve(name + ".classes"));
     }
 }

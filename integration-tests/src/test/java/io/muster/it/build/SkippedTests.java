@@ -19,8 +19,8 @@ public final class SkippedTests {
     /** Starts the line that {@code Skip.note} prints when a test leaves out one of its checks. */
     private static final String PARTIAL = "skipped: ";
 
-    /** Reports are in {@code module/target/*-reports}, or one level deeper in a launcher build. */
-    private static final int REPORT_DEPTH = 5;
+    private static final List<String> REPORT_DIRECTORIES =
+            List.of("target/surefire-reports", "target/failsafe-reports", "target/launcher/surefire-reports");
 
     private SkippedTests() {}
 
@@ -50,18 +50,28 @@ public final class SkippedTests {
     /** One line for each skip: {@code Class.method: reason}. */
     static List<String> find(Path root, Instant since) throws IOException {
         List<String> skips = new ArrayList<>();
-        try (Stream<Path> reports = Files.find(
-                root,
-                REPORT_DEPTH,
-                (file, attributes) -> file.toString().matches(".*(surefire|failsafe)-reports.TEST-.*\\.xml")
-                        && !attributes.lastModifiedTime().toInstant().isBefore(since))) {
-            for (Path report : reports.toList()) {
-                elements(parse(report), "testcase")
-                        .flatMap(SkippedTests::skipsOf)
-                        .forEach(skips::add);
+        for (Path module : list(root, "*")) {
+            for (String directory : REPORT_DIRECTORIES) {
+                for (Path report : list(module.resolve(directory), "TEST-*.xml")) {
+                    if (!Files.getLastModifiedTime(report).toInstant().isBefore(since)) {
+                        elements(parse(report), "testcase")
+                                .flatMap(SkippedTests::skipsOf)
+                                .forEach(skips::add);
+                    }
+                }
             }
         }
         return skips.stream().distinct().sorted().toList();
+    }
+
+    private static List<Path> list(Path directory, String glob) throws IOException {
+        List<Path> found = new ArrayList<>();
+        if (Files.isDirectory(directory)) {
+            try (var entries = Files.newDirectoryStream(directory, glob)) {
+                entries.forEach(found::add);
+            }
+        }
+        return found;
     }
 
     private static Stream<String> skipsOf(Element test) {

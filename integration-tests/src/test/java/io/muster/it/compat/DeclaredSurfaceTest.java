@@ -38,6 +38,9 @@ class DeclaredSurfaceTest {
                         "spring-boot-starter/src/main/resources/META-INF/spring-configuration-metadata.json",
                         "\"name\": \"(.*)\"")
                 .forEach(property -> lines.add("spring " + property));
+        // applications name it in spring.autoconfigure.exclude
+        Sources.find("spring-boot-starter/src/main/resources/META-INF/spring", "(io\\.muster\\S+)")
+                .forEach(type -> lines.add("spring auto-configuration " + type));
         Baseline.named("config").check(lines);
     }
 

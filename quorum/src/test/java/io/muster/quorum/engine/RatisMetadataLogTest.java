@@ -286,11 +286,11 @@ class RatisMetadataLogTest {
             }
             Node next = quorum.awaitLeader();
 
-            assertThat(logged.list)
+            await().untilAsserted(() -> assertThat(logged.list)
                     .as("the election was not started by a timeout")
                     .extracting(ILoggingEvent::getFormattedMessage)
                     .contains("Voter %d starts an election in epoch %d, because leader %d is dead"
-                            .formatted(next.storage.identity().nodeId(), next.listener.leadingEpoch, dead));
+                            .formatted(next.storage.identity().nodeId(), next.listener.leadingEpoch, dead)));
             QuorumHarness.appendMany(next, 10);
             quorum.awaitOffset(20);
         } finally {

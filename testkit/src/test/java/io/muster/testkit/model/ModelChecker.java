@@ -1,12 +1,12 @@
 package io.muster.testkit.model;
 
+import io.muster.testkit.Computations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tlc2.TLC;
@@ -16,7 +16,6 @@ final class ModelChecker {
     private static final String MODULE = "Ownership";
     private static final Pattern VIOLATED = Pattern.compile("(?:Invariant|Action property) (\\w+) is violated");
     private static final Pattern DISTINCT = Pattern.compile("([\\d,]+) distinct states found, 0 states left on queue");
-    private static final long LIMIT_SECONDS = 240;
 
     private final Path model;
     private final Path target;
@@ -67,10 +66,7 @@ final class ModelChecker {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException(
-                        name + ": TLC took more than " + LIMIT_SECONDS + " s; see " + output + ".");
-            }
+            Computations.awaitExit(process, "TLC, see " + output);
         } finally {
             process.destroyForcibly();
         }

@@ -1,15 +1,13 @@
 package io.muster.testkit.sim.run;
 
+import io.muster.testkit.Computations;
 import io.muster.testkit.sim.node.PlantedBugs;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Prints the hash of one run: whatever differs from process to process must not show in it. */
 final class HashOfSeed {
-    private static final int LIMIT_SECONDS = 300;
-
     private HashOfSeed() {}
 
     /** Arguments: the seed and the simulated minutes. */
@@ -38,9 +36,7 @@ final class HashOfSeed {
         try {
             CompletableFuture<List<String>> output = CompletableFuture.supplyAsync(
                     () -> process.inputReader().lines().toList());
-            if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-                throw new AssertionError("the other process did not end within " + LIMIT_SECONDS + " s");
-            }
+            Computations.awaitExit(process, "the run of seed " + seed);
             List<String> printed = output.join();
             if (process.exitValue() != 0) {
                 throw new AssertionError("the other process ended with " + process.exitValue() + ": " + printed);
