@@ -36,9 +36,10 @@ class TormentIT {
                 + TormentedProgram.class.getName() + " {config}" + args;
     }
 
+    /** The first fault outlasts the duration; the second one must run all the same. */
     @Test
     void aProgramThatUsesItsGuardPasses() throws Exception {
-        Distribution.Result result = torment(program(""), "--duration", "12s", "--faults", "kill,pause", "--seed", "7");
+        Distribution.Result result = torment(program(""), "--duration", "1s", "--faults", "kill,pause", "--seed", "7");
 
         assertThat(result.exitCode()).as(result.all()).isZero();
         assertThat(result.out())

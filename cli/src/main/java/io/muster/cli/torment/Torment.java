@@ -124,7 +124,8 @@ final class Torment {
         Faults faults = new Faults(settings, cluster, view, narrator, ms -> rest(ms, journal));
         long endNanos = System.nanoTime() + settings.duration().toNanos();
         int leaders = settings.spec().partitions() >= settings.nodes() ? 1 : 0;
-        while (System.nanoTime() - endNanos < 0) {
+        // A pass must not vouch for a kind of fault that was never injected.
+        for (int done = 0; done < settings.faults().size() || System.nanoTime() - endNanos < 0; done++) {
             journal.takeLongestGap();
             FaultKind kind = faults.inflict();
             long repairedNanos = System.nanoTime();

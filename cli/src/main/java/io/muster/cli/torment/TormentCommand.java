@@ -94,7 +94,7 @@ public final class TormentCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             defaultValue = "2m",
-            description = "How long to make faults. Default: ${DEFAULT-VALUE}.")
+            description = "How long to inject faults; each kind runs at least once. Default: ${DEFAULT-VALUE}.")
     private Duration duration = Duration.ofMinutes(2);
 
     @Option(
