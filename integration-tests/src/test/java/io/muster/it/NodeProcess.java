@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -139,8 +140,12 @@ final class NodeProcess {
     }
 
     boolean isAlive() {
-        Process p = process;
-        return p != null && p.isAlive();
+        return process().isPresent();
+    }
+
+    /** Its running process; empty while it is down. */
+    Optional<Process> process() {
+        return Optional.ofNullable(process).filter(Process::isAlive);
     }
 
     /** kill -9, and waits until the process is gone. */

@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
@@ -55,6 +57,7 @@ final class ProcessCluster implements AutoCloseable {
     private final Places places;
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final Map<Integer, ManagedChannel> channels = new LinkedHashMap<>();
+    private final Map<String, Process> processOfIncarnation = new HashMap<>();
     private final FreePorts ports = new FreePorts(new Random());
     private final List<String> nodeArgs;
     private final int[] raftPorts;
@@ -331,19 +334,31 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     void awaitState(BrokerState state, int... ids) {
+        awaitBrokers("are " + state, broker -> broker.getState() == state, ids);
+    }
+
+    /** After a restart this waits for the new process: the controller may still list the former one as unfenced. */
+    void awaitUnfenced(int... ids) {
+        awaitBrokers("are UNFENCED", broker -> broker.getState() == BrokerState.UNFENCED && isCurrent(broker), ids);
+    }
+
+    private void awaitBrokers(String what, Predicate<BrokerInfo> condition, int... ids) {
         awaitThat(
-                "brokers " + java.util.Arrays.toString(ids) + " are " + state,
+                "brokers " + java.util.Arrays.toString(ids) + " " + what,
                 () -> tryBrokers()
                         .map(all -> IntStream.of(ids)
-                                .allMatch(id -> all.containsKey(id)
-                                        && all.getOrDefault(id, BrokerInfo.getDefaultInstance())
-                                                        .getState()
-                                                == state))
+                                .mapToObj(all::get)
+                                .allMatch(broker -> broker != null && condition.test(broker)))
                         .orElse(false));
     }
 
-    void awaitUnfenced(int... ids) {
-        awaitState(BrokerState.UNFENCED, ids);
+    /** False if the incarnation was already seen while an earlier process of that node ran. */
+    private boolean isCurrent(BrokerInfo broker) {
+        return nodes.stream()
+                .filter(node -> node.id() == broker.getId())
+                .flatMap(node -> node.process().stream())
+                .allMatch(running -> running.equals(
+                        processOfIncarnation.computeIfAbsent(broker.getIncarnation(), first -> running)));
     }
 
     void create(String name, int partitions, int replicas) {

@@ -38,6 +38,12 @@ class PutBackIT {
             Path copy = copy(cluster.node(1).dir(), "older");
             cluster.node(1).start();
             cluster.awaitUnfenced(1, 2, 3);
+            // Voter 1 needs only one other voter to record its start.
+            Path recorded = cluster.node(3).dir().resolve("voters.seen");
+            cluster.awaitThat(
+                    "voter 3 has recorded the second start of voter 1",
+                    () -> Script.found("(?m)^1 \\S+ (\\d+) ", Files.readString(recorded))
+                            .contains("2"));
             cluster.node(3).kill();
             createMany(cluster);
             cluster.node(1).kill();
