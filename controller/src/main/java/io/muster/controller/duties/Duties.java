@@ -1,5 +1,6 @@
 package io.muster.controller.duties;
 
+import io.muster.controller.decide.Command;
 import io.muster.controller.decide.cluster.BeginGeneration;
 import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.cluster.RecordTiming;
@@ -17,6 +18,7 @@ public final class Duties {
     private static final SafeLogger LOG = SafeLogger.of(Duties.class);
 
     private final Supplier<DutySettings> settings;
+    private final String clusterId;
     private final DutyCommands commands;
     private final FailureDetector failures;
     private final FencingDuty fencing;
@@ -31,6 +33,8 @@ public final class Duties {
 
     private long settledSinceNs;
     private boolean recordingTiming;
+    /** A command of {@link #initialize} failed with a retriable error. */
+    private boolean initializationFailed;
 
     /**
      * @param settings as of now: operators change them while this runs
@@ -46,6 +50,7 @@ public final class Duties {
             MetadataImage image,
             long nowNs) {
         this.settings = settings;
+        this.clusterId = clusterId;
         this.commands = new DutyCommands(queue);
         this.failures = failures;
         this.fencing = new FencingDuty(commands, failures, settings, events);
@@ -59,26 +64,31 @@ public final class Duties {
         this.settingsOffset = image.settings().changedOffset();
         this.settledSinceNs = nowNs;
         onImageReplaced(image, nowNs);
+        initialize(image, nowNs);
+    }
+
+    /** Submits the commands that must precede every registration. */
+    private void initialize(MetadataImage image, long nowNs) {
+        initializationFailed = false;
         if (image.nextOffset() == 0) {
-            commands.urgent(
+            submitFirst(
                     new Bootstrap(clusterId, settings.get().sessionTimeoutMs()),
                     nowNs,
-                    written -> {},
-                    error -> Errors.tell(LOG, error, "Could not write the identity of the new cluster"));
+                    "Could not write the identity of the new cluster");
         } else if (Generation.isUnwritten(image)) {
-            commands.urgent(
-                    new BeginGeneration(),
-                    nowNs,
-                    written -> {},
-                    error -> Errors.tell(LOG, error, "Could not note in the history that the quorum was recovered"));
+            submitFirst(new BeginGeneration(), nowNs, "Could not note in the history that the quorum was recovered");
         }
         if (MigrateOperatorFences.isNeeded(image)) {
-            commands.urgent(
-                    new MigrateOperatorFences(),
-                    nowNs,
-                    written -> {},
-                    error -> Errors.tell(LOG, error, "Could not migrate the operator fences of the earlier version"));
+            submitFirst(
+                    new MigrateOperatorFences(), nowNs, "Could not migrate the operator fences of the earlier version");
         }
+    }
+
+    private void submitFirst(Command<Boolean> command, long nowNs, String failure) {
+        commands.urgent(command, nowNs, written -> {}, error -> {
+            initializationFailed |= Errors.passes(error);
+            Errors.tell(LOG, error, failure);
+        });
     }
 
     /** The image was replaced by a snapshot. Commands that are under way are still answered. */
@@ -108,6 +118,9 @@ public final class Duties {
 
     /** Does what is due. */
     public void run(MetadataImage committed, long nowNs, long clockMs) {
+        if (initializationFailed) {
+            initialize(committed, nowNs);
+        }
         recordTiming(committed, nowNs);
         fencing.run(committed, clockMs < committed.fencingLiftedUntilMs(), nowNs);
         releases.run(committed, nowNs);

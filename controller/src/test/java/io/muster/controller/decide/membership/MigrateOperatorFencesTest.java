@@ -6,8 +6,10 @@ import io.muster.controller.Rig;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.log.v1.Batch;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.LogEntry;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import java.util.List;
@@ -52,6 +54,33 @@ class MigrateOperatorFencesTest {
         rig.client(2);
 
         assertThat(rig.brokerState(2).isUnfenced()).isTrue();
+    }
+
+    @Test
+    void migrationIsRetriedIfItsBatchIsLost() {
+        rig.ask(new EarlierFence(2, rig.join(2), "Held by an operator: bad disk"));
+        rig.quorum.depose(1, "test");
+        rig.settle();
+        rig.quorum.lead(1);
+        rig.quorum.settle();
+        // Another batch takes the offset for which the migration is decided.
+        long epoch = rig.quorum.term();
+        rig.log.append(LogEntry.newBuilder()
+                .setFormatLevel(1)
+                .setControllerEpoch(epoch)
+                .addBatches(Batch.newBuilder()
+                        .setControllerEpoch(epoch)
+                        .setBaseOffset(rig.log.image().nextOffset())
+                        .setCause(Decision.cause(CauseKind.OPERATOR, "test", "stray")))
+                .build());
+        rig.settle();
+        assertThat(rig.quorum.committed())
+                .as("a barrier ended the speculation")
+                .anyMatch(slot -> slot.term() == epoch && slot.entry().getBarrierId() != 0);
+
+        rig.client(2);
+
+        assertThat(rig.brokerState(2).isHeld()).isTrue();
     }
 
     private void restartController() {
