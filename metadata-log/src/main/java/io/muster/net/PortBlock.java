@@ -3,7 +3,7 @@ package io.muster.net;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import java.io.IOException;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -28,7 +28,7 @@ public final class PortBlock implements AutoCloseable {
         this.claim = claim;
     }
 
-    /** @param random chooses where the search for a free block starts */
+    /** Reserves a free block; {@code random} chooses where the search starts. */
     public static PortBlock claim(RandomGenerator random) {
         int first = random.nextInt(BLOCKS);
         for (int i = 0; i < BLOCKS; i++) {
@@ -60,10 +60,20 @@ public final class PortBlock implements AutoCloseable {
         return socket != null;
     }
 
+    @SuppressWarnings("AddressSelection") // an IP literal has one address
     private static @Nullable ServerSocket bind(int port) {
+        ServerSocket socket = null;
         try {
-            return new ServerSocket(port, 0, InetAddress.getByName(HOST));
+            socket = new ServerSocket();
+            // With SO_REUSEADDR, BSD and macOS would allow a port on which another program listens with a wildcard
+            // address.
+            socket.setReuseAddress(false);
+            socket.bind(new InetSocketAddress(HOST, port));
+            return socket;
         } catch (IOException e) {
+            if (socket != null) {
+                close(socket);
+            }
             return null;
         }
     }
