@@ -1,8 +1,10 @@
 package io.muster.cli;
 
+import io.muster.cli.cluster.ClusterOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -10,7 +12,17 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** Renders {@code docs/cli.md} from the commands themselves. Stateless. */
 final class CliReference {
+    /** The options of most commands that connect to a cluster, by their table row. */
+    private static final List<Map.Entry<String, String>> CONNECTION = connectionOptions();
+
     private CliReference() {}
+
+    private static List<Map.Entry<String, String>> connectionOptions() {
+        CommandSpec spec = CommandSpec.forAnnotatedObject(new ClusterOptions());
+        return Stream.of("--bootstrap", "--config", "--context", "--timeout")
+                .map(name -> row(spec.findOption(name)))
+                .toList();
+    }
 
     static String markdown() {
         CommandSpec root = new MusterCommand().commandLine().getCommandSpec();
@@ -34,6 +46,8 @@ final class CliReference {
                         .append(" | ")
                         .append(meaning)
                         .append(" |\n"));
+        page.append("\n## Connection options\n\nCommands that connect to a cluster take these options.\n");
+        table(CONNECTION, page);
         command(root, page);
         return page.toString();
     }
@@ -60,21 +74,33 @@ final class CliReference {
             String text = parameter.paramLabel();
             page.append(' ').append(parameter.arity().min() == 0 ? "[" + text + "]" : text);
         }
+        boolean connects =
+                spec.options().stream().map(CliReference::row).toList().containsAll(CONNECTION);
         List<OptionSpec> own = spec.options().stream()
                 .filter(o -> !o.inherited()
                         && !o.usageHelp()
                         && !o.versionHelp()
                         && !List.of(o.names()).contains("--verbose"))
+                .filter(o -> !connects || !CONNECTION.contains(row(o)))
                 .toList();
         for (OptionSpec option : own) {
             String text = names(option);
             page.append(' ').append(option.required() ? text : "[" + text + "]");
         }
-        page.append("\n```\n");
+        page.append(connects ? " [connection options]" : "").append("\n```\n");
         List<Map.Entry<String, String>> rows = new ArrayList<>();
         spec.positionalParameters().forEach(p -> rows.add(Map.entry(p.paramLabel(), words(p.description()))));
-        own.forEach(o -> rows.add(Map.entry(
-                names(o), words(o.description()).replace("${DEFAULT-VALUE}", String.valueOf(o.defaultValue())))));
+        own.forEach(o -> rows.add(row(o)));
+        table(rows, page);
+    }
+
+    private static Map.Entry<String, String> row(OptionSpec option) {
+        return Map.entry(
+                names(option),
+                words(option.description()).replace("${DEFAULT-VALUE}", String.valueOf(option.defaultValue())));
+    }
+
+    private static void table(List<Map.Entry<String, String>> rows, StringBuilder page) {
         if (!rows.isEmpty()) {
             page.append("\n| | |\n|---|---|\n");
             rows.forEach(row -> page.append("| `")
