@@ -38,6 +38,11 @@ class DemoIT {
     }
 
     @Test
+    void aKilledBrokerIsNotTheController() {
+        assertBrokerFailover(demo("--kill", "broker"));
+    }
+
+    @Test
     void aKilledControllersWorkIsServedAgainAndNothingOverlaps() {
         Distribution.Result result = demo("--kill", "controller");
         assertThat(number(result.out(), "overlaps")).isZero();
@@ -82,8 +87,12 @@ class DemoIT {
     @Test
     void nodesAtIpv6AddressesTakeOverFromOneAnother() {
         Skip.unless(Loopback.hasIpv6(), "there is no IPv6 loopback address");
-        Distribution.Result result = demo("--ipv6", "--kill", "broker");
+        assertBrokerFailover(demo("--ipv6", "--kill", "broker"));
+    }
+
+    private static void assertBrokerFailover(Distribution.Result result) {
         assertThat(result.out()).contains("\"killedWasController\": false");
+        assertThat(number(result.out(), "rejoinedMs")).isPositive();
         assertThat(number(result.out(), "overlaps")).isZero();
         assertThat(number(result.out(), "lastServedMs")).isPositive();
     }
