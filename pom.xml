@@ -89,6 +89,8 @@
     <test.excluded>slow</test.excluded>
     <it.excluded>!smoke</it.excluded>
     <consumers.skip>true</consumers.skip>
+    <!-- Tests log the errors that they provoke. That output goes to target/*-reports, except in the slow tier and for selected tests. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
 
   <dependencyManagement>
@@ -491,6 +493,7 @@
         <test.excluded>!slow</test.excluded>
         <it.excluded>smoke | serial</it.excluded>
         <it.forks>2</it.forks>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <consumers.skip>${skipTests}</consumers.skip>
         <!-- a class can have tests in both tiers; keep both reports -->
         <surefire.reportNameSuffix>slow</surefire.reportNameSuffix>
@@ -506,6 +509,7 @@
       </activation>
       <properties>
         <test.excluded/>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
     <profile>
@@ -517,6 +521,7 @@
       </activation>
       <properties>
         <it.excluded/>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
     <profile>
@@ -529,6 +534,7 @@
       <properties>
         <test.excluded/>
         <it.excluded/>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
     <!-- What bin/muster builds: the jars, without tests or checks. It compiles into directories of its own, so that a later build

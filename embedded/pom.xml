@@ -53,6 +53,14 @@
 
   <build>
     <plugins>
+      <!-- Otherwise a second build would shade the result of the first one again. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
@@ -142,8 +150,6 @@
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/proguard/**</exclude>
-                    <!-- included above; here from a build before this one -->
-                    <exclude>META-INF/licenses/protobuf.txt</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -63,7 +63,7 @@ class LostWorkIT {
     void decisionsInPiecesMoveAllWorkThoughTheControllerDiesAndEverybodyDoes() {
         try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 1, List.of(), Map.of())) {
             for (NodeProcess node : cluster.nodes()) {
-                node.setEnvironment(Map.of("MUSTER_OPTS", "-Dmuster.decision.piece.bytes=50"));
+                node.setEnvironment(Map.of("MUSTER_OPTS", "-XX:TieredStopAtLevel=1 -Dmuster.decision.piece.bytes=50"));
                 node.start();
             }
             cluster.awaitUnfenced(1, 2, 3, 4);

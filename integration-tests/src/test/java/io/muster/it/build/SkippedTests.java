@@ -25,6 +25,8 @@ public final class SkippedTests {
     private SkippedTests() {}
 
     /**
+     * Prints the skips.
+     *
      * @param args the root of the source tree; the start of the build (ISO 8601), because older reports are ignored; optionally a file of
      *     allowed skips, and then any other skip ends the process with exit code 1
      */
