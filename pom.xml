@@ -81,7 +81,8 @@
     <surefire.version>3.6.1</surefire.version>
     <!-- Most tests end before the optimising compiler has paid for itself. Modules whose tests compute much say 4. -->
     <test.jit.level>1</test.jit.level>
-    <test.jvm.args>-XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx1500m</test.jvm.args>
+    <!-- On JDK 17 the default charset follows the locale, and a container or a service account has none. -->
+    <test.jvm.args>-Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx1500m</test.jvm.args>
     <!-- Test JVMs of one module that run in parallel. Modules whose tests mostly wait for real nodes raise it. -->
     <test.forks>1</test.forks>
     <it.forks>1</it.forks>
