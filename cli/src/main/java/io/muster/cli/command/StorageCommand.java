@@ -196,12 +196,7 @@ public final class StorageCommand extends GroupCommand {
                     config.logDir(),
                     clusterId,
                     config.nodeId(),
-                    storage -> NewQuorum.begin(
-                            storage,
-                            config.quorumEndpoint().toString(),
-                            NewQuorum.withDurablePaused(image),
-                            at,
-                            generation));
+                    storage -> NewQuorum.begin(storage, config.quorumEndpoint().toString(), image, at, generation));
         }
     }
 

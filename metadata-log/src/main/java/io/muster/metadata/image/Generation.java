@@ -1,7 +1,9 @@
 package io.muster.metadata.image;
 
+import io.muster.log.v1.Batch;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.BrokerStateRecord;
+import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
 import java.util.random.RandomGenerator;
 
@@ -55,12 +57,14 @@ public final class Generation {
 
     /**
      * The state with which a generation begins, as after a restart of all brokers: they are fenced until they come back, and nobody leads
-     * anything. Who leads next gets an epoch above all that any storage has seen. Only right when every lease of before is over.
+     * anything. Who leads next gets an epoch above all that any storage has seen. Durable resources are paused. Only right
+     * when every lease of before is over.
      *
-     * @param image what is left of the generation before
+     * @param left what is left of the generation before
      * @param clusterId the id of the cluster; another one for a copy of it
      */
-    public static MetadataImage begin(long generation, MetadataImage image, String clusterId) {
+    public static MetadataImage begin(long generation, MetadataImage left, String clusterId) {
+        MetadataImage image = withDurablePaused(left);
         ImageEditor editor = new ImageEditor(image);
         for (PartitionState state : image.table.partitions()) {
             editor.partitions.replace(state, unled(state));
@@ -80,6 +84,32 @@ public final class Generation {
         }
         editor.rename(clusterId);
         return editor.build(firstOffset(generation), image.controllerEpoch(), image.timestampMs(), image.clockMs());
+    }
+
+    /**
+     * True if the partition is durable and has had no leader in the generation of {@code offset}. Its replicas and ready set then come
+     * from a backup or from one surviving disk, and its data may have moved since, so they must decide nothing about that data.
+     */
+    public static boolean isUnconfirmed(PartitionState state, long offset) {
+        return state.resource().stateKind() == StateKind.STATE_DURABLE
+                && of(Math.max(state.leaderEpoch(), state.resource().id())) < of(offset);
+    }
+
+    /** A broker that is ready in this image may no longer have the data, so nobody leads it before an operator has checked. */
+    private static MetadataImage withDurablePaused(MetadataImage image) {
+        Batch.Builder batch = Batch.newBuilder()
+                .setBaseOffset(image.nextOffset())
+                .setControllerEpoch(image.controllerEpoch())
+                .setTimestampMs(image.timestampMs())
+                .setClockMs(image.clockMs());
+        for (Resource resource : image.resources()) {
+            if (resource.stateKind() == StateKind.STATE_DURABLE && !resource.isPaused()) {
+                batch.addRecords(Record.newBuilder()
+                        .setResourcePolicy(resource.policy().toRecord(resource.id()).toBuilder()
+                                .setPaused(true)));
+            }
+        }
+        return batch.getRecordsCount() == 0 ? image : image.apply(batch.build()).after();
     }
 
     private static PartitionState unled(PartitionState state) {

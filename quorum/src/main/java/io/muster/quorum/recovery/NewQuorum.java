@@ -2,12 +2,8 @@ package io.muster.quorum.recovery;
 
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.log.v1.Batch;
-import io.muster.log.v1.Record;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
 import io.muster.metadata.snapshot.SnapshotFile;
 import io.muster.metadata.storage.DurableFiles;
 import io.muster.metadata.storage.StorageDirectory;
@@ -64,26 +60,6 @@ public final class NewQuorum {
         } catch (IOException e) {
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, DiskFailure.sentence(storage.path(), e), e);
         }
-    }
-
-    /**
-     * A backup with its durable resources paused. Their data may have moved since: a broker that is ready for one in the backup need not have
-     * it any more. So nobody leads them before an operator has looked.
-     */
-    public static MetadataImage withDurablePaused(MetadataImage backup) {
-        Batch.Builder batch = Batch.newBuilder()
-                .setBaseOffset(backup.nextOffset())
-                .setControllerEpoch(backup.controllerEpoch())
-                .setTimestampMs(backup.timestampMs())
-                .setClockMs(backup.clockMs());
-        for (Resource resource : backup.resources()) {
-            if (resource.stateKind() == StateKind.STATE_DURABLE && !resource.isPaused()) {
-                batch.addRecords(Record.newBuilder()
-                        .setResourcePolicy(resource.policy().toRecord(resource.id()).toBuilder()
-                                .setPaused(true)));
-            }
-        }
-        return backup.apply(batch.build()).after();
     }
 
     private static void writeSnapshot(Path directory, MetadataImage image, long term, long index) throws IOException {
