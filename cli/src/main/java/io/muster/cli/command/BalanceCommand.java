@@ -8,6 +8,7 @@ import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.DescribeBalanceReply;
 import io.muster.rpc.v1.DescribeBalanceRequest;
 import io.muster.rpc.v1.PauseBalanceRequest;
+import io.muster.text.OneLine;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -29,6 +30,7 @@ public final class BalanceCommand extends GroupCommand {
 
         @Override
         void print(DescribeBalanceReply reply, PrintWriter out) {
+            String idle = reply.getWaitingCount() == 0 ? "nothing to do" : "nothing that can be done now";
             new Facts()
                     .add("Paused", reply.getPausedMs() == 0 ? "no" : "for another " + Times.age(0, reply.getPausedMs()))
                     .add("Moving", reply.getMoving() + " partitions, at most " + reply.getMovesAtOnce())
@@ -36,8 +38,9 @@ public final class BalanceCommand extends GroupCommand {
                     .add(
                             "NotPreferred",
                             reply.getNotPreferred() + " partitions are led by another than their preferred broker")
-                    .add("Next", reply.getNextChanges() == 0 ? "nothing to do" : reply.getNextChanges() + " partitions")
+                    .add("Next", reply.getNextChanges() == 0 ? idle : reply.getNextChanges() + " partitions")
                     .print(out);
+            reply.getWaitingList().forEach(sentence -> out.println("Waiting: " + OneLine.of(sentence)));
         }
     }
 

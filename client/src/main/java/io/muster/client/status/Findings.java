@@ -64,6 +64,7 @@ final class Findings {
         } else {
             findings.brokers(report.getCluster());
             findings.voters(report.getCluster());
+            findings.paused(report.getCluster().getPausedDurableResourcesList());
             report.getCluster()
                     .getTroublesList()
                     .forEach(trouble ->
@@ -114,6 +115,18 @@ final class Findings {
                             + (left == 0 ? "If one more voter fails, all work stops." : left + " more may fail."),
                     "muster quorum status",
                     left == 0 ? "MusterQuorumAtRisk" : "MusterVotersDown");
+        }
+    }
+
+    private void paused(List<String> resources) {
+        if (!resources.isEmpty()) {
+            add(
+                    WARNING,
+                    named("Durable resource", resources) + (resources.size() == 1 ? " is" : " are")
+                            + " paused and not served. After a restore or a recovery, check where the data is"
+                            + " (docs/backup.md), then run 'muster resources resume'.",
+                    "muster partitions list --resource " + resources.get(0),
+                    "");
         }
     }
 

@@ -1,8 +1,10 @@
 package io.muster.controller.explain;
 
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.FinalReplicas;
+import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Question;
 import io.muster.controller.placement.Seating;
@@ -89,6 +91,9 @@ public final class PartitionExplanation {
             return "Its leadership is on the way: broker " + state.releasing() + " has to release it"
                     + (state.target() == PartitionState.NONE ? "." : ", then broker " + state.target() + " leads it.");
         }
+        if (Blocker.blocksMoves(image, state)) {
+            return "It does not move: " + Blocker.of(image, state).explain(state) + ".";
+        }
         if (state.isMoving()) {
             return "It is on the way: the application on " + names(state.brokersIn(state.addingMask()))
                     + " makes its replica ready, then " + names(state.brokersIn(state.removingMask()))
@@ -110,7 +115,7 @@ public final class PartitionExplanation {
         if (isPaused) {
             return "Balance is paused by an operator; 'muster balance resume' lets it go on.";
         }
-        int unsettled = image.sets().unsettledCount();
+        int unsettled = MoveBudget.used(image);
         if (unsettled >= movesMax) {
             return "Partitions wait for their turn: " + unsettled + " are on the way, and at most " + movesMax
                     + " may be.";

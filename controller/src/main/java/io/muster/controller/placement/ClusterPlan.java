@@ -69,7 +69,7 @@ public final class ClusterPlan {
                 if (isApart) {
                     table.avoid(p, separation.avoided(state, current, brokers));
                 }
-                if (!group.resource().isComplete()) {
+                if (!group.resource().isComplete() || !budget.admits(state)) {
                     table.freeze(p);
                 }
             }

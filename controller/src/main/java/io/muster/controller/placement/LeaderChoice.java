@@ -66,14 +66,19 @@ public final class LeaderChoice {
 
     /** The replica of a durable partition that may lead though it is not ready, if its resource allows that. */
     public int unclean(PartitionState state, int except) {
-        return state.resource().policy().failures().getUncleanElection()
-                ? best(state, allOf(state), except, Question.LEAD)
-                : PartitionState.NONE;
+        return state.resource().policy().failures().getUncleanElection() ? fullest(state, except) : PartitionState.NONE;
+    }
+
+    /** A replica that is being added has no data or only a part, so it is the last choice. */
+    private int fullest(PartitionState state, int except) {
+        int settled = best(state, allOf(state) & ~state.addingMask(), except, Question.LEAD);
+        return settled != PartitionState.NONE ? settled : best(state, state.addingMask(), except, Question.LEAD);
     }
 
     /** Who can lead a durable partition whose data is given up: any replica that may lead, else any broker that may get one. */
     public int withoutData(PartitionState state) {
-        return anybody(state, PartitionState.NONE, () -> true);
+        int replica = fullest(state, PartitionState.NONE);
+        return replica != PartitionState.NONE ? replica : anybody(state, PartitionState.NONE, () -> true);
     }
 
     /** @param adopters whether a broker without a replica may lead it, asked only if no other can */

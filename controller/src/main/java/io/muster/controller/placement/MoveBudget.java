@@ -1,30 +1,65 @@
 package io.muster.controller.placement;
 
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import java.util.PrimitiveIterator;
 
-/** How many more moves may begin now, in the cluster and for each broker. Not thread-safe; lives for one decision. */
+/**
+ * How many more moves may begin now, in the cluster and for each broker. A {@linkplain Blocker blocked} move holds no budget. Other moves
+ * of durable partitions without a leader have a limit of their own, because most applications copy only from a leader. Not thread-safe;
+ * lives for one decision.
+ */
 public final class MoveBudget {
+    private final MetadataImage image;
     private final BrokerIndex brokers;
     private final int perBroker;
     /** Moves that each broker, by its index, takes part in. */
     private final int[] busy;
 
     private int room;
+    private int roomWithoutLeader;
 
     /**
      * @param all most moves and planned hand-overs under way at once
      * @param perBroker most moves that one broker may take part in at once, as the one that gets or gives a replica
      */
-    public MoveBudget(BrokerIndex brokers, int all, int perBroker) {
+    public MoveBudget(MetadataImage image, BrokerIndex brokers, int all, int perBroker) {
+        this.image = image;
+        this.roomWithoutLeader = all;
         this.brokers = brokers;
         this.room = all;
         this.perBroker = perBroker;
         this.busy = new int[brokers.size()];
     }
 
+    /** The number of moves and hand-overs that hold the budget. */
+    public static int used(MetadataImage image) {
+        int used = 0;
+        PrimitiveIterator.OfInt slots = image.sets().unsettled();
+        while (slots.hasNext()) {
+            used += isIdle(image.partitionAt(slots.nextInt())) ? 0 : 1;
+        }
+        return used;
+    }
+
+    /** True for a durable partition that nobody leads or releases. */
+    private static boolean isIdle(PartitionState state) {
+        return state.leader() == PartitionState.NONE
+                && !state.isHandingOver()
+                && state.resource().stateKind() == StateKind.STATE_DURABLE;
+    }
+
+    /** False if no move of this partition may begin, however much room there is. */
+    public boolean admits(PartitionState state) {
+        return !isIdle(state) || (roomWithoutLeader > 0 && !Blocker.blocksMoves(image, state));
+    }
+
     /** Counts what is under way already. */
     public void count(PartitionState state) {
-        if (state.isMoving() || state.isHandingOver()) {
+        if (isIdle(state)) {
+            roomWithoutLeader -= state.isMoving() && !Blocker.blocksMoves(image, state) ? 1 : 0;
+        } else if (state.isMoving() || state.isHandingOver()) {
             room--;
             for (int i = 0; i < state.replicaCount(); i++) {
                 int id = state.replica(i);

@@ -10,6 +10,7 @@ import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.resource.ResourceChecks;
 import io.muster.controller.duties.DutySettings;
+import io.muster.controller.explain.BlockedPartitions;
 import io.muster.controller.explain.BrokerExplanation;
 import io.muster.controller.explain.PartitionExplanation;
 import io.muster.controller.forecast.Forecast;
@@ -319,6 +320,7 @@ final class AdminReads {
             return DescribeBalanceReply.newBuilder()
                     .setPausedMs(Math.max(0, image.balancePausedUntilMs() - clockMs))
                     .setMoving(image.sets().unsettledCount())
+                    .addAllWaiting(BlockedPartitions.describe(image))
                     .setMovesAtOnce(duties.movesInFlightMax())
                     .setNotPreferred(image.sets().notPreferredCount())
                     .setNotReady(image.sets().notReadyCount())

@@ -6,6 +6,7 @@ import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.controller.liveness.LivenessSettings;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.log.v1.OperationRecord;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
@@ -135,6 +136,10 @@ public final class StatusService extends StatusServiceGrpc.StatusServiceImplBase
 
     private static void addResources(MetadataImage image, ClusterStatus.Builder status) {
         status.setPartitions((int) image.partitionCount()).setResourceCount(image.resourceCount());
+        StreamSupport.stream(image.resources().spliterator(), false)
+                .filter(resource -> resource.isPaused() && resource.stateKind() == StateKind.STATE_DURABLE)
+                .limit(RESOURCES_SHOWN)
+                .forEach(resource -> status.addPausedDurableResources(resource.name()));
         List<Resource> largest = StreamSupport.stream(image.resources().spliterator(), false)
                 .sorted(Comparator.comparingInt(Resource::partitions).reversed())
                 .limit(RESOURCES_SHOWN)

@@ -8,7 +8,6 @@ import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.ClusterPlan;
 import io.muster.controller.placement.MoveBudget;
-import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.PinRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
@@ -53,7 +52,8 @@ final class BalanceRound {
         transitions.brokers().setAbsences(this::isAway);
         this.returns = new LeaderReturns(image, transitions);
         this.clockMs = context.clockMs();
-        this.budget = new MoveBudget(transitions.brokers(), limits.movesInFlightMax(), limits.movesPerBrokerMax());
+        this.budget =
+                new MoveBudget(image, transitions.brokers(), limits.movesInFlightMax(), limits.movesPerBrokerMax());
     }
 
     /** False if there is more to do than one batch may change. */
@@ -164,14 +164,13 @@ final class BalanceRound {
         limits.replacementDelay().all(image).forEach(delay -> gone.or(away(delay)));
         for (int b = gone.nextSetBit(0); b >= 0; b = gone.nextSetBit(b + 1)) {
             int id = transitions.brokers().id(b);
-            boolean isDataGivenUp = isDataGivenUp(image, id);
             PrimitiveIterator.OfInt slots = image.work(id).iterator();
             while (slots.hasNext() && plan.hasRoom()) {
                 PartitionState state = transitions.now(slots.nextInt());
                 if (isAway(b, state.resource())
                         && !state.isHandingOver()
                         && state.hasReplica(id)
-                        && !waitsFor(state, id, isDataGivenUp)) {
+                        && !state.dependsOn(id)) {
                     plan.replace(state, id);
                 }
             }
@@ -198,19 +197,6 @@ final class BalanceRound {
     /** True if the broker lives and is to have nothing. */
     static boolean isLeaving(BrokerIndex brokers, int b) {
         return b >= 0 && brokers.use(b) == BrokerUse.LEAVING && brokers.isLive(b);
-    }
-
-    /** True if operators do not wait for the data that only the broker has. */
-    static boolean isDataGivenUp(MetadataImage image, int id) {
-        return image.operations()
-                .openOn(id)
-                .map(OperationRecord::getAcceptsLoss)
-                .orElse(false);
-    }
-
-    /** True if only the broker, which is away, may have the data. */
-    static boolean waitsFor(PartitionState state, int id, boolean isDataGivenUp) {
-        return isDataGivenUp ? state.dependsOn(id) : state.mayOnlyBeOn(id);
     }
 
     /** Leadership goes back to the preferred replica once that is ready. */
@@ -293,7 +279,9 @@ final class BalanceRound {
         add(parts, transitions.tally().grants(), "partition", "given a leader");
         add(parts, reordered, "preferred leader", "changed");
         add(parts, cleared.size(), "partition", "no longer suspected");
-        return "Balance: " + (parts.isEmpty() ? "moves continued" : String.join(", ", parts));
+        return Sentences.join(
+                "Balance: " + (parts.isEmpty() ? "moves continued" : String.join(", ", parts)),
+                transitions.tally().uncleanElections());
     }
 
     private static void add(List<String> parts, int count, String noun, String what) {

@@ -41,7 +41,7 @@ final class ColocationRound {
                 }
                 PartitionState state = transitions.now(resource.slotOf(p));
                 PartitionState anchor = transitions.anchor(state);
-                if (anchor != null && !state.isMoving() && !state.isHandingOver()) {
+                if (anchor != null && !state.isMoving() && !state.isHandingOver() && budget.admits(state)) {
                     follow(state, anchor);
                 }
             }
@@ -96,9 +96,7 @@ final class ColocationRound {
         List<Integer> coming = new ArrayList<>(wanted);
         coming.removeAll(held);
         for (int id : held) {
-            boolean isOnlyCopy = brokers.isLiveId(id)
-                    ? coming.isEmpty() && state.mayOnlyBeOn(id)
-                    : BalanceRound.waitsFor(state, id, BalanceRound.isDataGivenUp(image, id));
+            boolean isOnlyCopy = brokers.isLiveId(id) ? coming.isEmpty() && state.mayOnlyBeOn(id) : state.dependsOn(id);
             if (!wanted.contains(id) && isOnlyCopy) {
                 return;
             }

@@ -1,6 +1,7 @@
 package io.muster.controller.decide.balance;
 
 import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.ClusterPlan;
 import io.muster.metadata.image.MetadataImage;
@@ -84,8 +85,8 @@ final class PolicyRound {
         }
     }
 
-    private static boolean isAtRest(PartitionState state) {
-        return !state.isMoving() && !state.isHandingOver();
+    private boolean isAtRest(PartitionState state) {
+        return !state.isMoving() && !state.isHandingOver() && !Blocker.blocksMoves(image, state);
     }
 
     /** The replica that is missed least: never the leader, and never one that may alone have the data. */

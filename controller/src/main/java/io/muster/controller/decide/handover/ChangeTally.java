@@ -1,23 +1,41 @@
 package io.muster.controller.decide.handover;
 
 import io.muster.controller.decide.Sentences;
+import io.muster.metadata.image.PartitionState;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
 /** What one decision does to leaderships, counted, and told in a sentence. Not thread-safe. */
 public final class ChangeTally {
+    private static final int NAMED = 5;
+
     private final BitSet receivers = new BitSet();
     private int granted;
     private int revoked;
     private int preparing;
     private int ownerless;
     private int finished;
+    private int unclean;
+    private final List<String> uncleanNames = new ArrayList<>();
 
     /** @param broker who leads it now, as an index */
     void granted(int broker) {
         granted++;
         receivers.set(broker);
+    }
+
+    void unclean(PartitionState state) {
+        if (unclean++ < NAMED) {
+            uncleanNames.add(state.name());
+        }
+    }
+
+    /** The clause that records unclean elections in the history; empty if there were none. */
+    public String uncleanElections() {
+        return unclean == 0
+                ? ""
+                : "unclean election of " + Sentences.some(uncleanNames, unclean) + ", whose newest data is given up";
     }
 
     void revoked() {
@@ -62,6 +80,6 @@ public final class ChangeTally {
         if (ownerless > 0) {
             parts.add(Sentences.count(ownerless, "partition") + " left without a leader");
         }
-        return String.join(", ", parts);
+        return Sentences.join(String.join(", ", parts), uncleanElections());
     }
 }

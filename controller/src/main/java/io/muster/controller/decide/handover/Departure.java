@@ -1,5 +1,6 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.placement.Blocker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.PrimitiveIterator;
@@ -46,14 +47,20 @@ public final class Departure {
         return true;
     }
 
-    /** Nobody waits any more for the data that only this broker has, which is fenced and owns nothing. True if there was any. */
+    /**
+     * Elects other brokers for the partitions whose data may only be on this one, which is fenced and owns nothing. True if there were
+     * any. Metadata that is unconfirmed since a restore does not show which those are.
+     */
     public boolean giveUpData() {
         boolean found = false;
         PrimitiveIterator.OfInt slots = image.work(broker).iterator();
         while (slots.hasNext() && !transitions.isFull()) {
             PartitionState state = transitions.now(slots.nextInt());
-            if (state.dependsOn(broker)) {
-                transitions.take(state, broker, FormerOwner.DATA_GONE);
+            Blocker blocker = Blocker.of(image, state);
+            boolean isLost = blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && state.mayOnlyBeOn(broker);
+            int next = isLost && !state.isHandingOver() ? transitions.bestRemainingCopy(state) : PartitionState.NONE;
+            if (next != PartitionState.NONE) {
+                transitions.electUnclean(state, next);
                 found = true;
             }
         }

@@ -3,6 +3,7 @@ package io.muster.controller.decide.handover;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.FinalReplicas;
 import io.muster.controller.placement.LeaderChoice;
@@ -68,9 +69,13 @@ public final class PartitionTransitions {
         return neighbours.anchor(state);
     }
 
-    /** Records a new state of a partition as it is. */
+    /** Records a new state of a partition, as far as {@link LastCopy} allows it. */
     public void put(PartitionState state) {
-        changes.put(state);
+        changes.put(protect(state));
+    }
+
+    private PartitionState protect(PartitionState next) {
+        return LastCopy.protect(image, changes.get(next.slot()), next);
     }
 
     /** Partitions that changed. */
@@ -83,19 +88,16 @@ public final class PartitionTransitions {
         return changes.bytesAtMost() >= pieceBytes;
     }
 
-    /**
-     * Takes from a broker what it has of a partition. Ready sets lose it, except that durable state keeps its last ready replica:
-     * nobody else may lead.
-     */
-    void take(PartitionState s, int id, FormerOwner owner) {
+    /** Takes from a broker what it has of a partition. It leaves the ready set, unless it has the {@link LastCopy}. */
+    void take(PartitionState state, int id, FormerOwner owner) {
+        PartitionState s = owner == FormerOwner.DATA_GONE && state.isReady(id) ? forgetCopy(state, id) : state;
         PartitionState anchor = anchor(s);
         if (anchor != null && anchor.leader() == id) {
             take(anchor, id, owner); // first, for its next leader is to lead this one too
         }
         boolean leads = s.leader() == id;
         boolean releases = s.releasing() == id;
-        boolean keeps = owner != FormerOwner.DATA_GONE && s.dependsOn(id);
-        boolean unreadies = s.isReady(id) && !keeps;
+        boolean unreadies = s.isReady(id);
         if (!leads && !releases && !unreadies && s.target() != id && !s.isMoving()) {
             return;
         }
@@ -121,10 +123,39 @@ public final class PartitionTransitions {
         settle(edit.build());
     }
 
+    /**
+     * The replica is empty or unusable, even if it was the last ready one. If no other is known to have the data, it counts as being
+     * added, so that an unclean election prefers the others.
+     */
+    private PartitionState forgetCopy(PartitionState s, int id) {
+        PartitionEdit edit = s.edit().ready(id, false);
+        if (s.dependsOn(id) && s.replicaCount() > 1 && s.leader() != id) {
+            edit = s.isRemoving(id) ? edit.dropReplica(id) : edit.adding(id, true);
+        }
+        changes.put(edit);
+        return changes.get(s.slot());
+    }
+
+    /**
+     * The application cannot prepare a ready replica, which leaves the ready set and hands over. The last ready one stays, and its
+     * {@code prepare} is retried, unless the resource prefers an unclean election. Returns false if nothing changes.
+     */
+    boolean unready(PartitionState s, int id) {
+        if (s.dependsOn(id) && (s.leader() != id || choice.unclean(s, id) == NONE)) {
+            return false;
+        }
+        if (s.leader() == id) {
+            revoke(forgetCopy(s, id), NONE);
+        } else {
+            put(s.edit().ready(id, false).build());
+        }
+        return !now(s.slot()).isReady(id);
+    }
+
     /** Takes leadership back so that {@code target} can have it next, or whoever is best if that is {@link PartitionState#NONE}. */
     public void revoke(PartitionState s, int target) {
         count(s.leader(), -1);
-        changes.put(revoke(s, s.edit(), target));
+        put(revoke(s, s.edit(), target).build());
     }
 
     /** True if a broker that may lead can follow the partition's leader, at once or when it is ready. */
@@ -171,10 +202,10 @@ public final class PartitionTransitions {
         parkedNow.set(s.slot());
         releasedNow.clear(s.slot());
         if (s.leader() == NONE) {
-            changes.put(s.edit().target(NONE));
+            put(s.edit().target(NONE).build());
         } else {
             count(s.leader(), -1);
-            changes.put(s.edit().leader(NONE).releasing(s.leader()).target(NONE));
+            put(s.edit().leader(NONE).releasing(s.leader()).target(NONE).build());
         }
     }
 
@@ -245,16 +276,43 @@ public final class PartitionTransitions {
         return true;
     }
 
+    /** The broker for an unclean election in which the operator names none; {@link PartitionState#NONE} if none may lead. */
+    int bestRemainingCopy(PartitionState s) {
+        return choice.withoutData(s);
+    }
+
     /**
-     * Grants a durable partition that nobody leads or releases to a broker without its data, and no longer waits for those that have
-     * it. Returns the new leader, or {@link PartitionState#NONE} if no broker may lead it.
+     * Makes {@code next} the only ready replica of a durable partition that nobody leads or releases, and grants it unless it is paused
+     * or parked. The data that only other brokers have is given up.
      */
-    int giveUpData(PartitionState s) {
-        int next = choice.withoutData(s);
-        if (next != NONE) {
-            settle(give(s, s.edit(), next).build());
+    void electUnclean(PartitionState s, int next) {
+        PartitionEdit edit = s.edit();
+        if (!s.hasReplica(next)) {
+            adoption.take(edit, s, next);
         }
-        return next;
+        tally.unclean(s);
+        changes.put(withOnlyReady(edit.build(), next));
+        PartitionState now = now(s.slot());
+        if (!isParked(now)) {
+            settle(give(now, now.edit(), next).build());
+        }
+    }
+
+    /** Replaces the replicas of an unconfirmed partition at once, because an operator says that its data is on {@code holder}. */
+    void relocate(PartitionState s, int[] replicas, int holder) {
+        PartitionEdit edit = s.edit().replicas(replicas);
+        for (int id : replicas) {
+            edit.adding(id, false).removing(id, false);
+        }
+        changes.put(withOnlyReady(edit.build(), holder));
+    }
+
+    private static PartitionEdit withOnlyReady(PartitionState s, int holder) {
+        PartitionEdit edit = s.edit();
+        for (int id : s.readyBrokers()) {
+            edit.ready(id, false);
+        }
+        return edit.ready(holder, true);
     }
 
     private boolean noReplicaMayLead(PartitionState s) {
@@ -290,6 +348,7 @@ public final class PartitionTransitions {
 
     private PartitionEdit give(PartitionState s, PartitionEdit edit, int next) {
         if (s.resource().stateKind() == StateKind.STATE_DURABLE && !s.isReady(next)) {
+            tally.unclean(s);
             for (int id : s.readyBrokers()) {
                 edit.ready(id, false); // what they have is given up
             }
@@ -332,22 +391,23 @@ public final class PartitionTransitions {
     }
 
     /** Records a new state after the next step of its move, if it is in one and the step can be taken. */
-    public void settle(PartitionState state) {
-        if (!state.isMoving() || state.isHandingOver()) {
-            changes.put(state);
+    public void settle(PartitionState wanted) {
+        PartitionState state = protect(wanted);
+        if (!state.isMoving() || state.isHandingOver() || Blocker.blocksMoves(image, state)) {
+            put(state);
             return;
         }
         PartitionState s = withoutLostTargets(state);
         boolean allReady = (s.addingMask() & ~s.readyMask()) == 0;
         if (!s.isMoving() || !allReady) {
-            changes.put(s);
+            put(s);
         } else if (isParked(s)) {
-            changes.put(finish(s));
+            put(finish(s));
         } else if (s.leader() == NONE) {
             int next = choose(s, NONE);
-            changes.put(next == NONE ? s : finish(give(s, s.edit(), next).build()));
+            put(next == NONE ? s : finish(give(s, s.edit(), next).build()));
         } else {
-            changes.put(finish(s));
+            put(finish(s));
         }
     }
 
@@ -372,7 +432,10 @@ public final class PartitionTransitions {
         return revoke(s, s.edit(), next).build();
     }
 
-    /** A replica that was being added on a broker that is gone is not added; one that was to make room for it stays. */
+    /**
+     * A replica that was being added on a broker that is gone is not added, unless it has the last copy; one that was to make room for
+     * it stays.
+     */
     private PartitionState withoutLostTargets(PartitionState s) {
         PartitionEdit edit = s.edit();
         List<Integer> staying = new ArrayList<>();
@@ -384,7 +447,7 @@ public final class PartitionTransitions {
         }
         boolean changed = false;
         for (int id : s.brokersIn(s.addingMask())) {
-            if (brokers.isLiveId(id) || s.leader() == id) {
+            if (brokers.isLiveId(id) || s.leader() == id || s.dependsOn(id)) {
                 continue;
             }
             changed = true;

@@ -7,6 +7,7 @@ import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.decide.request.OperatorDecision;
 import io.muster.controller.decide.resource.ResourceChecks;
+import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.Question;
 import io.muster.error.ErrorCode;
@@ -24,7 +25,8 @@ import java.util.Map;
 
 /**
  * Places one partition on the brokers that an operator names and pins it there, or lets it move again. New replicas are made ready before
- * old ones go.
+ * old ones go. After a restore or a recovery, and until the partition has a leader, the operator instead says where its data is: the
+ * replicas are replaced at once.
  *
  * @param request what is wanted
  */
@@ -48,18 +50,36 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
                     ? OperatorDecision.of(what + " is no longer pinned", List.of(pin(state, List.of())))
                     : OperatorDecision.nothing(what + " is not pinned");
         }
+        Blocker blocker = Blocker.of(image, state);
         if (isPinned && wanted.equals(ids(state.replicas()))) {
             return OperatorDecision.nothing(what + " is pinned to these brokers already");
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
-        check(image, transitions, state, what);
-        transitions.settle(PlannedMove.to(state, wanted));
+        check(image, transitions, state, blocker);
+        String sentence = what + " is placed on " + Sentences.brokers(wanted) + " and pinned there";
+        if (blocker == Blocker.UNCONFIRMED) {
+            sentence += relocate(transitions, state, wanted);
+        } else if (Blocker.blocksMoves(image, state)) {
+            sentence = what + " is pinned to " + Sentences.brokers(wanted) + " and moves when it has a leader again: "
+                    + blocker.explain(state);
+        } else {
+            transitions.settle(PlannedMove.to(state, wanted));
+        }
         List<Record> records = new ArrayList<>(transitions.records());
         records.add(pin(state, wanted));
-        return OperatorDecision.of(what + " is placed on " + Sentences.brokers(wanted) + " and pinned there", records);
+        return OperatorDecision.of(sentence, records);
     }
 
-    private void check(MetadataImage image, PartitionTransitions transitions, PartitionState state, String what) {
+    /** The data is on the first of the brokers that was ready, or else on the first. Returns the end of the sentence. */
+    private static String relocate(PartitionTransitions transitions, PartitionState state, List<Integer> wanted) {
+        int holder = wanted.stream().filter(state::isReady).findFirst().orElse(wanted.get(0));
+        transitions.relocate(state, wanted.stream().mapToInt(Integer::intValue).toArray(), holder);
+        return "; nothing was copied, and it continues from the copy on broker " + holder
+                + (state.isReady(holder) ? "" : " by an unclean election");
+    }
+
+    private void check(MetadataImage image, PartitionTransitions transitions, PartitionState state, Blocker blocker) {
+        String what = state.name();
         List<Integer> wanted = request.getReplicasList();
         int factor = state.resource().replicationFactor();
         if (wanted.size() != factor || new HashSet<>(wanted).size() != factor) {
@@ -76,8 +96,9 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
                     what,
                     "it is where " + anchor.name() + " is, its co-located partition; place that one");
         }
-        if (state.isMoving() || state.isHandingOver()) {
-            throw refused(ErrorCode.FAILED_PRECONDITION, what, "it is on the way; ask again in a moment");
+        if (blocker != Blocker.UNCONFIRMED && (state.isMoving() || state.isHandingOver())) {
+            String why = blocker == Blocker.NONE ? "it is on the way; ask again in a moment" : blocker.explain(state);
+            throw refused(ErrorCode.FAILED_PRECONDITION, what, why);
         }
         if (!image.sets().isPinned(state.slot()) && image.sets().pinnedCount() >= MAX_PINNED) {
             throw refused(ErrorCode.FAILED_PRECONDITION, what, MAX_PINNED + " partitions are pinned, the limit");
@@ -89,15 +110,10 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
                     what,
                     "it would have too many replicas on the way; change a few brokers at a time");
         }
-        for (int id : state.replicas()) {
-            if (!wanted.contains(id)
-                    && state.mayOnlyBeOn(id)
-                    && !transitions.brokers().isLiveId(id)) {
-                throw refused(
-                        ErrorCode.FAILED_PRECONDITION,
-                        what,
-                        "only broker " + id + ", which is fenced, may have its data; start that first");
-            }
+        boolean leavesHolder =
+                ids(state.replicas()).stream().anyMatch(id -> !wanted.contains(id) && state.mayOnlyBeOn(id));
+        if (leavesHolder && blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED) {
+            throw refused(ErrorCode.FAILED_PRECONDITION, what, blocker.explain(state));
         }
         Map<String, String> tags = state.resource().requiredTags();
         for (int id : wanted) {

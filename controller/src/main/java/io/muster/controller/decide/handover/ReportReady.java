@@ -7,20 +7,22 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.placement.Blocker;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Resource;
 import io.muster.rpc.v1.PartitionRefs;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.ObjIntConsumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Replicas became ready, or are ready no longer. A partition that nobody leads is granted at once, a move goes on, and a leader
  * that is not ready hands over. What names no replica of the broker is passed over: the broker has not yet seen what changed. So is
- * all of it while the broker is fenced; it reports again when it is unfenced. True if something changed.
+ * all of it while the broker is fenced; it reports again when it is unfenced. A durable replica becomes ready only if it was prepared
+ * at the current leader epoch, and a ready replica runs that it could copy from. True if something changed.
  *
  * @param id the broker
  * @param epoch its epoch
@@ -53,10 +55,13 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context);
         int[] count = {0, 0};
-        boolean allLost =
-                forEach(image, unready, transitions, (r, p) -> count[1] += lose(transitions, r.slotOf(p)) ? 1 : 0);
+        boolean allLost = forEach(unready, transitions, (state, preparedAt) -> {
+            count[1] += state.isReady(id) && transitions.unready(state, id) ? 1 : 0;
+        });
         boolean done = allLost
-                && forEach(image, ready, transitions, (r, p) -> count[0] += gain(transitions, r.slotOf(p)) ? 1 : 0);
+                && forEach(ready, transitions, (state, preparedAt) -> {
+                    count[0] += gain(transitions, state, preparedAt) ? 1 : 0;
+                });
         if (transitions.isEmpty()) {
             return Decision.nothing(false);
         }
@@ -76,33 +81,31 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
                 + (lost == 0 ? "" : ", " + lost + " became unready");
     }
 
-    /** False if the decision is full before all is done. */
+    /**
+     * Passes each partition with the leader epoch at which it was prepared; earlier versions send none, and their reports count as
+     * current. False if the decision is full before all is done.
+     */
     private static boolean forEach(
-            MetadataImage image,
-            List<PartitionRefs> refs,
-            PartitionTransitions transitions,
-            ObjIntConsumer<Resource> action) {
+            List<PartitionRefs> refs, PartitionTransitions transitions, ObjLongConsumer<PartitionState> action) {
         for (PartitionRefs ref : refs) {
-            Optional<Resource> resource = image.resource(ref.getResourceId());
-            if (resource.isEmpty()) {
-                continue;
-            }
-            for (int i = 0; i < ref.getPartitionsCount(); i++) {
+            Resource resource =
+                    transitions.image().resource(ref.getResourceId()).orElse(null);
+            for (int i = 0; resource != null && i < ref.getPartitionsCount(); i++) {
                 int p = ref.getPartitions(i);
                 if (transitions.isFull()) {
                     return false;
                 }
-                if (p >= 0 && p < resource.get().partitions()) {
-                    action.accept(resource.get(), p);
+                if (p >= 0 && p < resource.partitions()) {
+                    PartitionState state = transitions.now(resource.slotOf(p));
+                    action.accept(state, i < ref.getLeaderEpochsCount() ? ref.getLeaderEpochs(i) : state.leaderEpoch());
                 }
             }
         }
         return true;
     }
 
-    private boolean gain(PartitionTransitions transitions, int slot) {
-        PartitionState state = transitions.now(slot);
-        if (!state.hasReplica(id) || state.isReady(id)) {
+    private boolean gain(PartitionTransitions transitions, PartitionState state, long preparedAt) {
+        if (!state.hasReplica(id) || state.isReady(id) || !isCaughtUp(transitions.image(), state, preparedAt)) {
             return false;
         }
         PartitionState now = state.edit().ready(id, true).build();
@@ -112,17 +115,8 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
         return true;
     }
 
-    private boolean lose(PartitionTransitions transitions, int slot) {
-        PartitionState state = transitions.now(slot);
-        if (!state.isReady(id)) {
-            return false;
-        }
-        PartitionState now = state.edit().ready(id, false).build();
-        if (now.leader() == id) {
-            transitions.revoke(now, NONE);
-        } else {
-            transitions.put(now);
-        }
-        return true;
+    private static boolean isCaughtUp(MetadataImage image, PartitionState state, long preparedAt) {
+        return state.resource().stateKind() != StateKind.STATE_DURABLE
+                || (preparedAt == state.leaderEpoch() && Blocker.of(image, state) == Blocker.NONE);
     }
 }

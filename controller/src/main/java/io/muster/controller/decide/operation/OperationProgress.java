@@ -3,6 +3,7 @@ package io.muster.controller.decide.operation;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Seating;
@@ -131,9 +132,9 @@ public final class OperationProgress {
             PrimitiveIterator.OfInt slots = image.work(id).iterator();
             while (slots.hasNext()) {
                 PartitionState state = image.partitionAt(slots.nextInt());
-                if (state.isMoving() || state.isHandingOver()) {
+                if ((state.isMoving() && !Blocker.blocksMoves(image, state)) || state.isHandingOver()) {
                     moving++;
-                } else if (stays == null && isToMove(operation, state, id)) {
+                } else if (stays == null && isToMove(image, operation, state, id)) {
                     stays = state;
                     on = id;
                 }
@@ -145,16 +146,16 @@ public final class OperationProgress {
         return "It waits for " + stays.name() + ": " + whyItStays(image, stays, on);
     }
 
-    private static boolean isToMove(OperationRecord operation, PartitionState state, int from) {
+    private static boolean isToMove(MetadataImage image, OperationRecord operation, PartitionState state, int from) {
         return operation.getKind() == OperationKind.REPLACE_NOW
-                ? !state.mayOnlyBeOn(from)
+                ? !Replaceable.mustStay(image, state, from)
                 : !movesLeadersOnly(operation) || state.leader() == from;
     }
 
     private static String whyItStays(MetadataImage image, PartitionState state, int on) {
-        boolean fenced = image.broker(on).map(Broker::isFenced).orElse(true);
-        if (fenced && state.mayOnlyBeOn(on)) {
-            return "only broker " + on + ", which is fenced, may have its data";
+        Blocker blocker = Blocker.of(image, state);
+        if (blocker != Blocker.NONE) {
+            return blocker.explain(state);
         }
         Seating seating = new Seating(image, new BrokerIndex(image, PlacementRules.STANDARD), state);
         List<String> objections = new ArrayList<>();

@@ -5,6 +5,8 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.MoveBudget;
 import io.muster.log.v1.BrokerRemovedRecord;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.CordonRecord;
@@ -32,7 +34,7 @@ final class OperationRound {
         this.image = image;
         this.transitions = new PartitionTransitions(image, context);
         this.context = context;
-        this.room = movesInFlightMax - image.sets().unsettledCount();
+        this.room = movesInFlightMax - MoveBudget.used(image);
     }
 
     void advance(OperationRecord operation) {
@@ -105,10 +107,10 @@ final class OperationRound {
         PrimitiveIterator.OfInt slots = image.work(old).iterator();
         while (slots.hasNext()) {
             PartitionState state = transitions.now(slots.nextInt());
-            boolean waitsForOld = !isOldLive && state.dependsOn(old);
+            boolean isBlocked = (!isOldLive && state.dependsOn(old)) || Blocker.blocksMoves(image, state);
             boolean lacksTags = successor.isPresent()
                     && !successor.get().carries(state.resource().requiredTags());
-            if (waitsForOld || lacksTags || (state.hasReplica(to) && !state.isMoving())) {
+            if (isBlocked || lacksTags || (state.hasReplica(to) && !state.isMoving())) {
                 continue;
             }
             hasSeats = true;

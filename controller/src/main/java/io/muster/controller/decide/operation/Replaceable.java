@@ -1,6 +1,7 @@
 package io.muster.controller.decide.operation;
 
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
@@ -26,7 +27,7 @@ final class Replaceable {
         int count = 0;
         PrimitiveIterator.OfInt slots = image.work(broker).iterator();
         while (slots.hasNext()) {
-            count += image.partitionAt(slots.nextInt()).mayOnlyBeOn(broker) ? 0 : 1;
+            count += mustStay(image, image.partitionAt(slots.nextInt()), broker) ? 0 : 1;
         }
         return count;
     }
@@ -36,11 +37,17 @@ final class Replaceable {
         PrimitiveIterator.OfInt slots = image.work(broker).iterator();
         while (slots.hasNext()) {
             PartitionState state = image.partitionAt(slots.nextInt());
-            if (state.isMoving() || state.isHandingOver() || (!state.mayOnlyBeOn(broker) && hasTaker(state, broker))) {
+            boolean moves = state.isMoving() && !Blocker.blocksMoves(image, state);
+            if (moves || state.isHandingOver() || (!mustStay(image, state, broker) && hasTaker(state, broker))) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** True if the dead broker has the last copy, or a replacement would have nothing to copy from. */
+    static boolean mustStay(MetadataImage image, PartitionState state, int broker) {
+        return state.dependsOn(broker) || Blocker.blocksMoves(image, state);
     }
 
     private boolean hasTaker(PartitionState state, int dead) {

@@ -1,0 +1,155 @@
+package io.muster.controller.decide.handover;
+
+import static io.muster.metadata.image.PartitionState.NONE;
+
+import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.KnownBrokers;
+import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.request.OperatorDecision;
+import io.muster.controller.decide.resource.ResourceChecks;
+import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Question;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.Resource;
+import io.muster.rpc.v1.ChangeReply;
+import io.muster.rpc.v1.ElectLeaderRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * An operator chooses the copy that durable partitions continue from, because no running broker is known to have their data. A partition
+ * that is paused or parked gets its leader when it may be led again. Not thread-safe; lives for one decision.
+ */
+final class UncleanElection {
+    private static final int NAMED = 5;
+
+    private final MetadataImage image;
+    private final ElectLeaderRequest request;
+    private final PartitionTransitions transitions;
+    private final List<String> named = new ArrayList<>();
+    private final Set<Integer> chosen = new TreeSet<>();
+    private int elected;
+    private boolean waitsForResume;
+
+    UncleanElection(MetadataImage image, ElectLeaderRequest request, DecisionContext context) {
+        this.image = image;
+        this.request = request;
+        this.transitions = new PartitionTransitions(image, context);
+    }
+
+    Decision<ChangeReply> decide() {
+        if (request.hasTo()) {
+            KnownBrokers.named(image, request.getTo());
+        }
+        return request.getAllPartitions() ? electAll() : electNamed();
+    }
+
+    private Decision<ChangeReply> electNamed() {
+        List<Integer> numbers =
+                request.getPartitionsCount() == 0 ? List.of(request.getPartition()) : request.getPartitionsList();
+        for (int number : new TreeSet<>(numbers)) {
+            PartitionState state = ResourceChecks.partition(image, request.getResource(), number);
+            String objection = transitions.isFull()
+                    ? "one request cannot change so many partitions; name fewer at a time"
+                    : elect(state);
+            if (!objection.isEmpty()) {
+                throw ElectLeader.refused(state, objection);
+            }
+        }
+        return decision("");
+    }
+
+    /** Never gives the named broker a replica: it is unlikely to have the data of every partition of the resource. */
+    private Decision<ChangeReply> electAll() {
+        Resource resource = ResourceChecks.resource(image, request.getResource());
+        int left = 0;
+        String why = "";
+        for (int p = 0; p < resource.partitions(); p++) {
+            PartitionState state = image.partitionAt(resource.slotOf(p));
+            if (Blocker.of(image, state) == Blocker.NONE) {
+                continue;
+            }
+            String objection;
+            if (transitions.isFull()) {
+                objection = "one request cannot change more partitions; run the command again";
+            } else if (request.hasTo() && !state.hasReplica(request.getTo())) {
+                objection =
+                        "broker " + request.getTo() + " has no replica of it; name the partition if its data is there";
+            } else {
+                objection = elect(state);
+            }
+            if (!objection.isEmpty() && left++ == 0) {
+                why = state.name() + ": " + objection;
+            }
+        }
+        String rest = left == 0 ? "" : Sentences.count(left, "partition") + " not changed, such as " + why;
+        if (elected == 0 && left > 0) {
+            throw new MusterException(ErrorCode.FAILED_PRECONDITION, "No leader was elected; " + rest + ".");
+        }
+        return elected == 0
+                ? OperatorDecision.nothing("No partition of " + resource.name() + " needs an unclean election")
+                : decision(rest);
+    }
+
+    /** Returns why it cannot be done; empty if it is done. */
+    private String elect(PartitionState state) {
+        String objection = objection(state);
+        if (!objection.isEmpty()) {
+            return objection;
+        }
+        int next = request.hasTo() ? request.getTo() : transitions.bestRemainingCopy(state);
+        if (next == NONE) {
+            return "no running broker may lead it";
+        }
+        transitions.electUnclean(state, next);
+        if (elected++ < NAMED) {
+            named.add(state.name());
+        }
+        chosen.add(next);
+        waitsForResume |= !image.mayBeLed(state);
+        return "";
+    }
+
+    private String objection(PartitionState state) {
+        if (state.leader() != NONE) {
+            return "broker " + state.leader() + " leads it, so no data need be given up; if that broker cannot serve"
+                    + " it, stop or fence the broker first";
+        }
+        if (state.isHandingOver()) {
+            return "broker " + state.releasing() + " may still act as its owner; try again when it has released it or"
+                    + " its lease is over";
+        }
+        boolean mayBeLed = image.mayBeLed(state);
+        if (Blocker.of(image, state) == Blocker.NONE) {
+            return mayBeLed
+                    ? "no data need be given up: it is led as soon as a broker can lead it"
+                    : "it is paused or parked, so no data need be given up; let it be led again first";
+        }
+        if (!request.hasTo()) {
+            return mayBeLed ? "" : "it is paused or parked; name the broker whose copy is to be used with '--to'";
+        }
+        BrokerIndex brokers = transitions.brokers();
+        int index = brokers.indexOf(request.getTo());
+        Map<String, String> tags = state.resource().requiredTags();
+        String objection =
+                state.hasReplica(request.getTo()) ? "" : brokers.objection(Question.GET_REPLICA, index, tags);
+        return objection.isEmpty() && mayBeLed ? brokers.objection(Question.LEAD_IN_NEED, index, tags) : objection;
+    }
+
+    private Decision<ChangeReply> decision(String rest) {
+        String sentence = Sentences.begin(Sentences.brokers(chosen))
+                + (waitsForResume ? " will lead " : chosen.size() == 1 ? " leads " : " lead ")
+                + Sentences.some(named, elected) + " by an unclean election"
+                + (waitsForResume ? ", once resumed or released" : "")
+                + ": data that only other brokers have is given up";
+        return OperatorDecision.of(Sentences.join(sentence, rest), transitions.records());
+    }
+}

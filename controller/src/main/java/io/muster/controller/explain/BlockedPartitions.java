@@ -1,0 +1,35 @@
+package io.muster.controller.explain;
+
+import io.muster.controller.decide.Sentences;
+import io.muster.controller.placement.Blocker;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PrimitiveIterator;
+
+/** Why durable partitions without a leader are not moved or repaired. Stateless. */
+public final class BlockedPartitions {
+    private BlockedPartitions() {}
+
+    /** One sentence for each reason, with the number of partitions and an example. */
+    public static List<String> describe(MetadataImage image) {
+        Map<Blocker, PartitionState> examples = new EnumMap<>(Blocker.class);
+        Map<Blocker, Integer> counts = new EnumMap<>(Blocker.class);
+        PrimitiveIterator.OfInt slots = image.sets().leaderless();
+        while (slots.hasNext()) {
+            PartitionState state = image.partitionAt(slots.nextInt());
+            if (Blocker.blocksMoves(image, state)) {
+                Blocker blocker = Blocker.of(image, state);
+                examples.putIfAbsent(blocker, state);
+                counts.merge(blocker, 1, Integer::sum);
+            }
+        }
+        return examples.entrySet().stream()
+                .map(example ->
+                        Sentences.some(List.of(example.getValue().name()), counts.getOrDefault(example.getKey(), 1))
+                                + ": " + example.getKey().explain(example.getValue()) + ".")
+                .toList();
+    }
+}

@@ -1,0 +1,74 @@
+package io.muster.controller.placement;
+
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Broker;
+import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+
+/** Why a durable partition has no replica that is known to be complete and can be copied now. */
+public enum Blocker {
+    /** It has such a replica, or no data to lose. */
+    NONE,
+    /** It has had no leader since a restore or a recovery, so the metadata about it may be stale. */
+    UNCONFIRMED,
+    /** The disk of its last ready replica was replaced. */
+    NO_READY_REPLICA,
+    /** The broker of its last ready replica is fenced. */
+    HOLDER_FENCED;
+
+    /** Of a partition of {@code image}, or of its state in a decision against that image. */
+    public static Blocker of(MetadataImage image, PartitionState state) {
+        if (state.leader() != PartitionState.NONE || state.resource().stateKind() != StateKind.STATE_DURABLE) {
+            return NONE;
+        }
+        if (Generation.isUnconfirmed(state, image.nextOffset())) {
+            return UNCONFIRMED;
+        }
+        if (state.leaderEpoch() == 0) {
+            return NONE; // never led, so never written
+        }
+        for (int i = 0; i < state.replicaCount(); i++) {
+            int id = state.replica(i);
+            if (state.isReady(id) && image.broker(id).filter(Blocker::runs).isPresent()) {
+                return NONE;
+            }
+        }
+        return state.readyCount() == 0 ? NO_READY_REPLICA : HOLDER_FENCED;
+    }
+
+    private static boolean runs(Broker broker) {
+        return !broker.isFenced() && !broker.isFencing();
+    }
+
+    /**
+     * True if the replicas of the partition must stay as they are: a new one would have nothing to copy from, and an old one may be the
+     * best copy that is left. A resource that allows unclean elections does not wait, because a new replica may lead it.
+     */
+    public static boolean blocksMoves(MetadataImage image, PartitionState state) {
+        Blocker blocker = of(image, state);
+        return blocker == UNCONFIRMED
+                || (blocker != NONE
+                        && !(state.resource().policy().failures().getUncleanElection() && image.mayBeLed(state)));
+    }
+
+    /** What is wrong with the partition and what an operator can do, as a clause; empty for {@link #NONE}. */
+    public String explain(PartitionState state) {
+        String elect = "'muster partitions elect " + state.name() + " --unclean";
+        return switch (this) {
+            case NONE -> "";
+            case UNCONFIRMED ->
+                "it has had no leader since the quorum was restored or recovered; if its data has moved, name the"
+                        + " broker that has it with " + elect + " --to BROKER'"
+                        + (state.resource().isPaused()
+                                ? ", then run 'muster resources resume "
+                                        + state.resource().name() + "'"
+                                : "");
+            case NO_READY_REPLICA ->
+                "no replica is known to have its data; choose the best copy with " + elect + " --to BROKER'";
+            case HOLDER_FENCED ->
+                "only broker " + state.readyBrokers()[0] + ", which is fenced, may have its data; start that broker,"
+                        + " or give the data up with " + elect + "'";
+        };
+    }
+}
