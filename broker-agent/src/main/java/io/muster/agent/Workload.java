@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * Your work. Muster calls these methods when this broker gains or loses a replica of a partition, or its leadership.
  *
  * <p>Calls for one partition never overlap and come in this order: {@link #prepare}, then any number of ({@link #lead},
- * {@link #release}), then {@link #drop}. Calls for different partitions come from several threads at once. A method that is
+ * {@link #release}), then {@link #drop}. If a resource is deleted and created again, the new partition's first call on a broker follows the
+ * old one's last. Calls for different partitions come from several threads at once. A method that is
  * slow or hangs delays its own partition only, except for a {@link #release} that outlasts the lease (see there). If {@code prepare} or
  * {@code lead} throws anything, also an {@code Error}, the call is repeated after a growing pause (one second to one minute), and other
  * partitions are not affected. After each call Muster clears the thread's interrupt and restores its name and its context class loader.
@@ -25,8 +26,9 @@ public interface Workload {
     /**
      * Prepares this broker to lead the partition: load, warm up, catch up. When it returns, Muster adds the replica to the ready set.
      *
-     * <p>Called after each restart of the process. For a resource with durable state it is also called again, without {@link #drop} in
-     * between, if this replica was removed from the ready set. Others may have gone on without it, so catch up once more.
+     * <p>Called after each restart of the process. For a resource with durable state, return only when the replica has the leader's
+     * data, or this broker is the leader. It is called again, without {@link #drop} in between, whenever a replica outside the ready set
+     * may have missed writes: it was removed from the set, the leader changed, or this broker was fenced.
      *
      * @throws Exception if the replica cannot be made ready; the call is repeated after a pause
      */
@@ -70,6 +72,8 @@ public interface Workload {
 
     /**
      * This broker no longer has a replica of the partition: free what {@link #prepare} has built.
+     *
+     * <p>Not called for a durable replica that a restored or recovered quorum does not know of: its data may be the only copy.
      *
      * @throws Exception is logged; the call is not repeated
      */

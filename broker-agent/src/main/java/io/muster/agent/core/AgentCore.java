@@ -90,7 +90,7 @@ public final class AgentCore {
         this.replicas = new LocalReplicas(
                 new Host(),
                 Duration.ofMillis(settings.releaseTimeoutMs()),
-                new Standing(lease, false, false, false, false),
+                new Standing(lease, false, false, false, false, false),
                 outputs,
                 listener);
     }
@@ -178,6 +178,9 @@ public final class AgentCore {
             return;
         }
         waitForReleases(renewal.getReleaseTimeoutMs());
+        if (renewal.getCommittedOffset() < feed.committedOffset()) {
+            replicas.logWentBack();
+        }
         feed.committed(renewal.getCommittedOffset(), nowNs);
         if (!leaving.hasQuit()) {
             extendLease(renewal, sentAtNs, nowNs);
@@ -440,7 +443,8 @@ public final class AgentCore {
         Broker self = self();
         boolean unfenced = self != null && self.isUnfenced();
         boolean mayLead = self != null && !self.isFenced() && image().nextOffset() >= lease.usableFromOffset();
-        return new Standing(lease, self != null, unfenced, mayLead, leaving.isLeaving());
+        boolean awaitsUnfencing = !unfenced && applicationReady && unhealthyReason.isEmpty();
+        return new Standing(lease, self != null, unfenced, awaitsUnfencing, mayLead, leaving.isLeaving());
     }
 
     private boolean hasLeft(long nowNs) {

@@ -2,6 +2,7 @@ package io.muster.agent.core;
 
 import io.muster.agent.Partition;
 import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -48,7 +49,10 @@ record AssignmentReader(int me) {
             if (after != null) {
                 changes.add(read(after, image));
             } else if (before != null) {
-                changes.add(new Assignment(nameOf(before), null, 0));
+                boolean deleted = image.resource(before.resource().id())
+                        .map(Resource::isShrinking)
+                        .orElse(true);
+                changes.add(new Assignment(nameOf(before), null, 0, false, deleted));
             }
         }
         for (int slot : applied.delta().suspects()) {
@@ -66,7 +70,8 @@ record AssignmentReader(int me) {
 
     private static Assignment read(PartitionState state, MetadataImage image) {
         int strikes = image.suspect(state.slot()).map(Suspect::strikes).orElse(0);
-        return new Assignment(nameOf(state), state, strikes);
+        return new Assignment(
+                nameOf(state), state, strikes, Generation.isUnconfirmed(state, image.nextOffset()), false);
     }
 
     private static Partition nameOf(PartitionState state) {

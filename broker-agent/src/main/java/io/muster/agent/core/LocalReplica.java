@@ -22,6 +22,10 @@ final class LocalReplica {
     private boolean assigned;
     private boolean inReadySet;
     private boolean durable;
+    /** The image may be wrong about where the data is: see {@link Assignment#unconfirmed}. */
+    private boolean unconfirmed;
+
+    private long leaderEpoch;
     private long leadEpoch = NONE;
     private long releasingEpoch = NONE;
     private int strikes;
@@ -31,8 +35,10 @@ final class LocalReplica {
     private ReplicaPhase phase = ReplicaPhase.NOT_READY;
     /** A {@code prepare} has succeeded since the last {@code drop}, so there is something to drop. */
     private boolean built;
-    /** It must be prepared again although it is built: this durable replica was removed from the ready set. */
+    /** It must be prepared again although it is built: this durable replica may lack writes. */
     private boolean stale;
+    /** The partition's leader epoch when the last {@code prepare} began. */
+    private long preparedAtEpoch;
 
     /** Open or closed; null once nothing can run under it any more. */
     private @Nullable OwnershipHandle ownership;
@@ -52,30 +58,31 @@ final class LocalReplica {
     void follow(Assignment assignment, int me) {
         PartitionState state = assignment.state();
         if (state == null) {
+            unconfirmed &= !assignment.deleted();
             unassign();
             return;
         }
         boolean ready = state.isReady(me);
         durable = state.resource().stateKind() == StateKind.STATE_DURABLE;
-        stale |= durable && inReadySet && !ready;
+        leaderEpoch = state.leaderEpoch();
+        stale |= durable && !ready && (inReadySet || leaderEpoch != preparedAtEpoch);
         assigned = state.hasReplica(me);
+        // The batch that removes the replica may also grant the partition, which confirms nothing about this copy.
+        unconfirmed = assignment.unconfirmed() || (unconfirmed && !assigned);
         inReadySet = ready;
         releasingEpoch = state.releasing() == me ? state.leaderEpoch() : NONE;
         strikes = assignment.strikes();
         leadAt(state.leader() == me ? state.leaderEpoch() : NONE);
     }
 
-    /**
-     * This broker was fenced since the last image. If the replica became ready and was removed from the ready set in between, neither
-     * shows.
-     */
+    /** This broker was fenced since the last image, or until this one. The leader has not kept the replica up to date meanwhile. */
     void brokerWasAway() {
-        stale |= durable && built && !inReadySet;
+        stale |= durable && !inReadySet;
     }
 
-    /** Durable data stays with the application: {@code drop} is not called for it. */
-    void keepData() {
-        built &= !durable;
+    /** The next image comes from a log that has lost changes, perhaps the one that moved the data here. */
+    void distrustImage() {
+        unconfirmed = durable;
     }
 
     /** The image has no such replica any more. */
@@ -84,6 +91,22 @@ final class LocalReplica {
         inReadySet = false;
         releasingEpoch = NONE;
         leadAt(NONE);
+    }
+
+    /**
+     * The rule for {@code drop}: only metadata that is known to be current deletes durable data. Otherwise the replica is forgotten once
+     * it is idle, and its data stays with the application.
+     *
+     * @return true if it was forgotten now
+     */
+    boolean forgetInsteadOfDrop() {
+        boolean isIdle = ownership == null && (phase == ReplicaPhase.STANDBY || phase == ReplicaPhase.NOT_READY);
+        if (assigned || !unconfirmed || !built || !isIdle) {
+            return false;
+        }
+        phase = ReplicaPhase.NOT_READY;
+        built = false;
+        return true;
     }
 
     private void leadAt(long epoch) {
@@ -140,10 +163,9 @@ final class LocalReplica {
         return switch (phase) {
             case NOT_READY -> {
                 if (!assigned) {
-                    yield onlyIf(built, CallbackKind.DROP);
+                    yield onlyIf(built && !unconfirmed, CallbackKind.DROP);
                 }
-                yield onlyIf(
-                        standing.registered() && !standing.leaving() && attempts.isDue(nowNs), CallbackKind.PREPARE);
+                yield onlyIf(mayPrepare(standing) && attempts.isDue(nowNs), CallbackKind.PREPARE);
             }
             case STANDBY -> nextCallOfStandby(standing, nowNs);
             case LEADING -> onlyIf(ownership != null && ownership.isClosed(), CallbackKind.RELEASE);
@@ -157,14 +179,23 @@ final class LocalReplica {
             return Optional.empty();
         }
         if (!assigned) {
-            return Optional.of(CallbackKind.DROP);
+            return onlyIf(!unconfirmed, CallbackKind.DROP);
         }
         if (stale) {
-            return Optional.of(CallbackKind.PREPARE);
+            return onlyIf(mayPrepare(standing), CallbackKind.PREPARE);
         }
         boolean mayLead =
                 leadEpoch != NONE && standing.mayLead() && standing.lease().holds() && attempts.isDue(nowNs);
         return onlyIf(mayLead, CallbackKind.LEAD);
+    }
+
+    /**
+     * A {@code prepare} may overwrite the only good copy, so it waits while the image is unconfirmed. It also waits for an unfencing after
+     * which it would have to be repeated, unless the application may need it to become ready or healthy.
+     */
+    private boolean mayPrepare(Standing standing) {
+        boolean wouldBeRepeated = durable && !inReadySet && standing.awaitsUnfencing();
+        return standing.registered() && !standing.leaving() && !unconfirmed && !wouldBeRepeated;
     }
 
     private static Optional<CallbackKind> onlyIf(boolean holds, CallbackKind kind) {
@@ -182,6 +213,7 @@ final class LocalReplica {
         switch (kind) {
             case PREPARE -> {
                 stale = false;
+                preparedAtEpoch = leaderEpoch;
                 phase = ReplicaPhase.PREPARING;
             }
             case LEAD -> phase = ReplicaPhase.STARTING;
@@ -254,6 +286,10 @@ final class LocalReplica {
     /** The epoch at which the image lets this broker lead, or {@link #NONE}. */
     long leadEpoch() {
         return leadEpoch;
+    }
+
+    long preparedAtEpoch() {
+        return preparedAtEpoch;
     }
 
     /** The epoch whose release the image waits for, or {@link #NONE}. */

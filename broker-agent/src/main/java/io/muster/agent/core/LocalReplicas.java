@@ -42,6 +42,8 @@ final class LocalReplicas {
     private Duration releaseTime;
     /** Of the last whole image. */
     private long generation;
+    /** A controller has fewer batches than an earlier one had committed, and no whole image has arrived since. */
+    private boolean logWentBack;
 
     private final AgentOutputs outputs;
     private final AgentListener listener;
@@ -98,6 +100,9 @@ final class LocalReplicas {
     /** Takes over the broker's standing. If it has changed, every replica takes its next step. */
     void stand(Standing now, long nowNs) {
         if (!now.equals(standing)) {
+            if (now.unfenced() && !standing.unfenced()) {
+                brokerWasAway();
+            }
             standing = now;
             convergeAll(List.copyOf(replicas.values()), nowNs);
         }
@@ -120,18 +125,22 @@ final class LocalReplicas {
         replicas.values().forEach(LocalReplica::brokerWasAway);
     }
 
+    /** The voters run on older copies of their disks. Like a restored quorum, they may not know which data has moved here. */
+    void logWentBack() {
+        logWentBack = true;
+    }
+
     /** Compares every replica with {@code image}. */
     void reconcile(MetadataImage image, Standing now, long nowNs) {
+        if (logWentBack || Generation.of(image.nextOffset()) != generation) {
+            replicas.values().forEach(LocalReplica::distrustImage);
+        }
+        logWentBack = false;
+        generation = Generation.of(image.nextOffset());
         Set<LocalReplica> missing = new LinkedHashSet<>(replicas.values());
         List<LocalReplica> touched = followAll(assignments.all(image));
         touched.forEach(missing::remove);
-        // A recovered quorum may have forgotten that a partition moved here. Its data may be the only that there is.
-        boolean isForgotten = Generation.of(image.nextOffset()) != generation;
-        generation = Generation.of(image.nextOffset());
         for (LocalReplica replica : missing) {
-            if (isForgotten) {
-                replica.keepData();
-            }
             replica.unassign();
             touched.add(replica);
         }
@@ -298,7 +307,10 @@ final class LocalReplicas {
 
     private void convergeAll(List<LocalReplica> some, long nowNs) {
         // All guards first: none stays open while calls into the application are handed out.
-        some.forEach(replica -> closeIfLost(replica, nowNs));
+        for (LocalReplica replica : some) {
+            closeIfLost(replica, nowNs);
+            prepareAdmission.update(replica); // before a successor of the same name asks
+        }
         if (some.size() > STEPS_AT_ONCE) {
             due.add(some, nowNs);
             return;
@@ -313,6 +325,13 @@ final class LocalReplicas {
             owning.remove(replica);
             listener.released(ownership, outcomeOf(ownership), nowNs - replica.closedAtNs());
         });
+        if (replica.forgetInsteadOfDrop()) {
+            LOG.warn(
+                    "Broker {}: {} is not assigned to this broker since the quorum was restored or recovered. Its"
+                            + " data may be the only copy, so drop is not called; see docs/backup.md",
+                    me,
+                    replica.partition());
+        }
         replica.nextCall(standing, nowNs)
                 .filter(kind -> admits(replica, kind, nowNs))
                 .ifPresent(kind -> call(replica, kind, nowNs));
@@ -324,7 +343,7 @@ final class LocalReplicas {
             due.forget(replica);
             retries.forget(replica);
             leadAdmission.forget(replica);
-            prepareAdmission.takeWaiting().forEach(other -> converge(other, nowNs));
+            prepareAdmission.takeWaiting(replica).forEach(other -> converge(other, nowNs));
         }
     }
 
@@ -347,8 +366,7 @@ final class LocalReplicas {
 
     private boolean admits(LocalReplica replica, CallbackKind kind, long nowNs) {
         return switch (kind) {
-            // One that is prepared again takes no further memory.
-            case PREPARE -> replica.phase() == ReplicaPhase.STANDBY || prepareAdmission.admits(replica);
+            case PREPARE -> prepareAdmission.admits(replica);
             case LEAD -> leadAdmission.admits(replica, nowNs);
             case RELEASE, DROP -> true;
         };

@@ -67,7 +67,7 @@ final class Reports {
         room -= releases.size();
         List<LocalReplica> lost = unready.take(room, nowNs);
         addRefs(lost, heartbeat::addBecameUnready);
-        addRefs(ready.take(room - lost.size(), nowNs), heartbeat::addBecameReady);
+        addReady(ready.take(room - lost.size(), nowNs), heartbeat);
         for (LocalReplica replica : failing.take(MAX_LEADS_PER_HEARTBEAT, nowNs)) {
             heartbeat.addFailedLeads(lead(replica)
                     .setReason(ApplicationText.line(replica.attempts().lastFailure())));
@@ -84,6 +84,14 @@ final class Reports {
                 .setLeaderEpoch(replica.leadEpoch());
     }
 
+    private static void addReady(List<LocalReplica> replicas, Heartbeat.Builder heartbeat) {
+        Map<Long, PartitionRefs.Builder> byResource = new LinkedHashMap<>();
+        for (LocalReplica replica : replicas) {
+            add(replica.partition(), byResource).addLeaderEpochs(replica.preparedAtEpoch());
+        }
+        byResource.values().forEach(heartbeat::addBecameReady);
+    }
+
     private static void addRefs(List<LocalReplica> replicas, Consumer<PartitionRefs> out) {
         refs(replicas.stream().map(LocalReplica::partition).toList(), out);
     }
@@ -91,13 +99,14 @@ final class Reports {
     /** The partitions, resource by resource. */
     static void refs(List<Partition> partitions, Consumer<PartitionRefs> out) {
         Map<Long, PartitionRefs.Builder> byResource = new LinkedHashMap<>();
-        for (Partition partition : partitions) {
-            byResource
-                    .computeIfAbsent(
-                            partition.resourceId(),
-                            id -> PartitionRefs.newBuilder().setResourceId(id))
-                    .addPartitions(partition.number());
-        }
+        partitions.forEach(partition -> add(partition, byResource));
         byResource.values().forEach(refs -> out.accept(refs.build()));
+    }
+
+    private static PartitionRefs.Builder add(Partition partition, Map<Long, PartitionRefs.Builder> byResource) {
+        return byResource
+                .computeIfAbsent(
+                        partition.resourceId(), id -> PartitionRefs.newBuilder().setResourceId(id))
+                .addPartitions(partition.number());
     }
 }

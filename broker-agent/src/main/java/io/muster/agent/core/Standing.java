@@ -6,7 +6,9 @@ package io.muster.agent.core;
  * @param lease the newest lease; ask it whether it is still valid
  * @param registered the image shows this broker at its own epoch
  * @param unfenced the image shows it as unfenced: it may be given work
+ * @param awaitsUnfencing it is not unfenced, although its application is ready and healthy
  * @param mayLead this broker may act on the leaderships in the image: it is not fenced there, and the image is new enough
  * @param leaving every guard is to be closed, and nothing new started
  */
-record Standing(Lease lease, boolean registered, boolean unfenced, boolean mayLead, boolean leaving) {}
+record Standing(
+        Lease lease, boolean registered, boolean unfenced, boolean awaitsUnfencing, boolean mayLead, boolean leaving) {}
