@@ -21,6 +21,7 @@ final class LocalReplica {
 
     private boolean assigned;
     private boolean inReadySet;
+    private boolean adding;
     private boolean durable;
     /** The image may be wrong about where the data is: see {@link Assignment#unconfirmed}. */
     private boolean unconfirmed;
@@ -70,6 +71,7 @@ final class LocalReplica {
         // The batch that removes the replica may also grant the partition, which confirms nothing about this copy.
         unconfirmed = assignment.unconfirmed() || (unconfirmed && !assigned);
         inReadySet = ready;
+        adding = state.isAdding(me);
         releasingEpoch = state.releasing() == me ? state.leaderEpoch() : NONE;
         strikes = assignment.strikes();
         leadAt(state.leader() == me ? state.leaderEpoch() : NONE);
@@ -307,9 +309,12 @@ final class LocalReplica {
         return assigned && !inReadySet && isPrepared();
     }
 
-    /** The image says that the application can lead it, and it cannot. */
+    /** The image says that the application can lead it, and it cannot; or a move waits for it, and {@code prepare} keeps failing. */
     boolean becameUnready() {
-        return assigned && inReadySet && phase == ReplicaPhase.NOT_READY && attempts.failures() > 0;
+        return assigned
+                && (inReadySet
+                        ? phase == ReplicaPhase.NOT_READY && attempts.failures() > 0
+                        : adding && !isPrepared() && attempts.areHopeless());
     }
 
     private boolean isPrepared() {

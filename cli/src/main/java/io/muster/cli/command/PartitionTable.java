@@ -73,6 +73,8 @@ final class PartitionTable {
                 "waits for broker " + awaited(p)
                         + (p.getWaitsForBrokersCount() == 1 ? ", the last ready replica" : ", the last ready replicas");
             case READY_REPORT -> "waits for broker " + awaited(p) + " to report its replica ready; no replica is ready";
+            case UNCLEAN_ELECTION ->
+                "no replica is known to have its data; choose one with 'muster partitions elect --unclean --to'";
             case NEW_HOST -> "waits for an eligible broker to join";
             case PLACEMENT -> "waits a few seconds for broker " + awaited(p) + ", then moves to another broker";
             case RESUMPTION -> "its resource is paused";

@@ -2,10 +2,13 @@ package io.muster.controller.duties;
 
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.cluster.TickClock;
+import io.muster.controller.liveness.FailingPrepares;
+import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Balances at an interval, and lets the log show the cluster's clock while a delay runs. Not thread-safe. */
@@ -19,6 +22,7 @@ final class BalanceDuty {
 
     private final DutyCommands commands;
     private final Supplier<DutySettings> settings;
+    private final FailingPrepares failingPrepares;
     private boolean underWay;
     /** A resource has a new policy, which its partitions follow by balance; whoever ordered it is waiting. */
     private boolean isAwaited;
@@ -31,8 +35,10 @@ final class BalanceDuty {
     private long balancedOffset = -1;
 
     private long balancedUntilMs;
+    private Set<FailingReplica> balancedWithFailing = Set.of();
 
-    BalanceDuty(DutyCommands commands, Supplier<DutySettings> settings, long nowNs) {
+    BalanceDuty(DutyCommands commands, Supplier<DutySettings> settings, FailingPrepares failingPrepares, long nowNs) {
+        this.failingPrepares = failingPrepares;
         this.commands = commands;
         this.settings = settings;
         this.lastNs = nowNs;
@@ -59,7 +65,7 @@ final class BalanceDuty {
         if (committed.nextOffset() > 0) {
             Balance command = now.balance();
             if (isDue) {
-                balance(command, committed, nowNs, clockMs);
+                balance(command.withFailing(failingPrepares.current(committed, nowNs)), committed, nowNs, clockMs);
             }
             tick(new TickClock(command, now.flapping()), committed, nowNs, clockMs);
         }
@@ -86,7 +92,9 @@ final class BalanceDuty {
             return;
         }
         isAwaited = false;
-        if (offset == balancedOffset && clockMs < balancedUntilMs) {
+        if (offset == balancedOffset
+                && clockMs < balancedUntilMs
+                && command.failing().equals(balancedWithFailing)) {
             return;
         }
         underWay = true;
@@ -99,6 +107,7 @@ final class BalanceDuty {
                     if (changes == 0) {
                         // It reads every partition: not again until something changes or falls due.
                         balancedOffset = offset;
+                        balancedWithFailing = command.failing();
                         balancedUntilMs = command.nextDueMs(committed, clockMs);
                     }
                 },

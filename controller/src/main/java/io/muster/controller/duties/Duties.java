@@ -5,6 +5,7 @@ import io.muster.controller.decide.cluster.BeginGeneration;
 import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.cluster.RecordTiming;
 import io.muster.controller.decide.membership.MigrateOperatorFences;
+import io.muster.controller.liveness.FailingPrepares;
 import io.muster.controller.liveness.FailureDetector;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
@@ -45,6 +46,7 @@ public final class Duties {
             Supplier<DutySettings> settings,
             String clusterId,
             FailureDetector failures,
+            FailingPrepares failingPrepares,
             DutyQueue queue,
             DutyEvents events,
             MetadataImage image,
@@ -58,7 +60,7 @@ public final class Duties {
                 new ReleaseDeadlines(commands, failures, () -> settings.get().releaseTimeoutMs(), events);
         this.leaderless = new LeaderlessDuty(commands, nowNs);
         this.resources = new ResourceDuty(commands, nowNs);
-        this.balance = new BalanceDuty(commands, settings, nowNs);
+        this.balance = new BalanceDuty(commands, settings, failingPrepares, nowNs);
         this.operations = new OperationsDuty(commands, settings, nowNs);
         this.parking = new ParkingLog(settings);
         this.settingsOffset = image.settings().changedOffset();

@@ -5,6 +5,8 @@ import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import java.util.Optional;
+import java.util.PrimitiveIterator;
 
 /** Why a durable partition has no replica that is known to be complete and can be copied now. */
 public enum Blocker {
@@ -35,6 +37,18 @@ public enum Blocker {
             }
         }
         return state.readyCount() == 0 ? NO_READY_REPLICA : HOLDER_FENCED;
+    }
+
+    /** A partition that is {@link #UNCONFIRMED}, if there is one. Its data may be on any broker. */
+    public static Optional<PartitionState> anyUnconfirmed(MetadataImage image) {
+        PrimitiveIterator.OfInt slots = image.sets().leaderless();
+        while (Generation.of(image.nextOffset()) != Generation.FIRST && slots.hasNext()) {
+            PartitionState state = image.partitionAt(slots.nextInt());
+            if (of(image, state) == UNCONFIRMED) {
+                return Optional.of(state);
+            }
+        }
+        return Optional.empty();
     }
 
     private static boolean runs(Broker broker) {

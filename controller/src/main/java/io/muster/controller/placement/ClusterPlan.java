@@ -122,6 +122,11 @@ public final class ClusterPlan {
             }
 
             @Override
+            public boolean accepts(int broker) {
+                return !budget.isStalled(broker);
+            }
+
+            @Override
             public void move(ReplicaTable table, int partition, int from, int to) {
                 freezeNeighbours(table.resource().id(), table.group().number(partition));
                 if (budget.take(from, to)) {

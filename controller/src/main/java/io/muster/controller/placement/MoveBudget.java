@@ -4,11 +4,13 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.PrimitiveIterator;
+import java.util.Set;
 
 /**
- * How many more moves may begin now, in the cluster and for each broker. A {@linkplain Blocker blocked} move holds no budget. Other moves
- * of durable partitions without a leader have a limit of their own, because most applications copy only from a leader. Not thread-safe;
- * lives for one decision.
+ * How many more moves may begin now, in the cluster and for each broker. A move that cannot progress must not keep others from
+ * beginning. So a {@linkplain Blocker blocked} move holds no budget, and two other kinds have limits of their own: the moves to a broker
+ * that cannot prepare them, and those of durable partitions without a leader, which most applications cannot copy. Not thread-safe; lives
+ * for one decision.
  */
 public final class MoveBudget {
     private final MetadataImage image;
@@ -16,6 +18,10 @@ public final class MoveBudget {
     private final int perBroker;
     /** Moves that each broker, by its index, takes part in. */
     private final int[] busy;
+    /** Moves whose replica each broker, by its index, cannot prepare. */
+    private final int[] stalled;
+
+    private final int all;
 
     private int room;
     private int roomWithoutLeader;
@@ -29,6 +35,8 @@ public final class MoveBudget {
         this.roomWithoutLeader = all;
         this.brokers = brokers;
         this.room = all;
+        this.all = all;
+        this.stalled = new int[brokers.size()];
         this.perBroker = perBroker;
         this.busy = new int[brokers.size()];
     }
@@ -56,10 +64,15 @@ public final class MoveBudget {
     }
 
     /** Counts what is under way already. */
-    public void count(PartitionState state) {
+    public void count(PartitionState state, Set<FailingReplica> failing) {
         if (isIdle(state)) {
             roomWithoutLeader -= state.isMoving() && !Blocker.blocksMoves(image, state) ? 1 : 0;
         } else if (state.isMoving() || state.isHandingOver()) {
+            int failingOn = failingTarget(state, failing);
+            if (failingOn >= 0) {
+                stalled[failingOn]++;
+                return;
+            }
             room--;
             for (int i = 0; i < state.replicaCount(); i++) {
                 int id = state.replica(i);
@@ -69,6 +82,21 @@ public final class MoveBudget {
                 }
             }
         }
+    }
+
+    /** The index of a broker that cannot prepare the replica that the move waits for; -1 if there is none. */
+    private int failingTarget(PartitionState state, Set<FailingReplica> failing) {
+        for (int i = 0; i < state.replicaCount() && !failing.isEmpty(); i++) {
+            if (failing.contains(new FailingReplica(state.slot(), state.replica(i)))) {
+                return brokers.indexOf(state.replica(i));
+            }
+        }
+        return -1;
+    }
+
+    /** True if the broker, by its index, cannot prepare so many replicas that it gets no further one. */
+    boolean isStalled(int broker) {
+        return stalled[broker] >= Math.min(all, perBroker);
     }
 
     /** False when nothing more may begin. */
@@ -87,7 +115,7 @@ public final class MoveBudget {
      * @param from index of the broker that gives a replica; {@link ReplicaMoves#NOBODY} if one is added
      */
     boolean take(int from, int to) {
-        if (busy[to] >= perBroker || (from >= 0 && busy[from] >= perBroker)) {
+        if (isStalled(to) || busy[to] >= perBroker || (from >= 0 && busy[from] >= perBroker)) {
             return false;
         }
         busy[to]++;

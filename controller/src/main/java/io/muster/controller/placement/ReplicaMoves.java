@@ -31,6 +31,11 @@ final class ReplicaMoves {
         /** False when no more moves are wanted. */
         boolean hasRoom();
 
+        /** False for a broker that is to get no replica now, although the rules allow it. */
+        default boolean accepts(int broker) {
+            return true;
+        }
+
         /** {@code to} takes the seat of {@code from}, or an empty one if that is {@link #NOBODY}. */
         void move(ReplicaTable table, int partition, int from, int to);
     }
@@ -78,7 +83,7 @@ final class ReplicaMoves {
     }
 
     private boolean mayGet(int b) {
-        return table.brokers().mayGetReplica(b, table.resource().requiredTags());
+        return table.brokers().mayGetReplica(b, table.resource().requiredTags()) && sink.accepts(b);
     }
 
     private boolean mayGive(int b) {

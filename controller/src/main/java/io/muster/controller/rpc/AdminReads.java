@@ -15,6 +15,7 @@ import io.muster.controller.explain.BrokerExplanation;
 import io.muster.controller.explain.PartitionExplanation;
 import io.muster.controller.forecast.Forecast;
 import io.muster.controller.forecast.Hindsight;
+import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -316,11 +317,16 @@ final class AdminReads {
         DutySettings duties = controller.settings().duties();
         answerSlowly(request.getStrict(), reply, image -> {
             long clockMs = clockMs(image);
-            int changes = duties.balance().decide(image, clockMs).reply().apply(image.nextOffset());
+            Set<FailingReplica> failing = controller.failingReplicas();
+            int changes = duties.balance()
+                    .withFailing(failing)
+                    .decide(image, clockMs)
+                    .reply()
+                    .apply(image.nextOffset());
             return DescribeBalanceReply.newBuilder()
                     .setPausedMs(Math.max(0, image.balancePausedUntilMs() - clockMs))
                     .setMoving(image.sets().unsettledCount())
-                    .addAllWaiting(BlockedPartitions.describe(image))
+                    .addAllWaiting(BlockedPartitions.describe(image, failing))
                     .setMovesAtOnce(duties.movesInFlightMax())
                     .setNotPreferred(image.sets().notPreferredCount())
                     .setNotReady(image.sets().notReadyCount())

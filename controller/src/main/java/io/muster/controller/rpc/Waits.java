@@ -1,5 +1,6 @@
 package io.muster.controller.rpc;
 
+import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerStanding;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Question;
@@ -27,7 +28,9 @@ final class Waits {
             info.setWaitsFor(WaitsFor.RELEASE_BY_OPERATOR);
         } else if (state.resource().stateKind() == StateKind.STATE_DURABLE) {
             boolean isReady = state.readyCount() > 0;
-            info.setWaitsFor(isReady ? WaitsFor.READY_REPLICA : WaitsFor.READY_REPORT);
+            WaitsFor withoutReady =
+                    Blocker.of(image, state) == Blocker.NONE ? WaitsFor.READY_REPORT : WaitsFor.UNCLEAN_ELECTION;
+            info.setWaitsFor(isReady ? WaitsFor.READY_REPLICA : withoutReady);
             Arrays.stream(isReady ? state.readyBrokers() : state.replicas())
                     .sorted()
                     .forEach(info::addWaitsForBrokers);

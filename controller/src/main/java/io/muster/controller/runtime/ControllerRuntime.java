@@ -5,9 +5,11 @@ import io.muster.controller.confirm.StrictReads;
 import io.muster.controller.decide.Command;
 import io.muster.controller.duties.Duties;
 import io.muster.controller.liveness.DeathSigns;
+import io.muster.controller.liveness.FailingPrepares;
 import io.muster.controller.liveness.Liveness;
 import io.muster.controller.loop.DecisionLoop;
 import io.muster.controller.loop.DecisionMaker;
+import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.session.BrokerSession;
 import io.muster.controller.session.ControllerStatus;
 import io.muster.controller.session.ReportBudget;
@@ -21,6 +23,7 @@ import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.MetadataLog;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -44,6 +47,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     private final StrictReads strictReads;
     private final DecisionLoop loop;
     private final SessionContext sessions;
+    private final FailingPrepares failingPrepares = new FailingPrepares();
     private volatile Leadership leadership = Leadership.NONE;
     private volatile IntFunction<Optional<String>> endpointOf =
             id -> image().broker(id).map(Broker::endpoint);
@@ -78,12 +82,25 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 settings.loop(),
                 appends,
                 (queue, image, nowNs) -> new Duties(
-                        () -> inForce.now().duties(), clusterId, liveness.failures(), queue, events, image, nowNs),
+                        () -> inForce.now().duties(),
+                        clusterId,
+                        liveness.failures(),
+                        failingPrepares,
+                        queue,
+                        events,
+                        image,
+                        nowNs),
                 environment.loop(),
                 environment.nanoClock(),
                 events);
         this.sessions = new SessionContext(
-                () -> inForce.now().sessions(), clusterId, liveness.sessions(), this, this, new ReportBudget());
+                () -> inForce.now().sessions(),
+                clusterId,
+                liveness.sessions(),
+                this,
+                this,
+                new ReportBudget(),
+                failingPrepares);
     }
 
     /** For tests that break decisions on purpose. */
@@ -152,6 +169,11 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
 
     public DecisionLoop loop() {
         return loop;
+    }
+
+    /** The replicas that are being added, and whose {@code prepare} keeps failing. */
+    public Set<FailingReplica> failingReplicas() {
+        return failingPrepares.current(image(), environment.nanoClock().getAsLong());
     }
 
     public Liveness liveness() {

@@ -216,6 +216,7 @@ public final class BrokerSession implements RenewalSink {
                             + " is not its present one; register again.");
             return;
         }
+        context.failingPrepares().report(context.controller().image(), broker, heartbeat.getBecameUnreadyList(), nowNs);
         boolean room = r.ready(heartbeat.getBecameReadyList(), heartbeat.getBecameUnreadyList())
                 && r.released(heartbeat.getReleasedList())
                 && r.leads(heartbeat.getFailedLeadsList(), heartbeat.getLedList())

@@ -1,5 +1,6 @@
 package io.muster.controller.session;
 
+import io.muster.controller.liveness.FailingPrepares;
 import io.muster.controller.liveness.SessionRegistry;
 import io.muster.controller.submit.Submitter;
 import java.util.function.Supplier;
@@ -15,7 +16,8 @@ public record SessionContext(
         SessionRegistry registry,
         Submitter submitter,
         ControllerStatus controller,
-        ReportBudget reportBudget) {
+        ReportBudget reportBudget,
+        FailingPrepares failingPrepares) {
     SessionSettings settings() {
         return inForce.get();
     }

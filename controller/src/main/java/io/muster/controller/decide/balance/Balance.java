@@ -4,6 +4,7 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.suspicion.Parking;
+import io.muster.controller.placement.FailingReplica;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
@@ -22,12 +23,32 @@ import java.util.Set;
  * @param movesPerBrokerMax most moves that one broker may take part in at once
  * @param replacementDelayMs how long a broker may be away before its replicas are replaced, milliseconds; see {@link ReplacementDelay}
  * @param parking when a suspicion against a partition is dropped
+ * @param failing the targets of moves that cannot prepare their replica; such a move holds no budget
  */
-public record Balance(int movesInFlightMax, int movesPerBrokerMax, long replacementDelayMs, Parking parking)
+public record Balance(
+        int movesInFlightMax,
+        int movesPerBrokerMax,
+        long replacementDelayMs,
+        Parking parking,
+        Set<FailingReplica> failing)
         implements Command<Integer> {
+    public Balance {
+        failing = Set.copyOf(failing);
+    }
+
+    /** While no {@code prepare} fails. */
+    public Balance(int movesInFlightMax, int movesPerBrokerMax, long replacementDelayMs, Parking parking) {
+        this(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, Set.of());
+    }
+
     /** With the default rules for suspicions, and brokers that take part in any number of moves. */
     public Balance(int movesInFlightMax, long replacementDelayMs) {
         this(movesInFlightMax, Integer.MAX_VALUE, replacementDelayMs, Parking.DEFAULTS);
+    }
+
+    /** The same limits, while these replicas cannot be prepared. */
+    public Balance withFailing(Set<FailingReplica> replicas) {
+        return new Balance(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, replicas);
     }
 
     @Override

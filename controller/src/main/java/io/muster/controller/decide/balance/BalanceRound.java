@@ -153,7 +153,7 @@ final class BalanceRound {
             }
             int slot = unsettled.nextInt();
             transitions.settle(image.partitionAt(slot));
-            budget.count(transitions.now(slot));
+            budget.count(transitions.now(slot), limits.failing());
         }
         return true;
     }

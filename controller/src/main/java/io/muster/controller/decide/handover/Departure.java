@@ -49,7 +49,7 @@ public final class Departure {
 
     /**
      * Elects other brokers for the partitions whose data may only be on this one, which is fenced and owns nothing. True if there were
-     * any. Metadata that is unconfirmed since a restore does not show which those are.
+     * any. Metadata that is unconfirmed since a restore does not show which those are, and paused ones wait until they are resumed.
      */
     public boolean giveUpData() {
         boolean found = false;
@@ -58,7 +58,9 @@ public final class Departure {
             PartitionState state = transitions.now(slots.nextInt());
             Blocker blocker = Blocker.of(image, state);
             boolean isLost = blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && state.mayOnlyBeOn(broker);
-            int next = isLost && !state.isHandingOver() ? transitions.bestRemainingCopy(state) : PartitionState.NONE;
+            int next = isLost && !state.isHandingOver() && image.mayBeLed(state)
+                    ? transitions.bestRemainingCopy(state)
+                    : PartitionState.NONE;
             if (next != PartitionState.NONE) {
                 transitions.electUnclean(state, next);
                 found = true;

@@ -9,7 +9,7 @@ import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
 
 /**
- * The rule for the last complete copy of a durable partition (invariant 13). Every partition change of every decision passes it, except
+ * The rule for the last complete copy of a durable partition (invariant 15). Every partition change of every decision passes it, except
  * an unclean election and the loss of a disk. It is applied when deciding and not when a batch is replayed, because older logs break it.
  * It corrects a change and never refuses one, because a decision such as a fence must not fail. Stateless.
  */

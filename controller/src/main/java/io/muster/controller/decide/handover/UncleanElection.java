@@ -25,8 +25,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * An operator chooses the copy that durable partitions continue from, because no running broker is known to have their data. A partition
- * that is paused or parked gets its leader when it may be led again. Not thread-safe; lives for one decision.
+ * An operator chooses the copy that durable partitions continue from, because no running broker is known to have their data. After a
+ * restore or a recovery the partition may be paused, and then gets its leader when it is resumed. Not thread-safe; lives for one decision.
  */
 final class UncleanElection {
     private static final int NAMED = 5;
@@ -128,10 +128,13 @@ final class UncleanElection {
                     + " its lease is over";
         }
         boolean mayBeLed = image.mayBeLed(state);
-        if (Blocker.of(image, state) == Blocker.NONE) {
-            return mayBeLed
-                    ? "no data need be given up: it is led as soon as a broker can lead it"
-                    : "it is paused or parked, so no data need be given up; let it be led again first";
+        Blocker blocker = Blocker.of(image, state);
+        if (!mayBeLed && blocker != Blocker.UNCONFIRMED) {
+            // Only a grant raises the leader epoch, and so voids what other replicas have prepared before.
+            return "it is paused or parked; let it be led again first";
+        }
+        if (blocker == Blocker.NONE) {
+            return "no data need be given up: it is led as soon as a broker can lead it";
         }
         if (!request.hasTo()) {
             return mayBeLed ? "" : "it is paused or parked; name the broker whose copy is to be used with '--to'";
@@ -145,6 +148,11 @@ final class UncleanElection {
     }
 
     private Decision<ChangeReply> decision(String rest) {
+        if (transitions.isEmpty()) {
+            String same = Sentences.begin(Sentences.brokers(chosen)) + " already has the only ready replica of "
+                    + Sentences.some(named, elected);
+            return OperatorDecision.nothing(Sentences.join(same, rest));
+        }
         String sentence = Sentences.begin(Sentences.brokers(chosen))
                 + (waitsForResume ? " will lead " : chosen.size() == 1 ? " leads " : " lead ")
                 + Sentences.some(named, elected) + " by an unclean election"

@@ -113,6 +113,11 @@ public final class OperationProgress {
             return "It is paused; go on with 'muster operations resume " + operation.getOperationId() + "'";
         }
         if (left == 0) {
+            Optional<PartitionState> unconfirmed = Blocker.anyUnconfirmed(image);
+            if (unconfirmed.isPresent() && !movesLeadersOnly(operation)) {
+                return "It waits for " + unconfirmed.get().name() + ": "
+                        + Blocker.UNCONFIRMED.explain(unconfirmed.get());
+            }
             return operation.getKind() == OperationKind.MAINTENANCE ? "It waits for its end" : "It is about to end";
         }
         if (operation.hasReplacement()

@@ -75,9 +75,11 @@ final class OperationRound {
         }
     }
 
+    /** After a restore or a recovery, a broker without replicas may still have the only copy of a partition. */
     private boolean isEmpty(OperationRecord operation) {
         return operation.getBrokersList().stream()
-                .allMatch(id -> image.work(id).replicas() == 0 && image.hasNothing(id));
+                        .allMatch(id -> image.work(id).replicas() == 0 && image.hasNothing(id))
+                && (operation.getAcceptsLoss() || Blocker.anyUnconfirmed(image).isEmpty());
     }
 
     /** True while a broker leads something that another one could lead, or has not released everything. */
