@@ -9,7 +9,6 @@ import static io.muster.agent.core.CallbackKind.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Ownership;
-import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.Heartbeat;
@@ -258,8 +257,13 @@ class AgentWorkTest {
         rig.leading(1, ME);
         rig.apply(rig.log.delete("orders"));
         rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
-        assertThat(rig.callKinds()).containsExactly(RELEASE, PREPARE);
-        assertThat(rig.calls.get(0).partition()).isNotEqualTo(rig.calls.get(1).partition());
+        assertThat(rig.callKinds()).containsExactly(RELEASE);
+        rig.returnAll();
+        assertThat(rig.callKinds()).containsExactly(DROP);
+        Callback drop = rig.call();
+        rig.returnAll();
+        assertThat(rig.callKinds()).containsExactly(PREPARE);
+        assertThat(rig.call().partition()).isNotEqualTo(drop.partition());
     }
 
     @Test
@@ -294,23 +298,6 @@ class AgentWorkTest {
         rig.returnAll();
         assertThat(rig.core.ownerships()).isEmpty();
         assertThat(rig.calls).isEmpty();
-    }
-
-    @Test
-    void durableReplicaThatWasTakenOutOfTheReadySetPreparesAgain() {
-        rig.active();
-        rig.apply(rig.log.register(2, "other"));
-        rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
-        rig.apply(rig.log.create("orders", StateKind.STATE_DURABLE, 1, 2, 2, ME));
-        rig.returnAll();
-        rig.apply(rig.log.change("orders", edit -> edit.ready(ME, false), rig.log.state(ME, BrokerState.FENCED)));
-        assertThat(rig.callKinds()).containsExactly(PREPARE);
-        rig.returnAll();
-        rig.pass(10);
-        assertThat(refs(rig.heartbeat())).isZero();
-        rig.apply(rig.log.setState(ME, BrokerState.UNFENCED));
-        rig.pass(10);
-        assertThat(refs(rig.heartbeat())).isEqualTo(1);
     }
 
     private void revoke() {

@@ -11,6 +11,7 @@ import io.muster.log.v1.ResourceRecord;
 import io.muster.log.v1.ResourceRemovedRecord;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionChanges;
 import io.muster.metadata.image.PartitionEdit;
@@ -55,6 +56,16 @@ public final class LogScript {
         batches.add(batch);
         image = applied.after();
         return applied;
+    }
+
+    /** Continues from {@code backup} in the next generation. */
+    public void restore(MetadataImage backup) {
+        image = Generation.begin(Generation.of(image.nextOffset()) + 1, backup, CLUSTER);
+    }
+
+    /** Continues from an earlier image in the same generation. */
+    public void goBackTo(MetadataImage older) {
+        image = older;
     }
 
     public Applied register(int id, String incarnation) {

@@ -43,6 +43,16 @@ class FindingsTest {
     }
 
     @Test
+    void aPausedDurableResourceIsNotHealthy() {
+        cluster.addPausedDurableResources("orders");
+
+        StatusReport judged = Findings.judge(report, failure, NOW_MS);
+
+        assertThat(judged.getHealth()).isEqualTo(Finding.Severity.WARNING);
+        assertThat(judged.getFindings(0).getSentence()).startsWith("Durable resource orders is paused");
+    }
+
+    @Test
     void workThatIsNotServedComesFirst() {
         cluster.addSilentVoters(2);
         cluster.addTroublesBuilder().setKind(PartitionTrouble.Kind.PARKED).setCount(1);

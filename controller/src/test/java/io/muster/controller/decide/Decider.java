@@ -11,18 +11,22 @@ import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
+import io.muster.controller.decide.operation.ChangeOperation;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Resource;
 import io.muster.metadata.record.LogCodec;
+import io.muster.rpc.v1.ChangeOperationRequest;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.OperationAction;
 import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.Released;
@@ -40,6 +44,7 @@ public final class Decider {
     private long wallMs = 1_000_000;
     private long wallAheadMs;
     private final List<Batch> log = new ArrayList<>();
+    private final List<String> sentences = new ArrayList<>();
     private @Nullable Applied last;
     private int pieceBytes = PieceLimits.BYTES;
     private PlacementRules rules = PlacementRules.STANDARD;
@@ -71,6 +76,22 @@ public final class Decider {
     /** The batches from {@code offset} on. */
     public List<Batch> since(long offset) {
         return List.copyOf(log.subList((int) offset, log.size()));
+    }
+
+    /** The sentences of the batches from {@code offset} on. */
+    public List<String> sentencesSince(long offset) {
+        return List.copyOf(
+                sentences.subList((int) (sentences.size() - (image.nextOffset() - offset)), sentences.size()));
+    }
+
+    /** Cancels every open operation. */
+    public void cancelOperations() {
+        for (OperationRecord operation : image.operations().open()) {
+            run(new ChangeOperation(ChangeOperationRequest.newBuilder()
+                    .setId(operation.getOperationId())
+                    .setAction(OperationAction.CANCEL)
+                    .build()));
+        }
     }
 
     public String sentence() {
@@ -125,6 +146,7 @@ public final class Decider {
         last = image.apply(batch);
         image = last.after();
         pieces++;
+        sentences.add(batch.getCause().getSentence());
         if (keepsLog) {
             log.add(batch);
         }

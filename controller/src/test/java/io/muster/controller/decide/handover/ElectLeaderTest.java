@@ -73,8 +73,8 @@ class ElectLeaderTest {
                 decider,
                 elect("ledger", 0, false),
                 ErrorCode.FAILED_PRECONDITION,
-                "only broker " + holders[0] + ", fenced, may have its data",
-                "'--unclean'");
+                "only broker " + holders[0] + ", which is fenced, may have its data",
+                "'muster partitions elect ledger/0 --unclean'");
 
         String answer = decider.run(elect("ledger", 0, true)).getMessage();
 
@@ -82,8 +82,8 @@ class ElectLeaderTest {
         assertThat(leader).isNotEqualTo(PartitionState.NONE);
         assertThat(holders).doesNotContain(leader);
         assertThat(answer)
-                .isEqualTo("Broker " + leader + " leads ledger/0 without its data: what only broker " + holders[0]
-                        + " had is given up");
+                .isEqualTo("Broker " + leader
+                        + " leads ledger/0 by an unclean election: data that only other brokers have is given up");
 
         // The one that had the data is back: its copy is old now, and it must not lead as if it had all of it.
         decider.join(Decider.record(holders[0], "", 100, "another"));

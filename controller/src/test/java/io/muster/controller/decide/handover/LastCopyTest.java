@@ -1,0 +1,345 @@
+package io.muster.controller.decide.handover;
+
+import static io.muster.controller.decide.Refusals.assertRefused;
+import static io.muster.controller.decide.handover.DurableCluster.unclean;
+import static io.muster.metadata.image.PartitionState.NONE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.decide.operation.AdvanceOperations;
+import io.muster.controller.decide.operation.OperationProgress;
+import io.muster.controller.explain.BlockedPartitions;
+import io.muster.controller.liveness.FailingPrepares;
+import io.muster.error.ErrorCode;
+import io.muster.log.v1.OperationKind;
+import io.muster.log.v1.OperationRecord;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.AlterResourceRequest;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Invariant 15, case by case. */
+class LastCopyTest {
+    private static DurableCluster placedOn(Integer... brokers) {
+        DurableCluster cluster = new DurableCluster(4, 1, brokers.length);
+        cluster.reassign(0, brokers);
+        cluster.decider.settle();
+        assertThat(cluster.at(0).leader()).isEqualTo(brokers[0]);
+        return cluster;
+    }
+
+    @Test
+    void theTargetOfAMoveThatHasTheLastCopyStaysWhenItIsFenced() {
+        DurableCluster c = placedOn(2, 3);
+        c.reassign(0, 4, 1);
+        c.ready(4, 0, c.at(0).leaderEpoch());
+        c.kill(3, 2);
+        assertThat(c.at(0).leader()).isEqualTo(4);
+
+        c.kill(4);
+        c.decider.balance();
+        assertThat(c.at(0).readyBrokers()).containsExactly(4);
+
+        c.unfence(4);
+        assertThat(c.at(0).leader()).isEqualTo(4);
+    }
+
+    @Test
+    void theLastReadyReplicaKeepsThePartitionWhileItsPrepareFails() {
+        DurableCluster c = placedOn(1, 2);
+        c.kill(2, 1);
+        c.restart(1);
+        c.restart(2);
+
+        assertThat(c.prepareFails(1, 0)).isFalse();
+
+        assertThat(c.at(0).leader()).isEqualTo(1);
+        assertThat(c.at(0).readyBrokers()).containsExactly(1);
+    }
+
+    @Test
+    void aResourceThatAllowsUncleanElectionsLeavesALastReplicaWhosePrepareFails() {
+        DurableCluster c = placedOn(1, 2);
+        c.allowUncleanElections();
+        c.kill(2);
+        c.restart(2);
+
+        c.prepareFails(1, 0);
+        long offset = c.decider.image().nextOffset();
+        c.decider.agentsWork();
+
+        assertThat(c.at(0).leader()).isEqualTo(2);
+        assertThat(c.decider.sentencesSince(offset).get(0)).contains("unclean election of d/0");
+    }
+
+    @Test
+    void aReplicaThatWasPreparedUnderAnEarlierLeaderDoesNotBecomeReady() {
+        DurableCluster c = placedOn(1, 2, 3);
+        c.kill(3);
+        c.restart(3);
+        long earlier = c.at(0).leaderEpoch();
+        c.kill(1);
+
+        assertThat(c.ready(3, 0, earlier)).isFalse();
+        assertThat(c.ready(3, 0, c.at(0).leaderEpoch())).isTrue();
+    }
+
+    @Test
+    void aReplicaWithNothingToCopyFromDoesNotBecomeReady() {
+        DurableCluster c = placedOn(1, 2);
+        c.kill(2, 1);
+        c.restart(2);
+
+        assertThat(c.ready(2, 0, c.at(0).leaderEpoch())).isFalse();
+    }
+
+    @Test
+    void aPausedPartitionStillMovesWhileAReadyReplicaRuns() {
+        DurableCluster c = placedOn(1, 2);
+        c.pause(true);
+        c.decider.settle();
+
+        c.reassign(0, 3, 4);
+        c.decider.settle();
+
+        assertThat(c.at(0).readyBrokers()).containsExactly(3, 4);
+    }
+
+    private static DurableCluster afterTheLastDiskWasReplaced() {
+        DurableCluster c = placedOn(1, 2, 3);
+        c.kill(2, 3, 1);
+        c.startBlank(1);
+        c.restart(2);
+        c.restart(3);
+        c.decider.settle();
+        return c;
+    }
+
+    @Test
+    void anEmptyReadySetWaitsForAnOperatorWhoMayNameTheBroker() {
+        DurableCluster c = afterTheLastDiskWasReplaced();
+        assertThat(c.at(0).leader()).isEqualTo(NONE);
+        assertThat(c.at(0).replicas()).containsExactlyInAnyOrder(1, 2, 3);
+        assertRefused(
+                c.decider,
+                new ElectLeader(unclean(0).setUnclean(false).build()),
+                ErrorCode.FAILED_PRECONDITION,
+                "'muster partitions elect d/0 --unclean --to BROKER'");
+        c.pause(true);
+        assertRefused(c.decider, new ElectLeader(unclean(0).setTo(3).build()), ErrorCode.FAILED_PRECONDITION, "paused");
+        c.pause(false);
+
+        c.elect(unclean(0).setTo(3));
+
+        assertThat(c.at(0).leader()).isEqualTo(3);
+        assertThat(c.decider.sentence())
+                .isEqualTo("Broker 3 leads d/0 by an unclean election: data that only other brokers have is given up");
+        c.decider.settle();
+        assertThat(c.at(0).readyBrokers()).containsExactlyInAnyOrder(1, 2, 3);
+    }
+
+    @Test
+    void anUncleanElectionAvoidsTheBlankDisk() {
+        DurableCluster byOperator = afterTheLastDiskWasReplaced();
+        byOperator.elect(unclean(0));
+        assertThat(byOperator.at(0).leader()).isIn(2, 3);
+
+        DurableCluster byPolicy = afterTheLastDiskWasReplaced();
+        byPolicy.allowUncleanElections();
+        byPolicy.decider.balance();
+        assertThat(byPolicy.at(0).leader()).isIn(2, 3);
+        assertThat(byPolicy.decider.sentence()).contains("unclean election of d/0");
+    }
+
+    @Test
+    void aRemovalThatAcceptsTheLossRecordsAnUncleanElection() {
+        DurableCluster c = placedOn(1);
+        c.kill(1);
+        c.start(OperationKind.REMOVE, 1, true);
+
+        c.decider.run(new AdvanceOperations(100));
+
+        assertThat(c.decider.sentence()).contains("unclean election of d/0");
+        c.decider.settle();
+        assertThat(c.decider.image().broker(1)).isEmpty();
+        assertThat(c.at(0).leader()).isNotEqualTo(NONE);
+    }
+
+    @Test
+    void severalPartitionsAreElectedTogetherOrNotAtAll() {
+        DurableCluster c = new DurableCluster(4, 8, 2);
+        c.kill(1, 2, 3, 4);
+        c.restart(1);
+        List<Integer> withStaleCopy = c.decider.partitions().stream()
+                .filter(state -> state.hasReplica(1))
+                .map(PartitionState::partition)
+                .toList();
+        assertThat(withStaleCopy).hasSize(4);
+        assertRefused(
+                c.decider,
+                new ElectLeader(unclean(-1).addPartitions(0).addPartitions(8).build()),
+                ErrorCode.NOT_FOUND,
+                "no partition 8");
+        assertRefused(
+                c.decider, new ElectLeader(unclean(0).setTo(2).build()), ErrorCode.FAILED_PRECONDITION, "broker 2");
+        assertRefused(c.decider, new ElectLeader(unclean(0).setTo(9).build()), ErrorCode.NOT_FOUND, "9");
+        assertRefused(
+                c.decider,
+                new ElectLeader(unclean(0).setTo(1).setUnclean(false).build()),
+                ErrorCode.INVALID_ARGUMENT,
+                "'muster partitions move'");
+
+        assertThat(c.elect(unclean(-1).setAllPartitions(true).setTo(1)))
+                .contains("4 partitions not changed", "broker 1 has no replica of it");
+        assertThat(withStaleCopy).allMatch(p -> c.at(p).leader() == 1);
+
+        c.elect(unclean(-1).setAllPartitions(true));
+        assertThat(c.decider.leaders(1)).isEqualTo(8);
+        assertThat(c.elect(unclean(-1).setAllPartitions(true)))
+                .isEqualTo("No partition of d needs an unclean election");
+    }
+
+    @Test
+    void movesWithoutASourceHoldNoBudgetAndAreExplained() {
+        DurableCluster c = new DurableCluster(5, 200, 2);
+        c.kill(2);
+        c.decider.advance(Decider.DELAY_MS);
+        c.decider.balance(); // these moves lose their source
+        c.kill(3, 4);
+        c.decider.advance(Decider.DELAY_MS);
+        assertThat(c.decider.partitions().stream().filter(s -> s.isMoving() && s.leader() == NONE))
+                .hasSizeGreaterThan(5);
+
+        for (int round = 0; round < 200; round++) {
+            c.decider.run(new Balance(5, Decider.DELAY_MS));
+            c.decider.agentsWork();
+        }
+
+        assertThat(c.decider.partitions())
+                .filteredOn(state -> state.leader() != NONE)
+                .isNotEmpty()
+                .allMatch(state -> state.readyCount() == 2);
+        assertThat(BlockedPartitions.describe(c.decider.image(), Set.of()))
+                .singleElement()
+                .asString()
+                .contains(" more: only broker ", "start that broker");
+    }
+
+    @Test
+    void movesToABrokerThatCannotPrepareThemDoNotBlockRepairs() {
+        DurableCluster c = new DurableCluster(4, 60, 2);
+        FailingPrepares prepares = new FailingPrepares();
+        c.decider.join(Decider.record(5));
+        c.decider.run(new Balance(5, Decider.DELAY_MS));
+        c.kill(1);
+        c.decider.advance(Decider.DELAY_MS);
+
+        for (int round = 0; round < 50; round++) {
+            for (PartitionState state : c.decider.partitions()) {
+                prepares.report(
+                        c.decider.image(), 5, List.of(c.refs(state.partition()).build()), 0);
+                IntStream.of(2, 3, 4).forEach(id -> c.ready(id, state.partition(), state.leaderEpoch()));
+            }
+            c.decider.run(new Balance(5, Decider.DELAY_MS).withFailing(prepares.current(c.decider.image(), 0)));
+        }
+
+        assertThat(c.decider.partitions())
+                .filteredOn(state -> !state.hasReplica(5))
+                .allMatch(state -> state.readyCount() == 2);
+        assertThat(c.decider.replicas(5)).isBetween(5, 10);
+        assertThat(BlockedPartitions.describe(c.decider.image(), prepares.current(c.decider.image(), 0)))
+                .singleElement()
+                .asString()
+                .contains("prepare keeps failing on broker 5");
+        assertThat(prepares.current(c.decider.image(), 11_000_000_000L)).isEmpty();
+    }
+
+    @Test
+    void movesOfPausedPartitionsDoNotBlockRepairs() {
+        DurableCluster c = new DurableCluster(4, 40, 2);
+        c.decider.create("jobs", 8, 2);
+        c.pause(true);
+        c.decider.settle();
+        c.kill(1);
+        c.decider.advance(Decider.DELAY_MS);
+
+        for (int round = 0; round < 5; round++) {
+            c.decider.run(new Balance(5, Decider.DELAY_MS));
+        }
+
+        assertThat(c.decider.partitions().stream().filter(PartitionState::isMoving))
+                .filteredOn(state -> state.resource().name().equals("jobs"))
+                .hasSize(4);
+        assertThat(c.decider.image().sets().unsettledCount()).isLessThanOrEqualTo(10);
+    }
+
+    @Test
+    void restoredMetadataMovesAndDropsNothing() {
+        DurableCluster c = placedOn(1, 2);
+        c.reassign(0, 3, 2);
+        c.reassign(0); // unpins it
+        c.restore(c.decider.image());
+        PartitionState restored = c.at(0);
+        c.restart(2);
+        c.unfence(3);
+        c.unfence(4);
+        c.alter(AlterResourceRequest.newBuilder().setReplicas(1));
+        c.start(OperationKind.DRAIN, 2, false);
+        c.unfence(1);
+        c.start(OperationKind.DECOMMISSION, 4, false);
+        c.decider.advance(Decider.DELAY_MS);
+
+        c.decider.settle();
+
+        assertThat(c.at(0)).isEqualTo(restored);
+        MetadataImage image = c.decider.image();
+        for (int broker : List.of(2, 4)) {
+            OperationRecord open = image.operations().openOn(broker).orElseThrow();
+            assertThat(OperationProgress.of(image, open, c.decider.wallMs()).getWaitsFor())
+                    .contains("restored or recovered", "'muster resources resume d'");
+        }
+    }
+
+    @Test
+    void theFirstLeaderAfterARestoreIsTheOnlyReadyReplica() {
+        DurableCluster c = placedOn(1, 2);
+        c.restore(c.decider.image());
+        c.unfence(1);
+        c.pause(false);
+        c.decider.balance();
+        assertThat(c.at(0).leader()).isEqualTo(1);
+
+        c.kill(1);
+        c.unfence(2);
+
+        assertThat(c.at(0).leader())
+                .as("broker 2 has missed the writes of broker 1")
+                .isEqualTo(NONE);
+    }
+
+    @Test
+    void afterARestoreAnOperatorSaysWhereTheDataIs() {
+        DurableCluster c = placedOn(2);
+        MetadataImage backup = c.decider.image();
+        List<Runnable> ways =
+                List.of(() -> c.reassign(0, 3), () -> c.elect(unclean(0).setTo(3)));
+        for (Runnable way : ways) {
+            c.restore(backup);
+            c.unfence(3);
+            assertRefused(c.decider, new ElectLeader(unclean(0).build()), ErrorCode.FAILED_PRECONDITION, "'--to'");
+
+            way.run();
+
+            assertThat(c.decider.sentence()).contains("unclean election");
+            assertThat(c.at(0).leader()).as("it is still paused").isEqualTo(NONE);
+            c.pause(false);
+            c.decider.balance();
+            assertThat(c.at(0).leader()).isEqualTo(3);
+            assertThat(c.at(0).replicas()).containsExactly(3);
+        }
+    }
+}
