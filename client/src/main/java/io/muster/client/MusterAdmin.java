@@ -258,10 +258,19 @@ public final class MusterAdmin implements AutoCloseable {
 
     /** Lets the preferred replica of a partition lead, or one without its data, which is then given up. */
     public CompletionStage<ChangeReply> electLeader(ElectLeaderRequest request) {
+        ElectLeaderRequest.Builder sent = request.toBuilder();
+        boolean namesSeveral = request.getPartitionsCount() > 0 || request.getAllPartitions();
+        if (request.hasTo() && !namesSeveral) {
+            sent.addPartitions(request.getPartition());
+        }
+        // A controller that does not know these fields refuses partition -1, and so cannot elect what was not asked
+        // for.
+        ElectLeaderRequest safe =
+                request.hasTo() || namesSeveral ? sent.setPartition(-1).build() : request;
         return change(
                 request.getOptions(),
                 (stub, options) ->
-                        stub.electLeader(request.toBuilder().setOptions(options).build()));
+                        stub.electLeader(safe.toBuilder().setOptions(options).build()));
     }
 
     /** Places a partition on given brokers and pins it there, or lets it move again. */

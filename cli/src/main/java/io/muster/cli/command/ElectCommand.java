@@ -21,8 +21,6 @@ import picocli.CommandLine.Parameters;
                     + " to have their data: after the loss of their last ready replica, a restore or a recovery."
         })
 final class ElectCommand extends ChangeCommand {
-    private static final int SEVERAL = -1;
-
     @Parameters(
             paramLabel = "RESOURCE/NUMBER",
             arity = "0..*",
@@ -56,7 +54,7 @@ final class ElectCommand extends ChangeCommand {
     }
 
     private ElectLeaderRequest.Builder partitions() {
-        ElectLeaderRequest.Builder request = ElectLeaderRequest.newBuilder().setPartition(SEVERAL);
+        ElectLeaderRequest.Builder request = ElectLeaderRequest.newBuilder();
         if (resource != null && names.isEmpty()) {
             return request.setResource(resource).setAllPartitions(true);
         }
@@ -68,8 +66,7 @@ final class ElectCommand extends ChangeCommand {
                             + " --resource.");
         }
         request.setResource(names.get(0).resource());
-        // A controller that does not know --to refuses a list, and so cannot elect another broker.
-        return names.size() == 1 && to == null
+        return names.size() == 1
                 ? request.setPartition(names.get(0).partition())
                 : request.addAllPartitions(
                         names.stream().map(PartitionName::partition).toList());

@@ -61,7 +61,7 @@ public final class Duties {
         this.leaderless = new LeaderlessDuty(commands, nowNs);
         this.resources = new ResourceDuty(commands, nowNs);
         this.balance = new BalanceDuty(commands, settings, failingPrepares, nowNs);
-        this.operations = new OperationsDuty(commands, settings, nowNs);
+        this.operations = new OperationsDuty(commands, settings, failingPrepares, nowNs);
         this.parking = new ParkingLog(settings);
         this.settingsOffset = image.settings().changedOffset();
         this.settledSinceNs = nowNs;

@@ -1,6 +1,7 @@
 package io.muster.controller.duties;
 
 import io.muster.controller.decide.operation.AdvanceOperations;
+import io.muster.controller.liveness.FailingPrepares;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
@@ -12,12 +13,15 @@ final class OperationsDuty {
 
     private final DutyCommands commands;
     private final Supplier<DutySettings> settings;
+    private final FailingPrepares failingPrepares;
     private long lastNs;
     private boolean underWay;
     /** What the last round changed. */
     private int changes;
 
-    OperationsDuty(DutyCommands commands, Supplier<DutySettings> settings, long nowNs) {
+    OperationsDuty(
+            DutyCommands commands, Supplier<DutySettings> settings, FailingPrepares failingPrepares, long nowNs) {
+        this.failingPrepares = failingPrepares;
         this.commands = commands;
         this.settings = settings;
         this.lastNs = nowNs - settings.get().balanceIntervalNs();
@@ -30,7 +34,7 @@ final class OperationsDuty {
         lastNs = nowNs;
         underWay = true;
         commands.normal(
-                new AdvanceOperations(settings.get().movesInFlightMax()),
+                new AdvanceOperations(settings.get().movesInFlightMax(), failingPrepares.current(committed, nowNs)),
                 nowNs,
                 changed -> {
                     underWay = false;

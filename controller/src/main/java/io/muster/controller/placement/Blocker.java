@@ -1,10 +1,10 @@
 package io.muster.controller.placement;
 
 import io.muster.log.v1.StateKind;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
 
@@ -16,7 +16,7 @@ public enum Blocker {
     UNCONFIRMED,
     /** The disk of its last ready replica was replaced. */
     NO_READY_REPLICA,
-    /** The broker of its last ready replica is fenced. */
+    /** The brokers of its ready replicas are fenced. */
     HOLDER_FENCED;
 
     /** Of a partition of {@code image}, or of its state in a decision against that image. */
@@ -32,7 +32,7 @@ public enum Blocker {
         }
         for (int i = 0; i < state.replicaCount(); i++) {
             int id = state.replica(i);
-            if (state.isReady(id) && image.broker(id).filter(Blocker::runs).isPresent()) {
+            if (state.isReady(id) && runs(image, id)) {
                 return NONE;
             }
         }
@@ -51,8 +51,11 @@ public enum Blocker {
         return Optional.empty();
     }
 
-    private static boolean runs(Broker broker) {
-        return !broker.isFenced() && !broker.isFencing();
+    /** False if the broker is fenced, or is being fenced. */
+    public static boolean runs(MetadataImage image, int id) {
+        return image.broker(id)
+                .filter(broker -> !broker.isFenced() && !broker.isFencing())
+                .isPresent();
     }
 
     /**
@@ -81,8 +84,12 @@ public enum Blocker {
             case NO_READY_REPLICA ->
                 "no replica is known to have its data; choose the best copy with " + elect + " --to BROKER'";
             case HOLDER_FENCED ->
-                "only broker " + state.readyBrokers()[0] + ", which is fenced, may have its data; start that broker,"
-                        + " or give the data up with " + elect + "'";
+                (state.readyCount() == 1
+                                ? "only broker " + state.readyBrokers()[0]
+                                        + ", which is fenced, may have its data; start that broker"
+                                : "only the fenced brokers " + Arrays.toString(state.readyBrokers())
+                                        + " may have its data; start one")
+                        + ", or give the data up with " + elect + "'";
         };
     }
 }

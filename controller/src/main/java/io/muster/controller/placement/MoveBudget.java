@@ -41,7 +41,14 @@ public final class MoveBudget {
         this.busy = new int[brokers.size()];
     }
 
-    /** The number of moves and hand-overs that hold the budget. */
+    /** What the moves of {@code image} leave, without a limit for each broker. */
+    public static MoveBudget left(MetadataImage image, BrokerIndex brokers, int all, Set<FailingReplica> failing) {
+        MoveBudget budget = new MoveBudget(image, brokers, all, Integer.MAX_VALUE);
+        image.sets().unsettled().forEachRemaining((int slot) -> budget.count(image.partitionAt(slot), failing));
+        return budget;
+    }
+
+    /** The number of moves and hand-overs of partitions that have a leader, or need none to move. */
     public static int used(MetadataImage image) {
         int used = 0;
         PrimitiveIterator.OfInt slots = image.sets().unsettled();
@@ -102,6 +109,11 @@ public final class MoveBudget {
     /** False when nothing more may begin. */
     public boolean hasRoom() {
         return room > 0;
+    }
+
+    /** Begins the move of a replica between two brokers, named by id, if there is room for it. */
+    public boolean begin(PartitionState state, int from, int to) {
+        return hasRoom() && admits(state) && take(brokers.indexOf(from), brokers.indexOf(to));
     }
 
     /** A hand-over without a move begins. */

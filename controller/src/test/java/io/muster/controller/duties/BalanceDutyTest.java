@@ -6,6 +6,7 @@ import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.liveness.FailingPrepares;
 import io.muster.metadata.image.MetadataImage;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,7 @@ class BalanceDutyTest {
 
     private DutySettings settings = SETTINGS;
     private final CountingQueue queue = new CountingQueue(Balance.class);
-    private final BalanceDuty duty = new BalanceDuty(new DutyCommands(queue), () -> settings, 0);
+    private final BalanceDuty duty = new BalanceDuty(new DutyCommands(queue), () -> settings, new FailingPrepares(), 0);
 
     private int roundsWithin(MetadataImage image, long ms) {
         for (long now = 0; now <= ms; now += 5) {

@@ -3,6 +3,8 @@ package io.muster.controller.decide.handover;
 import io.muster.controller.placement.Blocker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.PrimitiveIterator;
 
 /**
@@ -40,7 +42,8 @@ public final class Departure {
                 return false;
             }
             int slot = slots.nextInt();
-            if (hasPart(image.partitionAt(slot))) {
+            PartitionState state = image.partitionAt(slot);
+            if (hasPart(state) || (owner == FormerOwner.DATA_GONE && state.leader() == PartitionState.NONE)) {
                 transitions.take(transitions.now(slot), broker, owner);
             }
         }
@@ -48,16 +51,18 @@ public final class Departure {
     }
 
     /**
-     * Elects other brokers for the partitions whose data may only be on this one, which is fenced and owns nothing. True if there were
+     * Elects other brokers for the partitions of this fenced one whose data may only be on brokers that are {@code going}. True if there were
      * any. Metadata that is unconfirmed since a restore does not show which those are, and paused ones wait until they are resumed.
      */
-    public boolean giveUpData() {
+    public boolean giveUpData(Collection<Integer> going) {
         boolean found = false;
         PrimitiveIterator.OfInt slots = image.work(broker).iterator();
         while (slots.hasNext() && !transitions.isFull()) {
             PartitionState state = transitions.now(slots.nextInt());
             Blocker blocker = Blocker.of(image, state);
-            boolean isLost = blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && state.mayOnlyBeOn(broker);
+            boolean isLost = blocker != Blocker.NONE
+                    && blocker != Blocker.UNCONFIRMED
+                    && Arrays.stream(state.readyBrokers()).allMatch(going::contains);
             int next = isLost && !state.isHandingOver() && image.mayBeLed(state)
                     ? transitions.bestRemainingCopy(state)
                     : PartitionState.NONE;

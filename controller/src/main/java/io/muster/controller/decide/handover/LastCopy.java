@@ -22,7 +22,7 @@ final class LastCopy {
             return after;
         }
         if (after.leader() != NONE) {
-            return Blocker.of(image, before) == Blocker.UNCONFIRMED ? withOnlyLeaderReady(after) : after;
+            return before.leader() == NONE ? granted(image, before, after) : after;
         }
         if (Blocker.blocksMoves(image, before)) {
             return before.edit()
@@ -33,11 +33,15 @@ final class LastCopy {
         return after.readyCount() == 0 && before.readyCount() > 0 ? withReady(after, before.readyBrokers()) : after;
     }
 
-    /** A restored ready set may name replicas that fell behind after the backup. They catch up with the first new leader. */
-    private static PartitionState withOnlyLeaderReady(PartitionState state) {
-        PartitionEdit edit = state.edit();
-        for (int id : state.readyBrokers()) {
-            edit.ready(id, id == state.leader());
+    /**
+     * Writes begin again, so replicas that stayed ready while their brokers were fenced leave the ready set. After a restore all but the
+     * leader do, because they may have fallen behind since the backup.
+     */
+    private static PartitionState granted(MetadataImage image, PartitionState before, PartitionState after) {
+        boolean wasUnconfirmed = Blocker.of(image, before) == Blocker.UNCONFIRMED;
+        PartitionEdit edit = after.edit();
+        for (int id : after.readyBrokers()) {
+            edit.ready(id, id == after.leader() || (!wasUnconfirmed && Blocker.runs(image, id)));
         }
         return edit.build();
     }

@@ -8,6 +8,7 @@ import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.decide.request.OperatorDecision;
 import io.muster.controller.decide.resource.ResourceChecks;
+import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.Question;
 import io.muster.error.ErrorCode;
@@ -74,7 +75,14 @@ public record MoveLeader(MovePartitionRequest request) implements AdminCommand<C
                 what,
                 to,
                 transitions.brokers().objection(Question.LEAD, index, tags));
-        check(before.isReady(to.id()), what, to, "its replica is not ready yet; try again when it is");
+        Blocker blocker = Blocker.of(image, before);
+        check(
+                before.isReady(to.id()),
+                what,
+                to,
+                blocker == Blocker.NONE
+                        ? "its replica is not ready yet; try again when it is"
+                        : blocker.explain(before));
         check(!before.isRemoving(to.id()), what, to, "its replica is about to be removed");
         PartitionState preferred =
                 before.edit().replicas(inFront(before.replicas(), to.id())).build();

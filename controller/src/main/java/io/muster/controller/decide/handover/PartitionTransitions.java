@@ -90,7 +90,7 @@ public final class PartitionTransitions {
 
     /** Takes from a broker what it has of a partition. It leaves the ready set, unless it has the {@link LastCopy}. */
     void take(PartitionState state, int id, FormerOwner owner) {
-        PartitionState s = owner == FormerOwner.DATA_GONE && state.isReady(id) ? forgetCopy(state, id) : state;
+        PartitionState s = owner == FormerOwner.DATA_GONE && state.hasReplica(id) ? forgetCopy(state, id) : state;
         PartitionState anchor = anchor(s);
         if (anchor != null && anchor.leader() == id) {
             take(anchor, id, owner); // first, for its next leader is to lead this one too
@@ -129,7 +129,8 @@ public final class PartitionTransitions {
      */
     private PartitionState forgetCopy(PartitionState s, int id) {
         PartitionEdit edit = s.edit().ready(id, false);
-        if (s.dependsOn(id) && s.replicaCount() > 1 && s.leader() != id) {
+        Blocker blocker = Blocker.of(image, edit.build());
+        if (blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && s.replicaCount() > 1) {
             edit = s.isRemoving(id) ? edit.dropReplica(id) : edit.adding(id, true);
         }
         changes.put(edit);
@@ -445,18 +446,18 @@ public final class PartitionTransitions {
         if (staying.remove((Integer) s.leader())) {
             staying.add(0, s.leader()); // it need not hand over
         }
-        boolean changed = false;
+        int left = s.replicaCount();
         for (int id : s.brokersIn(s.addingMask())) {
-            if (brokers.isLiveId(id) || s.leader() == id || s.dependsOn(id)) {
+            if (brokers.isLiveId(id) || s.leader() == id || s.dependsOn(id) || left == 1) {
                 continue;
             }
-            changed = true;
+            left--;
             if (!staying.isEmpty()) {
                 edit.removing(staying.remove(0), false);
             }
             edit.dropReplica(id);
         }
-        return changed ? edit.build() : s;
+        return left < s.replicaCount() ? edit.build() : s;
     }
 
     public boolean isEmpty() {

@@ -51,7 +51,7 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
                     : OperatorDecision.nothing(what + " is not pinned");
         }
         Blocker blocker = Blocker.of(image, state);
-        if (isPinned && wanted.equals(ids(state.replicas()))) {
+        if (blocker != Blocker.UNCONFIRMED && isPinned && wanted.equals(ids(state.replicas()))) {
             return OperatorDecision.nothing(what + " is pinned to these brokers already");
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
@@ -70,9 +70,9 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
         return OperatorDecision.of(sentence, records);
     }
 
-    /** The data is on the first of the brokers that was ready, or else on the first. Returns the end of the sentence. */
+    /** The data is on the first of the brokers. Returns the end of the sentence. */
     private static String relocate(PartitionTransitions transitions, PartitionState state, List<Integer> wanted) {
-        int holder = wanted.stream().filter(state::isReady).findFirst().orElse(wanted.get(0));
+        int holder = wanted.get(0);
         transitions.relocate(state, wanted.stream().mapToInt(Integer::intValue).toArray(), holder);
         return "; nothing was copied, and it continues from the copy on broker " + holder
                 + (state.isReady(holder) ? "" : " by an unclean election");

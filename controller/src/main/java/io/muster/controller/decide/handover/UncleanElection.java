@@ -83,6 +83,11 @@ final class UncleanElection {
             } else if (request.hasTo() && !state.hasReplica(request.getTo())) {
                 objection =
                         "broker " + request.getTo() + " has no replica of it; name the partition if its data is there";
+            } else if (Blocker.of(image, state) == Blocker.UNCONFIRMED
+                    && state.readyCount() > 0
+                    && request.hasTo()
+                    && !state.isReady(request.getTo())) {
+                objection = "its data is recorded on another broker; name the partition if that is wrong";
             } else {
                 objection = elect(state);
             }

@@ -28,13 +28,13 @@ final class OperationRound {
     private final DecisionContext context;
     private final List<Record> records = new ArrayList<>();
     private final List<String> sentences = new ArrayList<>();
-    private int room;
+    private final MoveBudget budget;
 
-    OperationRound(MetadataImage image, DecisionContext context, int movesInFlightMax) {
+    OperationRound(MetadataImage image, DecisionContext context, AdvanceOperations limits) {
         this.image = image;
         this.transitions = new PartitionTransitions(image, context);
         this.context = context;
-        this.room = movesInFlightMax - MoveBudget.used(image);
+        this.budget = MoveBudget.left(image, transitions.brokers(), limits.movesInFlightMax(), limits.failing());
     }
 
     void advance(OperationRecord operation) {
@@ -117,11 +117,7 @@ final class OperationRound {
             }
             hasSeats = true;
             boolean waits = state.isMoving() || state.isHandingOver();
-            if (!waits
-                    && room > 0
-                    && !transitions.isFull()
-                    && transitions.brokers().isLiveId(to)) {
-                room--;
+            if (!waits && !transitions.isFull() && transitions.brokers().isLiveId(to) && budget.begin(state, old, to)) {
                 transitions.settle(
                         state.edit().addReplica(to).removing(old, true).build());
             }
@@ -164,7 +160,7 @@ final class OperationRound {
         for (int id : operation.getBrokersList()) {
             // A broker that runs again, or may still act, keeps its data: it is emptied as any other.
             boolean isGone = image.broker(id).map(Broker::isFenced).orElse(false) && image.hasNothing(id);
-            if (isGone && new Departure(transitions, id).giveUpData()) {
+            if (isGone && new Departure(transitions, id).giveUpData(operation.getBrokersList())) {
                 sentences.add("The data that only broker " + id + " had is given up");
             }
         }

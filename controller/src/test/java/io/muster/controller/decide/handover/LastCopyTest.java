@@ -5,18 +5,22 @@ import static io.muster.controller.decide.handover.DurableCluster.unclean;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.explain.BlockedPartitions;
 import io.muster.controller.liveness.FailingPrepares;
 import io.muster.error.ErrorCode;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.AlterResourceRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -153,6 +157,51 @@ class LastCopyTest {
         byPolicy.decider.balance();
         assertThat(byPolicy.at(0).leader()).isIn(2, 3);
         assertThat(byPolicy.decider.sentence()).contains("unclean election of d/0");
+    }
+
+    @Test
+    void anUncleanElectionAlsoAvoidsTheBlankDiskOfAFollower() {
+        DurableCluster c = placedOn(1, 2, 3);
+        c.kill(2, 3, 1);
+        c.startBlank(2);
+        c.restart(3);
+
+        c.elect(unclean(0));
+
+        assertThat(c.at(0).leader()).isEqualTo(3);
+    }
+
+    @Test
+    void brokersThatWereFencedTogetherLeaveTheReadySetWhenOneOfThemLeadsAgain() {
+        DurableCluster c = new DurableCluster(3, 300, 3);
+        c.decider.pieceBytes(200);
+        List<Command<Boolean>> rests = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            rests.add(c.decider.runOnePiece(
+                    new FenceBroker(id, c.decider.epoch(id), CauseKind.PROOF_OF_DEATH, "it is dead")));
+        }
+        rests.forEach(c.decider::run);
+        assertThat(c.decider.partitions()).anyMatch(state -> state.readyCount() > 1);
+
+        c.unfence(2);
+
+        assertThat(c.decider.partitions())
+                .filteredOn(state -> state.leader() == 2)
+                .isNotEmpty()
+                .allMatch(state -> state.readyCount() == 1);
+    }
+
+    @Test
+    void balanceGoesOnWhenOnlyTheFencedTargetOfAMoveIsLeft() {
+        DurableCluster c = placedOn(1);
+        c.reassign(0, 2);
+        c.kill(1, 2);
+        c.startBlank(1);
+        c.allowUncleanElections();
+
+        c.decider.balance();
+
+        assertThat(c.at(0).replicas()).containsExactly(2);
     }
 
     @Test
@@ -319,6 +368,23 @@ class LastCopyTest {
         assertThat(c.at(0).leader())
                 .as("broker 2 has missed the writes of broker 1")
                 .isEqualTo(NONE);
+    }
+
+    @Test
+    void afterARestoreTheFirstReassignedBrokerHasTheDataAndABulkElectionLeavesThat() {
+        DurableCluster c = placedOn(1, 2);
+        c.restore(c.decider.image());
+        c.unfence(2);
+        c.unfence(4);
+
+        c.reassign(0, 4, 2);
+        assertRefused(
+                c.decider,
+                new ElectLeader(unclean(-1).setAllPartitions(true).setTo(2).build()),
+                ErrorCode.FAILED_PRECONDITION,
+                "recorded on another broker");
+
+        assertThat(c.at(0).readyBrokers()).containsExactly(4);
     }
 
     @Test
