@@ -90,6 +90,7 @@ public final class MusterNode implements AutoCloseable {
     private final NodeMeters meters;
     private final @Nullable VoterRole voter;
     private final @Nullable Agent agent;
+    private final @Nullable BrokerRemoval removal;
     private final NodeRoutes routes;
     private final FactWatch facts;
     private final NodeHealth health;
@@ -139,6 +140,9 @@ public final class MusterNode implements AutoCloseable {
             String incarnation = UUID.randomUUID().toString();
             this.voter = config.isController() ? keep(voter()) : null;
             this.agent = config.isBroker() ? agent(workload, incarnation, host.listener()) : null;
+            this.removal = voter == null || agent == null
+                    ? null
+                    : new BrokerRemoval(storage.identity(), voter, agent, shutdownTimeout());
             this.routes = keep(new NodeRoutes(
                     () -> voter == null ? null : voter.image(),
                     this::image,
@@ -149,12 +153,11 @@ public final class MusterNode implements AutoCloseable {
                     new FactComparison(config, storage.identity(), incarnation),
                     this::image,
                     () -> voter == null ? List.of() : voter.votersInLog()));
-            this.health =
-                    new NodeHealth(storage, facts, keep(new StopQuestion(config.nodeId(), security)), voter, agent);
+            this.health = new NodeHealth(
+                    storage, facts, keep(new StopQuestion(config.nodeId(), security)), voter, agent, removal);
             meters.showOffset(() -> image().nextOffset() - 1);
             meters.showDisk(config.logDir());
-            this.description =
-                    new NodeDescription(config, storage.identity(), incarnation, facts, this::image, voter, agent);
+            this.description = new NodeDescription(config, storage, incarnation, facts, this::image, voter, agent);
         } catch (Throwable e) {
             closeAll();
             throw e;
@@ -241,7 +244,7 @@ public final class MusterNode implements AutoCloseable {
         }
         if (agent != null) {
             var unused = agent.stopped().thenAccept(refusal -> {
-                if (refusal != null) {
+                if (refusal != null && !isBrokerRemoved()) {
                     ending.fail(String.valueOf(refusal.getMessage()), refusal);
                 }
             });
@@ -269,6 +272,11 @@ public final class MusterNode implements AutoCloseable {
                 0,
                 HEALTH_MS,
                 TimeUnit.MILLISECONDS);
+        var removing = mirror.scheduleWithFixedDelay(
+                Surviving.failures("the check for the removal of this node's broker", this::isBrokerRemoved),
+                HEALTH_MS,
+                HEALTH_MS,
+                TimeUnit.MILLISECONDS);
         var routing = mirror.scheduleWithFixedDelay(
                 Surviving.failures("the check of this node's routes", routes::check),
                 ROUTES_CHECK_MS,
@@ -292,6 +300,15 @@ public final class MusterNode implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
+    /** True if this node continues as a voter only, because its broker was removed from the cluster. */
+    private boolean isBrokerRemoved() {
+        return removal != null && removal.check();
+    }
+
+    private Duration shutdownTimeout() {
+        return Duration.ofMillis(config.get(BrokerKeys.SHUTDOWN_TIMEOUT_MS));
+    }
+
     private <T extends AutoCloseable> T keep(T part) {
         synchronized (opened) {
             opened.push(part);
@@ -304,9 +321,9 @@ public final class MusterNode implements AutoCloseable {
         return health.readyz();
     }
 
-    /** What this broker does; empty on a node that is only a voter. */
+    /** What this broker does; empty on a node that is only a voter, also if its broker was removed. */
     public Optional<AgentStatus> broker() {
-        return Optional.ofNullable(agent).map(Agent::status);
+        return Optional.ofNullable(agent).filter(running -> !isBrokerRemoved()).map(Agent::status);
     }
 
     /** Closes {@code part} when this node has ended. */
@@ -338,7 +355,7 @@ public final class MusterNode implements AutoCloseable {
 
     /** The newest metadata that this node holds: of the whole cluster, or on a broker what it needs for its own work. */
     public MetadataImage image() {
-        if (agent != null) {
+        if (agent != null && !isBrokerRemoved()) {
             return agent.image();
         }
         return voter == null ? MetadataImage.EMPTY : voter.image();
@@ -375,7 +392,7 @@ public final class MusterNode implements AutoCloseable {
     }
 
     private boolean takesPart() {
-        if (agent != null) {
+        if (agent != null && !isBrokerRemoved()) {
             return agent.status().state() == AgentState.ACTIVE;
         }
         return voter != null && voter.leaderProblem().isEmpty();
@@ -443,7 +460,7 @@ public final class MusterNode implements AutoCloseable {
 
     private Duration closingTakesAtMost() {
         Duration lease = agent == null ? Duration.ofMillis(config.get(BrokerKeys.LEASE_MS)) : agent.leaseLength();
-        return Duration.ofMillis(config.get(BrokerKeys.SHUTDOWN_TIMEOUT_MS))
+        return shutdownTimeout()
                 .plus(lease.multipliedBy(2))
                 .plus(PARTS_CLOSE_MAX)
                 .plus(PARTS_CLOSE_MAX);
@@ -451,7 +468,11 @@ public final class MusterNode implements AutoCloseable {
 
     private void closeInOrder() {
         LOG.info("Node {} is stopping", config.nodeId());
-        leaveCluster(true, Duration.ofMillis(config.get(BrokerKeys.SHUTDOWN_TIMEOUT_MS)));
+        if (voter != null) {
+            // Not on this thread: it reads the disk, which may hang.
+            Threads.startOrRun("muster-exit-notice", true, voter::announceExit);
+        }
+        leaveCluster(true, shutdownTimeout());
         within(PARTS_CLOSE_MAX, () -> {
             if (voter != null) {
                 voter.awaitOwnBrokerFenced(config.nodeId());

@@ -5,6 +5,7 @@ import io.muster.config.Role;
 import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.record.LogCodec;
+import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.voter.VoterRole;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Describes this node to others: its identity, its shared settings, and the controller that it knows. Thread-safe. */
 final class NodeDescription {
     private final DescribeNodeReply fixed;
+    private final StorageDirectory storage;
     private final FactWatch facts;
     private final Supplier<MetadataImage> image;
     private final @Nullable VoterRole voter;
@@ -23,12 +25,14 @@ final class NodeDescription {
 
     NodeDescription(
             NodeConfig config,
-            StorageIdentity identity,
+            StorageDirectory storage,
             String incarnation,
             FactWatch facts,
             Supplier<MetadataImage> image,
             @Nullable VoterRole voter,
             @Nullable Agent agent) {
+        StorageIdentity identity = storage.identity();
+        this.storage = storage;
         this.facts = facts;
         this.image = image;
         this.voter = voter;
@@ -49,7 +53,10 @@ final class NodeDescription {
     }
 
     DescribeNodeReply describe(DescribeNodeRequest request) {
-        DescribeNodeReply.Builder reply = fixed.toBuilder().setControllerId(-1).addAllDifferences(facts.own());
+        DescribeNodeReply.Builder reply = fixed.toBuilder()
+                .setControllerId(-1)
+                .setNewestGeneration(storage.newestGeneration())
+                .addAllDifferences(facts.own());
         // What is set for the cluster need not be the same in the files.
         image.get().settings().all().forEach(set -> reply.removeSharedSettings(set.getKey()));
         if (voter != null) {

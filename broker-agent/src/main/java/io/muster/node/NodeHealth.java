@@ -28,18 +28,21 @@ final class NodeHealth {
     private final StopQuestion stop;
     private final @Nullable VoterRole voter;
     private final @Nullable Agent agent;
+    private final @Nullable BrokerRemoval removal;
 
     NodeHealth(
             StorageDirectory storage,
             FactWatch facts,
             StopQuestion stop,
             @Nullable VoterRole voter,
-            @Nullable Agent agent) {
+            @Nullable Agent agent,
+            @Nullable BrokerRemoval removal) {
         this.stop = stop;
         this.storage = storage;
         this.facts = facts;
         this.voter = voter;
         this.agent = agent;
+        this.removal = removal;
     }
 
     /** The checks of each path. */
@@ -58,7 +61,7 @@ final class NodeHealth {
             checks.add(new HealthCheck("controller_loop", voter::loopProblem));
         }
         if (agent != null) {
-            checks.add(new HealthCheck("agent", () -> agentProblem(agent.status())));
+            checks.add(new HealthCheck("agent", () -> broker().flatMap(NodeHealth::agentProblem)));
         }
         return checks;
     }
@@ -73,9 +76,12 @@ final class NodeHealth {
             checks.add(new HealthCheck("caught_up", () -> voter.lagProblem(LAG_MAX)));
         }
         if (agent != null) {
-            checks.add(new HealthCheck("broker_caught_up", () -> feedProblem(agent.status())));
-            checks.add(new HealthCheck("broker_unfenced", () -> ownershipProblem(agent.status())));
-            checks.add(HealthCheck.warning("advertised_address", () -> addressProblem(agent.status())));
+            checks.add(new HealthCheck("broker_caught_up", () -> broker().flatMap(NodeHealth::feedProblem)));
+            checks.add(new HealthCheck("broker_unfenced", () -> broker().flatMap(NodeHealth::ownershipProblem)));
+            checks.add(HealthCheck.warning("advertised_address", () -> broker().flatMap(NodeHealth::addressProblem)));
+        }
+        if (removal != null) {
+            checks.add(HealthCheck.warning("broker_not_removed", this::removalNotice));
         }
         checks.add(HealthCheck.warning("facts_agree", facts::problem));
         return checks;
@@ -94,13 +100,21 @@ final class NodeHealth {
                 .flatMap(check -> check.ask().stream())
                 .distinct()
                 .forEach(status::addProblems);
-        if (agent != null) {
-            AgentStatus broker = agent.status();
-            status.setCallbacksHung(broker.callbacksHung())
-                    .setPartitionsFailing(broker.partitionsFailing())
-                    .setPartitionsWaiting(broker.partitionsWaiting())
-                    .setUnreachable(addressProblem(broker).isPresent());
-        }
+        broker().ifPresent(broker -> status.setCallbacksHung(broker.callbacksHung())
+                .setPartitionsFailing(broker.partitionsFailing())
+                .setPartitionsWaiting(broker.partitionsWaiting())
+                .setUnreachable(addressProblem(broker).isPresent()));
+    }
+
+    /** Empty on a node that is only a voter, also if its broker was removed. */
+    private Optional<AgentStatus> broker() {
+        return Optional.ofNullable(agent)
+                .filter(running -> removalNotice().isEmpty())
+                .map(Agent::status);
+    }
+
+    private Optional<String> removalNotice() {
+        return Optional.ofNullable(removal).filter(BrokerRemoval::check).map(BrokerRemoval::notice);
     }
 
     private Optional<String> storageProblem() {

@@ -35,6 +35,8 @@ final class PeerLogs implements PeerLogProbe, AutoCloseable {
     private final Map<Integer, HostPort> found = new ConcurrentHashMap<>();
     private final ExecutorService asking = Executors.newCachedThreadPool(Threads.daemons("muster-peer-logs"));
 
+    private volatile boolean isExiting;
+
     /** @param generation that of the quorum of the voter that asks */
     PeerLogs(NodeQuestions questions, List<HostPort> servers, LongSupplier generation) {
         this.questions = questions;
@@ -44,7 +46,9 @@ final class PeerLogs implements PeerLogProbe, AutoCloseable {
 
     @Override
     public CompletionStage<PeerLog> ask(Voter voter, VoterClaim own, boolean takesPart) {
-        DescribeNodeRequest question = VoterClaims.question(own, takesPart, generation.getAsLong());
+        DescribeNodeRequest question = VoterClaims.question(own, takesPart, generation.getAsLong()).toBuilder()
+                .setExiting(isExiting)
+                .build();
         CompletableFuture<PeerLog> answer = new CompletableFuture<>();
         HostPort known = found.get(voter.id());
         List<HostPort> asked = known == null ? servers : List.of(known);
@@ -56,6 +60,11 @@ final class PeerLogs implements PeerLogProbe, AutoCloseable {
                 .whenComplete((done, failure) -> answer.completeExceptionally(new IllegalStateException(
                         "none of the bootstrap servers that answered is voter " + voter.id())));
         return answer;
+    }
+
+    /** Every later question tells the other voter that this process is shutting down. */
+    void announceExit() {
+        isExiting = true;
     }
 
     /** The server that answered for a voter is asked alone the next time. If it does not answer, all are asked again. */

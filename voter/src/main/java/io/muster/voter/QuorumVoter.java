@@ -202,9 +202,13 @@ final class QuorumVoter implements VoterRole {
         if (request.hasVoter()
                 && isOfThisQuorum
                 && Caller.maySpeakFor(request.getVoter().getNodeId())) {
+            var claim = VoterClaims.fromWire(request.getVoter());
+            if (claim.clusterId().equals(storage.identity().clusterId()) && signs.isVoter(claim.nodeId())) {
+                log.exits().heard(claim.raftId(), claim.run(), request.getExiting(), System.nanoTime());
+            }
             // the answer counts as a promise, so it is on this disk before it is sent
             admission
-                    .answer(VoterClaims.fromWire(request.getVoter()), request.getTakesPart(), log::acknowledgedBy)
+                    .answer(claim, request.getTakesPart(), log::acknowledgedBy)
                     .map(VoterClaims::toWire)
                     .ifPresent(reply::setSeen);
         }
@@ -329,6 +333,13 @@ final class QuorumVoter implements VoterRole {
         return started && stillMs > LOOP_STILL_MS_MAX
                 ? Optional.of("the controller's decision loop has been stuck for " + stillMs + " ms")
                 : Optional.empty();
+    }
+
+    @Override
+    public void announceExit() {
+        peerLogs.announceExit();
+        log.exits().ownProcessExits(log.raftId());
+        show();
     }
 
     @Override

@@ -55,6 +55,9 @@ public interface VoterRole extends AutoCloseable {
     /** Set when the controller's decision loop hangs: it decides nothing and fences nobody until the process is restarted. */
     Optional<String> loopProblem();
 
+    /** Tells the voters that this node is shutting down, so that no other node is stopped in reliance on it. Returns at once. */
+    void announceExit();
+
     /**
      * If this voter is the controller, waits a moment until it has fenced the broker of its own node. Otherwise the next controller
      * would have to detect that the broker has left.

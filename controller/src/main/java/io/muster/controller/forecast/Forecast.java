@@ -3,6 +3,8 @@ package io.muster.controller.forecast;
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.decide.KnownBrokers;
+import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.balance.ReplacementDelay;
 import io.muster.controller.decide.cluster.SetSettings;
 import io.muster.controller.decide.membership.FenceBroker;
@@ -27,6 +29,8 @@ import io.muster.rpc.v1.SettingChange;
 import io.muster.rpc.v1.Supposition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /** What would come of changes and losses. Not thread-safe. */
@@ -35,9 +39,12 @@ public final class Forecast {
     private final ScratchCluster cluster;
     private final Settings node;
     private final List<SettingChange> settings = new ArrayList<>();
+    private final Voters voters;
+    private final List<String> quorumNotes = new ArrayList<>();
     private long awayMs;
 
-    private Forecast(MetadataImage image, long clockMs, Settings node) {
+    private Forecast(MetadataImage image, Voters voters, long clockMs, Settings node) {
+        this.voters = voters;
         this.before = image;
         this.cluster = new ScratchCluster(image, clockMs, node);
         this.node = node;
@@ -52,8 +59,13 @@ public final class Forecast {
      * @throws MusterException as the change itself would be refused; TIMED_OUT if the caller waits no longer
      */
     public static ForecastReply of(
-            MetadataImage image, long clockMs, Settings node, ForecastRequest request, BooleanSupplier isLate) {
-        Forecast forecast = new Forecast(image, clockMs, node);
+            MetadataImage image,
+            Voters voters,
+            long clockMs,
+            Settings node,
+            ForecastRequest request,
+            BooleanSupplier isLate) {
+        Forecast forecast = new Forecast(image, voters, clockMs, node);
         request.getSuppositionsList().forEach(forecast::suppose);
         while (forecast.cluster.goOn()) {
             if (isLate.getAsBoolean()) {
@@ -65,13 +77,39 @@ public final class Forecast {
         return forecast.reply(request);
     }
 
+    /** The nodes that the request supposes to be lost or decommissioned. */
+    public static Set<Integer> nodesTakenAway(ForecastRequest request, MetadataImage image) {
+        Set<Integer> nodes = lost(request, image);
+        request.getSuppositionsList()
+                .forEach(one -> nodes.addAll(StartOperation.nodesTakenAway(one.getOperation(), image)));
+        return nodes;
+    }
+
+    private static Set<Integer> lost(ForecastRequest request, MetadataImage image) {
+        Set<Integer> nodes = new TreeSet<>();
+        for (Supposition one : request.getSuppositionsList()) {
+            if (one.hasLostBroker()) {
+                nodes.add(one.getLostBroker());
+            } else if (one.hasLostRack()) {
+                inRack(image, one.getLostRack()).forEach(broker -> nodes.add(broker.id()));
+            }
+        }
+        return nodes;
+    }
+
     private ForecastReply reply(ForecastRequest request) {
         MetadataImage after = cluster.image();
         return new Comparison(before, after, cluster.clockMs())
                 .reply()
                 .setMovesAtOnce(cluster.settings().get(ControllerKeys.MOVES_IN_FLIGHT_MAX))
                 .setReplacementDelayMs(awayMs)
+                .addAllProblems(voters
+                        .objectionToLosing(lost(request, before))
+                        .map(objection -> Sentences.begin(objection) + ", so no partition would have an owner.")
+                        .stream()
+                        .toList())
                 .addAllNotes(SettingNotes.of(settings, after))
+                .addAllNotes(quorumNotes)
                 .setClusterId(before.clusterId())
                 .addAllSuppositions(request.getSuppositionsList())
                 .build();
@@ -79,13 +117,13 @@ public final class Forecast {
 
     private void suppose(Supposition supposition) {
         switch (supposition.getWhatCase()) {
-            case OPERATION -> cluster.decide(new StartOperation(supposition.getOperation()));
+            case OPERATION -> start(new StartOperation(supposition.getOperation(), voters));
             case CORDON -> cluster.decide(new SetCordon(supposition.getCordon()));
             case CREATION -> cluster.decide(new CreateResource(supposition.getCreation()));
             case ALTERATION -> cluster.decide(AlterResource.of(supposition.getAlteration()));
             case TRAITS -> cluster.decide(new SetTraits(supposition.getTraits()));
             case LOST_BROKER -> lose(List.of(KnownBrokers.named(before, supposition.getLostBroker())));
-            case LOST_RACK -> lose(inRack(supposition.getLostRack()));
+            case LOST_RACK -> lose(inRack(before, supposition.getLostRack()));
             case NEW_BROKER -> join(supposition.getNewBroker());
             case SETTINGS -> set(supposition.getSettings());
             case WHAT_NOT_SET ->
@@ -95,9 +133,9 @@ public final class Forecast {
         }
     }
 
-    private List<Broker> inRack(String rack) {
+    private static List<Broker> inRack(MetadataImage image, String rack) {
         List<Broker> brokers = new ArrayList<>();
-        for (Broker broker : before.brokers()) {
+        for (Broker broker : image.brokers()) {
             if (broker.rack().equals(rack)) {
                 brokers.add(broker);
             }
@@ -106,6 +144,11 @@ public final class Forecast {
             throw new MusterException(ErrorCode.NOT_FOUND, "No broker is in rack '" + rack + "'.");
         }
         return brokers;
+    }
+
+    private void start(StartOperation operation) {
+        cluster.decide(operation);
+        operation.voterNotes().forEach(note -> quorumNotes.add(note + "."));
     }
 
     /** They die together and stay away until their replicas are replaced. */

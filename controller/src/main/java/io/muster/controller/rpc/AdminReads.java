@@ -5,6 +5,7 @@ import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.muster.controller.decide.KnownBrokers;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.cluster.ClusterSoftware;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.decide.operation.StopCheck;
@@ -62,6 +63,7 @@ import io.muster.rpc.v1.ReadHistoryReply;
 import io.muster.rpc.v1.ReadHistoryRequest;
 import io.muster.rpc.v1.ReplayHistoryReply;
 import io.muster.rpc.v1.ReplayHistoryRequest;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -82,6 +84,7 @@ final class AdminReads {
     private final LongSupplier nanoClock;
     private final OtherNodes others;
     private final HistoryDesk history;
+    private final RunningVoters runningVoters;
     private final OneAtATime slowAnswers = new OneAtATime("muster-forecast", "forecasts");
     /** Apart, so that readers cannot keep an operator from changing the voters. */
     private final OneAtATime slowChanges = new OneAtATime("muster-slow-change", "changes of the quorum");
@@ -94,6 +97,7 @@ final class AdminReads {
         this.nanoClock = nanoClock;
         this.others = others;
         this.history = new HistoryDesk(controller.log());
+        this.runningVoters = new RunningVoters(controller);
         this.replies = replies;
     }
 
@@ -306,11 +310,22 @@ final class AdminReads {
 
     void forecast(ForecastRequest request, StreamObserver<ForecastReply> reply) {
         BooleanSupplier isLate = isLate(reply);
-        answerSlowly(
+        withImage(
                 request.getStrict(),
                 reply,
-                image ->
-                        Forecast.of(image, clockMs(image), controller.settings().node(), request, isLate));
+                before -> withVoters(
+                        Forecast.nodesTakenAway(request, before),
+                        reply,
+                        voters -> answerSlowly(
+                                false,
+                                reply,
+                                image -> Forecast.of(
+                                        image,
+                                        voters,
+                                        clockMs(image),
+                                        controller.settings().node(),
+                                        request,
+                                        isLate))));
     }
 
     void describeBalance(DescribeBalanceRequest request, StreamObserver<DescribeBalanceReply> reply) {
@@ -377,42 +392,38 @@ final class AdminReads {
     }
 
     void canStop(CanStopRequest request, StreamObserver<CanStopReply> reply) {
-        read(request.getStrict(), reply, image -> {
-            List<Integer> nodes = request.getBrokersList();
+        List<Integer> nodes = request.getBrokersList();
+        withImage(request.getStrict(), reply, unused -> {
             if (nodes.isEmpty()) {
                 throw new MusterException(ErrorCode.INVALID_ARGUMENT, "The request names no broker.");
             }
-            // A node may be a voter only, or a broker that was removed and has not stopped yet.
-            Set<Integer> others = voters();
-            nodes.stream().filter(id -> image.removedBroker(id).isPresent()).forEach(others::add);
-            StopCheck check = new StopCheck(
-                    image,
-                    nodes.stream()
-                            .filter(id -> image.broker(id).isPresent() || !others.contains(id))
-                            .toList());
-            checkMajority(nodes, check);
-            return CanStopReply.newBuilder()
-                    .setCanStop(check.count() == 0)
-                    .addAllReasons(check.reasons())
-                    .setReasonCount(check.count())
-                    .setOffset(image.nextOffset())
-                    .build();
+            withVoters(
+                    nodes,
+                    reply,
+                    voters -> read(false, reply, image -> {
+                        StopCheck check = new StopCheck(image, voters, nodes);
+                        return CanStopReply.newBuilder()
+                                .setCanStop(check.count() == 0)
+                                .addAllReasons(check.reasons())
+                                .setReasonCount(check.count())
+                                .setOffset(image.nextOffset())
+                                .build();
+                    }));
         });
     }
 
-    /** The process of a broker may also be a voter. */
-    private void checkMajority(List<Integer> stopping, StopCheck check) {
-        List<ReplicationStatus.VoterStatus> voters =
-                controller.log().replication().voters();
-        long left = voters.stream()
-                .filter(voter -> !stopping.contains(voter.nodeId()))
-                .filter(ReplicationStatus.VoterStatus::isRunning)
-                .count();
-        boolean stopsVoters = voters.stream().anyMatch(voter -> stopping.contains(voter.nodeId()));
-        if (stopsVoters && 2 * left <= voters.size()) {
-            check.object(
-                    "the quorum would lose its majority: " + left + " of " + voters.size() + " voters would be left");
-        }
+    /** Continues in the caller's context once it is known whether the quorum can do without {@code nodes}. */
+    void withVoters(Collection<Integer> nodes, StreamObserver<?> reply, Consumer<Voters> use) {
+        Context caller = Context.current();
+        var unused = runningVoters
+                .before(nodes)
+                .whenComplete((voters, error) -> caller.run(() -> {
+                    if (error == null) {
+                        useImage(reply, image -> use.accept(voters));
+                    } else {
+                        replies.refuse(reply, error);
+                    }
+                }));
     }
 
     private static void checkSize(String what, int partitions) {
@@ -428,7 +439,7 @@ final class AdminReads {
         return View.broker(image, broker, controller.liveness().view(broker.id(), nanoClock.getAsLong()), voters);
     }
 
-    private Set<Integer> voters() {
+    Set<Integer> voters() {
         return controller.log().replication().voters().stream()
                 .map(ReplicationStatus.VoterStatus::nodeId)
                 .collect(Collectors.toSet());

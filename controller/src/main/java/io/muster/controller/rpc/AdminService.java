@@ -189,8 +189,13 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     public void startOperation(StartOperationRequest request, StreamObserver<OperationReply> reply) {
         reads.withImage(false, reply, image -> {
             NodeRights.check(request);
-            changes.change(
-                    new AdminChange<>(new StartOperation(request), request.getOptions(), OperationReply.class), reply);
+            reads.withVoters(
+                    StartOperation.nodesTakenAway(request, image),
+                    reply,
+                    now -> changes.change(
+                            new AdminChange<>(
+                                    new StartOperation(request, now), request.getOptions(), OperationReply.class),
+                            reply));
         });
     }
 
@@ -243,7 +248,16 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void setRevocation(SetRevocationRequest request, StreamObserver<ChangeReply> reply) {
-        changes.change(new AdminChange<>(new SetRevocation(request), request.getOptions(), ChangeReply.class), reply);
+        reads.withImage(
+                false,
+                reply,
+                image -> reads.withVoters(
+                        SetRevocation.nodesTakenAway(request, image, reads.voters()),
+                        reply,
+                        now -> changes.change(
+                                new AdminChange<>(
+                                        new SetRevocation(request, now), request.getOptions(), ChangeReply.class),
+                                reply)));
     }
 
     // ---- reads

@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.muster.client.Answers;
 import io.muster.controller.decide.cluster.NoteVoters;
 import io.muster.controller.decide.cluster.VoterPlan;
+import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.request.OperatorDecision;
 import io.muster.controller.runtime.ControllerRuntime;
@@ -29,11 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes who votes, and who leads them. Thread-safe. */
 final class VoterDesk {
-    /** How long a voter may take to answer before it counts as down. */
-    private static final long ANSWER_MS = 2_000;
-
-    private static final long STEP_NS = TimeUnit.MILLISECONDS.toNanos(20);
-
     private final ControllerRuntime controller;
     private final OtherNodes others;
     private final AdminChanges changes;
@@ -70,6 +66,9 @@ final class VoterDesk {
         if (plan.next().equals(now)) {
             replies.answer(reply, OperatorDecision.unwritten(plan.sentence()));
             return;
+        }
+        if (request.hasRemove() && plan.next().stream().noneMatch(seat -> seat.nodeId() == request.getRemove())) {
+            checkBroker(request.getRemove());
         }
         // What the note would be refused for is refused before anything is changed.
         ChangeReply would = Answers.await(controller.submit(noted(
@@ -109,6 +108,19 @@ final class VoterDesk {
                 }));
     }
 
+    /** A node that is removed from the quorum exits, and its broker with it. */
+    private void checkBroker(int node) {
+        StopCheck check = StopCheck.ofRemovedVoter(controller.image(), node);
+        if (check.count() > 0) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "Voter " + node + " was not removed: its node would exit, and without its broker "
+                            + check.reasons().get(0)
+                            + (check.count() > 1 ? " (and " + (check.count() - 1) + " more)" : "")
+                            + ". Run 'muster brokers drain " + node + "' first, or stop the node yourself.");
+        }
+    }
+
     private static AdminChange<ChangeReply> noted(ChangeVotersRequest request, String sentence, ChangeOptions options) {
         return new AdminChange<>(new NoteVoters(request, sentence), options, ChangeReply.class);
     }
@@ -137,11 +149,11 @@ final class VoterDesk {
                         sinceMs,
                         newcomer);
             } catch (MusterException e) {
-                if (e.code() != ErrorCode.FAILED_PRECONDITION || sinceMs > ANSWER_MS) {
+                if (e.code() != ErrorCode.FAILED_PRECONDITION || sinceMs > RunningVoters.ANSWER_MS) {
                     throw e;
                 }
             }
-            LockSupport.parkNanos(STEP_NS);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RunningVoters.POLL_MS));
         }
     }
 

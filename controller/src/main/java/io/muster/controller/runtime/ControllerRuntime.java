@@ -130,6 +130,11 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         return epoch;
     }
 
+    @Override
+    public boolean isVoter(int node) {
+        return log.replication().voters().stream().anyMatch(voter -> voter.nodeId() == node);
+    }
+
     public Leadership leadership() {
         return leadership;
     }

@@ -15,6 +15,7 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.RemovedBroker;
 import io.muster.rpc.v1.Farewell;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
@@ -136,13 +137,31 @@ public final class BrokerSession implements RenewalSink {
                             context.settings().parking()))
                     .whenComplete((newEpoch, error) -> {
                         if (error != null) {
-                            MusterException e = Errors.of(error);
-                            refuse(RegistrationRefusals.code(e.code()), String.valueOf(e.getMessage()));
+                            refuseRegistration(record, Errors.of(error));
                         } else {
                             registered(newEpoch, nowNs);
                         }
                     });
         }
+    }
+
+    /** A final refusal ends the broker's node. Removing a broker must not end a voter, of whatever version, so that one may retry. */
+    private void refuseRegistration(Registration record, MusterException refusal) {
+        RefusalCode code = RegistrationRefusals.code(refusal.code());
+        String message = String.valueOf(refusal.getMessage());
+        RemovedBroker removed =
+                context.controller().image().removedBroker(broker).orElse(null);
+        if (code == RefusalCode.DUPLICATE_NODE
+                && removed != null
+                && context.controller().isVoter(broker)) {
+            if (removed.directories().contains(record.getDirectoryId())) {
+                code = RefusalCode.OVERLOADED;
+                message = RemovedBroker.voterNotice(broker);
+            } else if (!removed.idIsFree()) {
+                code = RefusalCode.OVERLOADED;
+            }
+        }
+        refuse(code, message);
     }
 
     private long generation() {

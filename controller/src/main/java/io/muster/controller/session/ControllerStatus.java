@@ -13,6 +13,9 @@ public interface ControllerStatus {
     /** The committed image of this voter. */
     MetadataImage image();
 
+    /** True if the node is a voter of the quorum. */
+    boolean isVoter(int node);
+
     /** Where the controller can be reached ("host:port"), as far as it is known; empty when it is not. */
     String controllerEndpoint();
 }

@@ -7,6 +7,7 @@ import io.muster.config.ClusterKeys;
 import io.muster.config.ConfigKey;
 import io.muster.config.Settings;
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.CreateResource;
@@ -46,7 +47,8 @@ class ForecastTest {
     private ForecastReply forecast(Supposition.Builder... suppositions) {
         ForecastRequest.Builder request = ForecastRequest.newBuilder();
         List.of(suppositions).forEach(request::addSuppositions);
-        return Forecast.of(decider.image(), decider.wallMs(), Settings.DEFAULTS, request.build(), () -> false);
+        return Forecast.of(
+                decider.image(), Voters.NONE, decider.wallMs(), Settings.DEFAULTS, request.build(), () -> false);
     }
 
     private static Supposition.Builder operation(OperationKind kind, int broker) {

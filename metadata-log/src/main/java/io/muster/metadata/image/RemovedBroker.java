@@ -58,4 +58,12 @@ public record RemovedBroker(int id, long epoch, List<String> directories, long r
                 .setIdIsFree(idIsFree)
                 .build();
     }
+
+    /** What an operator is told about a voter whose broker was removed. */
+    public static String voterNotice(int id) {
+        return "Broker " + id + " was removed from this cluster, and node " + id
+                + " continues as a voter only. Keep its log.dir,"
+                + " and set process.roles=controller. To take the node away, run 'muster quorum remove-voter " + id
+                + "' first.";
+    }
 }

@@ -21,13 +21,20 @@ public record ReplicationStatus(
      * @param endpoint address of its Raft listener
      * @param logEndIndex last known log index; -1 if unknown
      * @param lastContactMs milliseconds since its last reply; 0 for the local node, -1 if unknown
+     * @param isExiting true if its process has announced its exit; it may still answer
      */
-    public record VoterStatus(int nodeId, String directoryId, String endpoint, long logEndIndex, long lastContactMs) {
+    public record VoterStatus(
+            int nodeId, String directoryId, String endpoint, long logEndIndex, long lastContactMs, boolean isExiting) {
         private static final long SILENT_MS = 5_000;
 
-        /** True if it has answered in the last five seconds. */
+        /** A voter that has not announced its exit. */
+        public VoterStatus(int nodeId, String directoryId, String endpoint, long logEndIndex, long lastContactMs) {
+            this(nodeId, directoryId, endpoint, logEndIndex, lastContactMs, false);
+        }
+
+        /** True if it has answered in the last five seconds and has not announced its exit. */
         public boolean isRunning() {
-            return lastContactMs >= 0 && lastContactMs < SILENT_MS;
+            return !isExiting && lastContactMs >= 0 && lastContactMs < SILENT_MS;
         }
     }
 }

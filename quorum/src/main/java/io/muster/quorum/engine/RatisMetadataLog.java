@@ -27,6 +27,7 @@ import io.muster.quorum.files.VoterMilestones;
 import io.muster.quorum.leadership.CommitTeller;
 import io.muster.quorum.leadership.DiskHandover;
 import io.muster.quorum.leadership.EarlyElection;
+import io.muster.quorum.leadership.ExitNotices;
 import io.muster.quorum.leadership.Handover;
 import io.muster.quorum.leadership.PeerTraffic;
 import io.muster.quorum.leadership.ReplicationView;
@@ -82,6 +83,7 @@ public final class RatisMetadataLog implements MetadataLog {
     private final String raftId;
     private final QuorumMembers members;
     private final PeerTraffic traffic;
+    private final ExitNotices exits = new ExitNotices();
     private final ExecutorService snapshotThread;
     private final ScheduledExecutorService timer;
     /** A separate thread, because writing files may hang with the disk. */
@@ -346,7 +348,12 @@ public final class RatisMetadataLog implements MetadataLog {
         }
         Map<Integer, String> directories = new HashMap<>(milestones.knownDirectories());
         directories.put(nodeId, storage.identity().directoryId());
-        return now.view().status(leadership(), directories);
+        return now.view().status(leadership(), directories, exits);
+    }
+
+    /** The exit notices that {@link #replication} takes into account. */
+    public ExitNotices exits() {
+        return exits;
     }
 
     @Override

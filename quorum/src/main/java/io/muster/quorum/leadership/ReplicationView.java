@@ -32,7 +32,7 @@ public final class ReplicationView {
     }
 
     /** @param directories the known storage directories, by node id */
-    public ReplicationStatus status(Leadership leadership, Map<Integer, String> directories) {
+    public ReplicationStatus status(Leadership leadership, Map<Integer, String> directories, ExitNotices exits) {
         DivisionInfo info = division.getInfo();
         RaftLog log = division.getRaftLog();
         long end = log.getNextIndex() - 1;
@@ -48,7 +48,10 @@ public final class ReplicationView {
                     directories.getOrDefault(voter.id(), ""),
                     voter.endpoint().toString(),
                     local ? end : follower == null ? -1 : follower.matchIndex(),
-                    local ? 0 : follower == null ? -1 : follower.silentMs()));
+                    local ? 0 : follower == null ? -1 : follower.silentMs(),
+                    members.ofNode(voter.id())
+                            .filter(id -> exits.isExiting(id.toString(), System.nanoTime()))
+                            .isPresent()));
         }
         return new ReplicationStatus(
                 leadership, end, log.getLastCommittedIndex(), info.getLastAppliedIndex(), List.copyOf(statuses));

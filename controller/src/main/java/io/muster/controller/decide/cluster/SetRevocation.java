@@ -3,6 +3,7 @@ package io.muster.controller.decide.cluster;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.decide.request.OperatorDecision;
 import io.muster.error.ErrorCode;
@@ -15,15 +16,38 @@ import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.SetRevocationRequest;
 import io.muster.security.RevokedSubject;
 import java.util.List;
+import java.util.Set;
 
 /**
  * An operator revokes certificates, or lets them count again.
  *
  * @param request which, and why
+ * @param voters the voters when the request arrived
  */
-public record SetRevocation(SetRevocationRequest request) implements AdminCommand<ChangeReply> {
+public record SetRevocation(SetRevocationRequest request, Voters voters) implements AdminCommand<ChangeReply> {
     /** Every node keeps them all, and compares each new connection with them. */
     static final int REVOCATIONS_MAX = 1_000;
+
+    /** For a subject that is no voter. */
+    public SetRevocation(SetRevocationRequest request) {
+        this(request, Voters.NONE);
+    }
+
+    /** The voters that are locked out after this request; empty unless it revokes all certificates of one. */
+    public static List<Integer> nodesTakenAway(SetRevocationRequest request, MetadataImage image, Set<Integer> voters) {
+        String subject = request.getRevoked() ? subject(request) : "";
+        if (voters.stream().noneMatch(id -> holder(id).equals(subject))) {
+            return List.of();
+        }
+        return voters.stream()
+                .filter(id -> holder(id).equals(subject)
+                        || image.revocations().find(holder(id)).isPresent())
+                .toList();
+    }
+
+    private static String holder(int node) {
+        return "node/" + node;
+    }
 
     @Override
     public String name() {
@@ -33,7 +57,7 @@ public record SetRevocation(SetRevocationRequest request) implements AdminComman
     @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         Feature.REVOCATION.require(image.formatLevel());
-        String subject = subject();
+        String subject = subject(request);
         String what = subject.contains("/") ? "All certificates of " + subject : "The certificate " + subject;
         String verb = subject.contains("/") ? " are " : " is ";
         if (image.revocations().find(subject).isPresent() == request.getRevoked()) {
@@ -46,6 +70,14 @@ public record SetRevocation(SetRevocationRequest request) implements AdminComman
                             + " certificates and holders are revoked, and that is the limit. Restore those whose"
                             + " certificates have expired ('muster access list').");
         }
+        // Without a majority, the revocation could not be taken back either.
+        voters.objectionToLosing(nodesTakenAway(request, image, voters.all())).ifPresent(objection -> {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    subject + " was not revoked: " + objection
+                            + ". Start the voters that are down, or replace this one first"
+                            + " with 'muster quorum replace-voter'.");
+        });
         String reason = Sentences.clause(request.getReason());
         Record record = Record.newBuilder()
                 .setRevocation(RevocationRecord.newBuilder()
@@ -58,7 +90,7 @@ public record SetRevocation(SetRevocationRequest request) implements AdminComman
                 List.of(record));
     }
 
-    private String subject() {
+    private static String subject(SetRevocationRequest request) {
         OperatorDecision.checkReason(request.getReason());
         try {
             return RevokedSubject.parse(request.getSubject());

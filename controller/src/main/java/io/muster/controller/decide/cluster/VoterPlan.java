@@ -1,6 +1,7 @@
 package io.muster.controller.decide.cluster;
 
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.Voters;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
@@ -10,6 +11,7 @@ import io.muster.rpc.v1.DescribeNodeReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Who will vote after a change, checked. The quorum must be able to decide afterwards with the voters that answer now, as etcd's strict
@@ -50,10 +52,18 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
             if (!isVoter && !request.hasAdd()) {
                 return new VoterPlan(now, "Node " + gone + " is no voter");
             }
+            if (!isVoter) {
+                return finishedReplacement(request, clusterId, now, newcomer);
+            }
             parts.add("node " + gone + " votes no longer");
         }
         if (request.hasAdd()) {
             VoterSeat added = seat(request.getAdd(), clusterId, now, newcomer);
+            if (now.contains(added) && request.hasRemove() && request.getRemove() != added.nodeId()) {
+                throw refusal("Node " + added.nodeId() + " is a voter already, so it cannot replace voter "
+                        + request.getRemove() + ". Name another node, or use 'muster quorum remove-voter "
+                        + request.getRemove() + "'.");
+            }
             if (now.contains(added)) {
                 return new VoterPlan(now, "Node " + added.nodeId() + " votes already");
             }
@@ -61,12 +71,28 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
             next.add(added);
             parts.add("node " + added.nodeId() + (isReplaced ? " votes with another directory" : " votes from now on"));
         }
-        checkMajority(next, statuses, silentMs, request.hasAdd());
+        checkMajority(now, next, Voters.of(statuses, silentMs));
         int failures = (next.size() - 1) / 2;
         return new VoterPlan(
                 next,
                 Sentences.begin(String.join(", ", parts)) + "; of " + Sentences.count(next.size(), "voter") + ", "
                         + failures + " may fail");
+    }
+
+    /** The old node is no voter. That is a retry if the new one votes already, and otherwise a mistake. */
+    private static VoterPlan finishedReplacement(
+            ChangeVotersRequest request, String clusterId, List<VoterSeat> now, Optional<DescribeNodeReply> newcomer) {
+        int added = request.getAdd();
+        if (now.stream().anyMatch(seat -> seat.nodeId() == added)
+                && now.contains(seat(added, clusterId, now, newcomer))) {
+            return new VoterPlan(
+                    now, "Node " + added + " votes already, and node " + request.getRemove() + " is no voter");
+        }
+        throw new MusterException(
+                ErrorCode.NOT_FOUND,
+                "Node " + request.getRemove()
+                        + " is no voter, so it cannot be replaced. 'muster quorum status' shows the voters;"
+                        + " 'muster quorum add-voter " + added + "' adds one without removing another.");
     }
 
     private static VoterSeat seat(
@@ -101,20 +127,19 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
         return new VoterSeat(answer.getRaftId(), node, answer.getQuorumEndpoint());
     }
 
-    private static void checkMajority(List<VoterSeat> next, List<VoterStatus> statuses, long silentMs, boolean adds) {
+    private static void checkMajority(List<VoterSeat> now, List<VoterSeat> next, Voters before) {
         if (next.isEmpty()) {
             throw refusal("The last voter cannot be removed.");
         }
-        long answering = next.stream()
-                        .filter(seat -> statuses.stream()
-                                .anyMatch(status -> status.nodeId() == seat.nodeId()
-                                        && status.endpoint().equals(seat.endpoint())
-                                        && status.lastContactMs() >= 0
-                                        && status.lastContactMs() <= silentMs))
-                        .count()
-                + (adds ? 1 : 0);
-        if (2 * answering <= next.size()) {
-            throw refusal("Only " + answering + " of the " + next.size()
+        Voters after = new Voters(
+                next.stream().map(VoterSeat::nodeId).collect(Collectors.toSet()),
+                next.stream()
+                        .filter(seat -> !now.contains(seat)
+                                || before.running().contains(seat.nodeId())) // a new one has just answered
+                        .map(VoterSeat::nodeId)
+                        .collect(Collectors.toSet()));
+        if (!after.haveMajority()) {
+            throw refusal("Only " + after.running().size() + " of the " + next.size()
                     + " voters that there would be answer, which is no majority: nothing could be decided any more. Replace or"
                     + " restart the voters that are down first.");
         }

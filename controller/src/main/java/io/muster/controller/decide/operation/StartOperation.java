@@ -4,6 +4,7 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
@@ -24,19 +25,52 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * Begins an operation. Refused if it makes no sense, if one of its brokers takes part in another one, or if the other brokers cannot
- * take what is to move.
+ * Begins an operation. Refused if it makes no sense, if one of its brokers takes part in another one, if the other brokers cannot
+ * take what is to move, or if it decommissions nodes that the quorum cannot do without.
  *
  * @param request what is wanted
+ * @param voters the voters when the request arrived
  */
-public record StartOperation(StartOperationRequest request) implements AdminCommand<OperationReply> {
+public record StartOperation(StartOperationRequest request, Voters voters) implements AdminCommand<OperationReply> {
     /** The longest maintenance. What takes longer is a decommission. */
     public static final long MAX_DURATION_MS = 30L * 24 * 3600 * 1000;
 
     /** The most characters of a reason. */
     private static final int MAX_REASON_CHARS = 500;
+
+    /** For brokers that are no voters. */
+    public StartOperation(StartOperationRequest request) {
+        this(request, Voters.NONE);
+    }
+
+    /** The nodes that the quorum must be able to do without: those that the request and the open operations decommission. */
+    public static Set<Integer> nodesTakenAway(StartOperationRequest request, MetadataImage image) {
+        Set<Integer> nodes = new TreeSet<>();
+        if (request.getKind() == OperationKind.DECOMMISSION) {
+            nodes.addAll(request.getBrokersList());
+            for (OperationRecord open : image.operations().open()) {
+                if (open.getKind() == OperationKind.DECOMMISSION) {
+                    nodes.addAll(open.getBrokersList());
+                }
+            }
+        }
+        return nodes;
+    }
+
+    /** One sentence for each voter whose broker this operation retires: its machine is still needed afterwards. */
+    public List<String> voterNotes() {
+        boolean retires = request.getKind() == OperationKind.DECOMMISSION
+                || request.getKind() == OperationKind.REMOVE
+                || request.getKind() == OperationKind.REPLACE;
+        return voters.among(retires ? request.getBrokersList() : List.of()).stream()
+                .map(id -> "Node " + id + " remains a voter; to take it away, also run 'muster quorum replace-voter "
+                        + id + " NEW' or 'muster quorum remove-voter " + id + "'")
+                .toList();
+    }
 
     @Override
     public String name() {
@@ -54,6 +88,7 @@ public record StartOperation(StartOperationRequest request) implements AdminComm
                 ids.stream().map(id -> KnownBrokers.named(image, id)).toList();
         ids.forEach(id -> checkFree(image, id));
         checkKind(image, brokers, context);
+        checkQuorum(image, ids);
         OperationRecord.Builder record = OperationRecord.newBuilder()
                 .setKind(request.getKind())
                 .addAllBrokers(ids)
@@ -84,7 +119,7 @@ public record StartOperation(StartOperationRequest request) implements AdminComm
                 offset -> OperationReply.newBuilder()
                         .setOperation(OperationProgress.begun(begun, offset))
                         .setOffset(offset)
-                        .setMessage(sentence)
+                        .setMessage(voterNotes().stream().reduce(sentence, (text, note) -> text + ". " + note))
                         .build());
     }
 
@@ -135,6 +170,20 @@ public record StartOperation(StartOperationRequest request) implements AdminComm
             case OPERATION_KIND_UNSPECIFIED, UNRECOGNIZED ->
                 throw refused(ErrorCode.INVALID_ARGUMENT, "its kind is not known to this version");
         }
+    }
+
+    private void checkQuorum(MetadataImage image, List<Integer> ids) {
+        if (voters.among(ids).isEmpty()) {
+            return;
+        }
+        Set<Integer> nodes = nodesTakenAway(request, image);
+        voters.objectionToLosing(nodes).ifPresent(objection -> {
+            throw refused(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "without the voters on " + Sentences.brokers(voters.among(nodes)) + ", " + objection
+                            + ". Start the voters that are down, or move the votes first with 'muster quorum replace-voter'."
+                            + " To empty the brokers and keep the nodes, use 'muster brokers drain'");
+        });
     }
 
     private static void checkFree(MetadataImage image, int id) {

@@ -2,6 +2,7 @@ package io.muster.controller.decide.operation;
 
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.error.MusterException;
@@ -20,8 +21,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What speaks against stopping some brokers together: a partition that nobody else could lead, durable state that would be left with too
- * few ready replicas, a partition that is on the way from or to one of them. Not thread-safe.
+ * The safety check for taking nodes away together. It objects if the quorum would lose its majority, a partition would have nobody to lead
+ * it, or durable state would have too few ready replicas. {@code can-stop} asks all of it; a command asks the part that it does not take
+ * care of itself. Not thread-safe.
  */
 public final class StopCheck {
     /** Reasons that are told one by one. */
@@ -29,17 +31,42 @@ public final class StopCheck {
 
     private final BrokerIndex brokers;
     private final Set<Integer> stopping;
+    private final boolean waitsForMoves;
     private final List<String> reasons = new ArrayList<>();
     private int count;
 
-    /** @throws MusterException NOT_FOUND for a broker that is not known */
+    /** For brokers that are no voters. */
     public StopCheck(MetadataImage image, Collection<Integer> ids) {
+        this(image, Voters.NONE, ids);
+    }
+
+    /**
+     * For nodes that are stopped now. A partition that is moving from or to one of them is an objection too.
+     *
+     * @throws MusterException NOT_FOUND for a node that is not known
+     */
+    public StopCheck(MetadataImage image, Voters voters, Collection<Integer> nodes) {
+        this(image, voters, nodes, true);
+    }
+
+    /** For the broker that stops when its node is removed from the quorum. Such a change does not wait for moves. */
+    public static StopCheck ofRemovedVoter(MetadataImage image, int node) {
+        boolean isLive = image.broker(node).filter(broker -> !broker.isFenced()).isPresent();
+        return new StopCheck(image, Voters.NONE, isLive ? List.of(node) : List.of(), false);
+    }
+
+    private StopCheck(MetadataImage image, Voters voters, Collection<Integer> nodes, boolean waitsForMoves) {
         this.brokers = new BrokerIndex(image, PlacementRules.STANDARD);
-        this.stopping = new TreeSet<>(ids);
+        this.stopping = new TreeSet<>(nodes);
+        this.waitsForMoves = waitsForMoves;
+        voters.objectionToLosing(nodes).ifPresent(this::object);
         Set<Integer> slots = new HashSet<>();
         for (int id : stopping) {
-            PrimitiveIterator.OfInt of =
-                    image.work(KnownBrokers.named(image, id).id()).iterator();
+            // A node may be a voter only, or a broker that was removed and has not stopped yet.
+            if (!voters.all().contains(id) && image.removedBroker(id).isEmpty()) {
+                KnownBrokers.named(image, id);
+            }
+            PrimitiveIterator.OfInt of = image.work(id).iterator();
             while (of.hasNext()) {
                 int slot = of.nextInt();
                 if (stopping.size() == 1 || slots.add(slot)) {
@@ -51,7 +78,7 @@ public final class StopCheck {
 
     private void check(PartitionState state) {
         String name = state.name();
-        if (state.isHandingOver() || state.isMoving()) {
+        if (waitsForMoves && (state.isHandingOver() || state.isMoving())) {
             object(name + " is on its way to another broker; ask again in a moment");
             return;
         }
@@ -91,8 +118,7 @@ public final class StopCheck {
         return false;
     }
 
-    /** Adds a reason that the image does not show, a clause. */
-    public void object(String reason) {
+    private void object(String reason) {
         count++;
         if (reasons.size() < TOLD) {
             reasons.add(reason);

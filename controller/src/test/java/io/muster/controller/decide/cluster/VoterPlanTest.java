@@ -102,4 +102,19 @@ class VoterPlanTest {
         refused("no controller role", add(4), initial(3), 0, node(4, ""));
         refused("configured as an initial voter", add(4), initial(3), 0, node(4, "4"));
     }
+
+    @Test
+    void onlyAVoterCanBeReplaced() {
+        refused("Node 7 is no voter, so it cannot be replaced", add(4).setRemove(7), initial(3), 0, node(4, "4-a"));
+        refused("Node 7 is no voter, so it cannot be replaced", add(2).setRemove(7), initial(3), 0, node(2, "2-a"));
+        refused("Node 2 is a voter already", add(2).setRemove(1), initial(3), 0, node(2, "2"));
+    }
+
+    @Test
+    void aFinishedReplacementCanBeRepeated() {
+        List<VoterSeat> done =
+                plan(add(4).setRemove(2), initial(3), 0, node(4, "4-a")).next();
+        assertThat(plan(add(4).setRemove(2), done, 0, node(4, "4-a")).next()).isEqualTo(done);
+        assertThat(plan(add(4).setRemove(4), done, 0, node(4, "4-a")).next()).isEqualTo(done);
+    }
 }

@@ -4,6 +4,7 @@ import static io.muster.controller.decide.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.SetFence;
@@ -28,6 +29,7 @@ import io.muster.rpc.v1.StartOperationRequest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -203,6 +205,21 @@ class OperationsTest {
         decider.run(new FreeBrokerId(FreeBrokerIdRequest.newBuilder().setId(4).build()));
         decider.run(newMachine);
         assertThat(decider.broker(4).isFenced()).isTrue();
+    }
+
+    @Test
+    void votersThatAreBeingDecommissionedCountAgainstTheNextOne() {
+        Voters voters = new Voters(Set.of(1, 2, 3), Set.of(1, 2, 3));
+        decider.run(new StartOperation(of(OperationKind.DECOMMISSION, 2).build(), voters));
+        assertRefused(
+                decider,
+                new StartOperation(of(OperationKind.DECOMMISSION, 3).build(), voters),
+                ErrorCode.FAILED_PRECONDITION,
+                "without the voters on brokers 2, 3, the quorum would lose its majority");
+        assertThat(decider.run(new StartOperation(
+                                of(OperationKind.DECOMMISSION, 4).build(), voters))
+                        .getMessage())
+                .doesNotContain("voter");
     }
 
     @Test
