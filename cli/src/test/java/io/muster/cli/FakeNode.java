@@ -11,6 +11,7 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.CanStopReply;
@@ -20,6 +21,7 @@ import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.DescribePartitionReply;
@@ -83,6 +85,8 @@ final class FakeNode implements AutoCloseable {
     volatile boolean closesOnChange;
     volatile boolean overloadedOnce;
     volatile long appliedOffset;
+    volatile long newestGeneration;
+    final List<DeleteResourceRequest> deleted = new CopyOnWriteArrayList<>();
     volatile long describeAfterMs;
     final List<ReadHistoryRequest> asked = new CopyOnWriteArrayList<>();
     volatile int changes = 2;
@@ -138,6 +142,8 @@ final class FakeNode implements AutoCloseable {
                     .setControllerId(controllerId)
                     .setController(controller)
                     .setAppliedOffset(appliedOffset)
+                    .setClusterId(clusterId)
+                    .setNewestGeneration(newestGeneration)
                     .build();
             CompletableFuture.delayedExecutor(describeAfterMs, TimeUnit.MILLISECONDS)
                     .execute(() -> answer(observer, reply));
@@ -199,12 +205,20 @@ final class FakeNode implements AutoCloseable {
         }
 
         @Override
+        public void deleteResource(DeleteResourceRequest request, StreamObserver<ChangeReply> observer) {
+            deleted.add(request);
+            answer(observer, ChangeReply.newBuilder().setMessage("Deleted").build());
+        }
+
+        @Override
         public void listResources(ListResourcesRequest request, StreamObserver<ListResourcesReply> observer) {
             answer(
                     observer,
                     ListResourcesReply.newBuilder()
-                            .addResources(
-                                    ResourceInfo.newBuilder().setName("whole").setPartitions(7))
+                            .addResources(ResourceInfo.newBuilder()
+                                    .setName("whole")
+                                    .setPartitions(7)
+                                    .setStateKind(StateKind.STATE_DURABLE))
                             .addResources(ResourceInfo.newBuilder()
                                     .setName("new")
                                     .setPartitions(20)

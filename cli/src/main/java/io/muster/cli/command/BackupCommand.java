@@ -96,7 +96,13 @@ public final class BackupCommand extends GroupCommand {
             try (MusterAdmin admin = options.connect()) {
                 Answers.await(admin.backup(file));
             }
-            print(file, read(file), options.output(), spec.commandLine().getOut());
+            MetadataImage image = read(file);
+            // For the restore of an older backup from the same directory.
+            GenerationNote.beside(file, image.clusterId())
+                    .raiseOrWarn(
+                            Generation.of(image.nextOffset()),
+                            spec.commandLine().getErr());
+            print(file, image, options.output(), spec.commandLine().getOut());
             return ExitCodes.OK;
         }
     }

@@ -13,7 +13,6 @@ import io.muster.config.SecurityKeys;
 import io.muster.config.SecurityMode;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.net.HostPort;
@@ -23,7 +22,6 @@ import io.muster.quorum.recovery.SurvivingLog;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.task.Waits;
 import java.io.PrintWriter;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
@@ -40,32 +38,6 @@ final class RecoverCommand {
     private static final Duration ASK = Duration.ofSeconds(3);
 
     private RecoverCommand() {}
-
-    /** How a new generation is numbered. */
-    static final class After {
-        @Option(
-                names = "--after-generation",
-                paramLabel = "N",
-                defaultValue = "0",
-                description =
-                        "Go on behind this generation too. Only needed if a broker says that it knows a newer one.")
-        private long generation;
-
-        long next(long known) {
-            if (!Generation.isValid(generation)) {
-                throw new MusterException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "There is no generation " + generation + "; see the log of that broker.");
-            }
-            long next = Generation.after(Math.max(generation, known), new SecureRandom());
-            if (!Generation.isValid(next)) {
-                throw new MusterException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "Generation " + Math.max(generation, known) + " is the last that there can be.");
-            }
-            return next;
-        }
-    }
 
     @Command(
             name = "inspect",
@@ -160,7 +132,7 @@ final class RecoverCommand {
         private ConfigFile file = new ConfigFile();
 
         @Mixin
-        private After after = new After();
+        private NextGeneration next = new NextGeneration();
 
         @Option(
                 names = "--i-accept-that-changes-may-be-lost",
@@ -189,7 +161,11 @@ final class RecoverCommand {
                 }
                 log.damage().ifPresent(damage -> out.println("Another disk may hold more: " + damage));
                 awaitItsEnd(file, log.image(), out);
-                long generation = after.next(storage.newestGeneration());
+                long generation = next.choose(
+                        config,
+                        log.image(),
+                        storage.newestGeneration(),
+                        spec.commandLine().getErr());
                 NewQuorum.begin(storage, config.quorumEndpoint().toString(), log.image(), log.reached(), generation);
                 out.println("Node " + config.nodeId() + " is the only voter of generation " + generation
                         + " now. The last change that it holds is of " + lastChange(log.image()) + ".");

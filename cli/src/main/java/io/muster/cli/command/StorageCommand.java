@@ -7,7 +7,6 @@ import io.muster.cli.output.Json;
 import io.muster.cli.output.OutputFormat;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
@@ -181,22 +180,29 @@ public final class StorageCommand extends GroupCommand {
         private boolean isCopy;
 
         @Mixin
-        private RecoverCommand.After after = new RecoverCommand.After();
+        private NextGeneration next = new NextGeneration();
 
         @Override
         StorageIdentity identity(NodeConfig config) {
             MetadataImage image = BackupCommand.read(from);
-            if (!isCopy && !StorageDirectory.isFormatted(config.logDir())) {
+            // A formatted directory is refused below, without asking anybody.
+            boolean continuesCluster = !isCopy && !StorageDirectory.isFormatted(config.logDir());
+            if (continuesCluster) {
                 RecoverCommand.awaitItsEnd(file(), image, err());
             }
             String clusterId = isCopy ? StorageIdentity.randomUuid() : image.clusterId();
-            long generation = after.next(Generation.of(image.nextOffset()));
+            long generation = continuesCluster
+                    ? next.forRestore(config, image, GenerationNote.beside(from, clusterId), err())
+                    : next.forCopy(image);
             VoterPosition at = new VoterPosition(image.controllerEpoch(), image.controllerEpoch(), 1);
-            return StorageDirectory.formatWith(
+            StorageIdentity restored = StorageDirectory.formatWith(
                     config.logDir(),
                     clusterId,
                     config.nodeId(),
                     storage -> NewQuorum.begin(storage, config.quorumEndpoint().toString(), image, at, generation));
+            err().println("Node " + config.nodeId() + " is the only voter of generation " + generation + " now.");
+            err().flush();
+            return restored;
         }
     }
 

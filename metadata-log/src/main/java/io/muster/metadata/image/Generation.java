@@ -5,6 +5,8 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.BrokerStateRecord;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.random.RandomGenerator;
 
 /**
@@ -27,6 +29,12 @@ public final class Generation {
 
     private static final int LONGEST_STEP = 1000;
 
+    private static final Instant CLOCK_START = Instant.parse("2026-01-01T00:00:00Z");
+    private static final int PER_DAY = 100;
+
+    /** Reached after 43 years. The generations above it are enough for 1000 more recoveries. */
+    private static final long LAST_BY_DATE = LAST / 4 * 3;
+
     private Generation() {}
 
     /** The generation in which the batch at an offset was written. */
@@ -39,9 +47,15 @@ public final class Generation {
         return generation << OFFSET_BITS;
     }
 
-    /** One that nobody else chooses after {@code known}. */
-    public static long after(long known, RandomGenerator random) {
-        return known + 1 + random.nextInt(LONGEST_STEP);
+    /**
+     * A generation above {@code known} that nobody else chooses. It is also above a minimum that rises with the date, which outruns an
+     * unknown earlier generation by one step in ten days. There are too few generations for a finer clock.
+     */
+    public static long after(long known, Instant now, RandomGenerator random) {
+        long byDate = Duration.between(CLOCK_START, now).toDays() * PER_DAY;
+        // A clock that is decades ahead must not use up the generations.
+        long minimum = byDate > LAST_BY_DATE ? FIRST : byDate;
+        return Math.max(known, minimum) + 1 + random.nextInt(LONGEST_STEP);
     }
 
     /** False for a number that no recovery gives. */

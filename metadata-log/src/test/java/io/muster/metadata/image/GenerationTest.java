@@ -2,11 +2,15 @@ package io.muster.metadata.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GenerationTest {
     private static final long NEXT = 5;
+    private static final Instant TODAY = Instant.parse("2027-01-01T00:00:00Z");
 
     @Test
     void nobodyLeadsAndEveryEpochToComeIsHigherThanAllBefore() {
@@ -43,7 +47,7 @@ class GenerationTest {
         Random random = new Random(1);
         long generation = Generation.FIRST;
         for (int recovery = 0; recovery < 1000; recovery++) {
-            long next = Generation.after(generation, random);
+            long next = Generation.after(generation, TODAY, random);
             assertThat(next).isGreaterThan(generation);
             generation = next;
             assertThat(Generation.of(Generation.firstOffset(generation))).isEqualTo(generation);
@@ -52,5 +56,35 @@ class GenerationTest {
         assertThat(Generation.firstOffset(generation)).isLessThan(1L << 53);
         assertThat(Generation.isValid(-1)).isFalse();
         assertThat(Generation.isValid(1L << 21)).isFalse();
+    }
+
+    @Test
+    void theDateOrdersTwoRestoresThatKnowNothingOfEachOther() {
+        Random random = new Random(1);
+        for (int i = 0; i < 1000; i++) {
+            long first = Generation.after(Generation.FIRST, TODAY, random);
+            assertThat(first)
+                    .as("above 30 recoveries by a version without the date")
+                    .isGreaterThan(30 * 1000);
+            assertThat(Generation.after(Generation.FIRST, TODAY.plus(Duration.ofDays(10)), random))
+                    .isGreaterThan(first);
+        }
+    }
+
+    @Test
+    void recoveriesAtOneMomentDiffer() {
+        Random random = new Random(1);
+        assertThat(Stream.generate(() -> Generation.after(7, TODAY, random))
+                        .limit(10_000)
+                        .distinct())
+                .hasSize(1000);
+    }
+
+    @Test
+    void aWrongClockNeitherLowersNorUsesUpTheGenerations() {
+        Random random = new Random(1);
+        assertThat(Generation.after(7, Instant.EPOCH, random)).isBetween(8L, 1007L);
+        assertThat(Generation.after(7, Instant.parse("2099-01-01T00:00:00Z"), random))
+                .isBetween(8L, 1007L);
     }
 }
