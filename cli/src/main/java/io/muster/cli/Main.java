@@ -6,6 +6,7 @@ import io.muster.cli.output.OutputFormat;
 import io.muster.cli.output.Screen;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -20,8 +21,10 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        PrintWriter out =
-                Screen.of(writer(FileDescriptor.out), System.getProperty(Screen.ROWS) != null, System.getenv());
+        Screen out = Screen.of(writer(FileDescriptor.out), System.getProperty(Screen.ROWS) != null, System.getenv());
+        if (Boolean.getBoolean(Screen.KEYBOARD)) {
+            out = out.withKeyboard(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        }
         PrintWriter err = writer(FileDescriptor.err);
         int code = run(out, err, args);
         out.flush();

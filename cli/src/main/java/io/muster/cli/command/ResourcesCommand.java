@@ -6,10 +6,8 @@ import io.muster.client.MusterAdmin;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.ProofOfDeath;
 import io.muster.log.v1.StateKind;
-import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
-import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.DescribeResourceReply;
 import io.muster.rpc.v1.DescribeResourceRequest;
 import io.muster.rpc.v1.ListResourcesReply;
@@ -35,7 +33,7 @@ import picocli.CommandLine.Parameters;
             PauseResourceCommand.Resume.class,
             ResourcesCommand.ListAll.class,
             ResourcesCommand.Describe.class,
-            ResourcesCommand.Delete.class
+            DeleteResourceCommand.class
         })
 public final class ResourcesCommand extends GroupCommand {
     /** Whether replicas hold durable state, as typed. */
@@ -276,19 +274,6 @@ public final class ResourcesCommand extends GroupCommand {
             if (r.hasPlannedPartitions()) {
                 out.println(underWay(r));
             }
-        }
-    }
-
-    @Command(name = "delete", description = "Delete a resource and its partitions.")
-    static final class Delete extends ChangeCommand {
-        @Parameters(paramLabel = "NAME", description = "The resource.")
-        private String name = "";
-
-        @Override
-        CompletionStage<ChangeReply> ask(MusterAdmin admin) {
-            DeleteResourceRequest.Builder request =
-                    DeleteResourceRequest.newBuilder().setName(name);
-            return admin.deleteResource(request.setOptions(change.toOptions()).build());
         }
     }
 }

@@ -1,13 +1,20 @@
 package io.muster.cli.output;
 
+import java.io.BufferedReader;
 import java.io.PrintWriter;
+import java.io.Reader;
 import java.io.Writer;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The standard output of a command: whether it is a terminal, and how tables are to look. Not thread-safe. */
 public final class Screen extends PrintWriter {
     /** The system property in which the launcher says how high the terminal is; not set without one. */
     public static final String ROWS = "muster.terminal.rows";
+
+    /** The system property that the launcher sets to true if the standard input is a terminal too. */
+    public static final String KEYBOARD = "muster.terminal.keyboard";
 
     private static final String ESCAPE = "\033[";
     private static final Map<String, String> COLOURS = Map.of(
@@ -36,6 +43,7 @@ public final class Screen extends PrintWriter {
     private final boolean isTerminal;
     private final boolean hasColour;
     private final OutputFormat format;
+    private @Nullable BufferedReader keyboard;
 
     private Screen(Writer to, boolean isTerminal, boolean hasColour, OutputFormat format) {
         // A script that reads names must get no sentences between them.
@@ -64,6 +72,17 @@ public final class Screen extends PrintWriter {
     /** One with the same abilities that writes to {@code to}. */
     public Screen onto(Writer to, OutputFormat wanted) {
         return new Screen(to, isTerminal, hasColour, wanted);
+    }
+
+    /** Lets commands ask the person who types into {@code input}. */
+    public Screen withKeyboard(Reader input) {
+        keyboard = new BufferedReader(input);
+        return this;
+    }
+
+    /** Where answers are typed; empty if the input or the output is redirected. */
+    public Optional<BufferedReader> keyboard() {
+        return Optional.ofNullable(keyboard);
     }
 
     public boolean hasColour() {
