@@ -18,6 +18,7 @@ import io.muster.security.Identity;
 import io.muster.security.Refusals;
 import io.muster.security.TransportSecurity;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ final class NodeSecurity implements AutoCloseable {
         this.config = config;
         this.transport = TransportSecurity.of(
                 config.settings(),
+                hosts(config),
                 new Refusals((kind, method) -> Counter.builder("muster.access.refused")
                         .description("Calls and handshakes that were refused for their certificate")
                         .tags("role", kind, "method", method)
@@ -50,6 +52,13 @@ final class NodeSecurity implements AutoCloseable {
                         config.get(SecurityKeys.CERTIFICATE_FILE),
                         config.get(SecurityKeys.CA_FILE)))
                 : Optional.empty();
+    }
+
+    private static List<String> hosts(NodeConfig config) {
+        String advertised = config.advertisedListener().host();
+        return config.isController()
+                ? List.of(advertised, config.quorumEndpoint().host())
+                : List.of(advertised);
     }
 
     private void checkOwn(Identity identity, int nodeId) {

@@ -39,6 +39,7 @@ public final class Identity implements AutoCloseable {
     public static final long SESSION_S = TimeUnit.DAYS.toSeconds(7) + 1;
 
     private final SecurityFiles files;
+    private final List<String> hosts;
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
     private final AdvancedTlsX509TrustManager trust;
     private final ScheduledExecutorService reloading =
@@ -47,14 +48,20 @@ public final class Identity implements AutoCloseable {
     private volatile KeyMaterial material;
     private volatile String problem = "";
 
-    private Identity(SecurityFiles files) throws GeneralSecurityException, IOException {
+    private Identity(SecurityFiles files, List<String> hosts) throws GeneralSecurityException, IOException {
         this.files = files;
+        this.hosts = List.copyOf(hosts);
         this.material = KeyMaterial.read(files);
         this.trust = AdvancedTlsX509TrustManager.newBuilder()
                 .setVerification(Verification.CERTIFICATE_AND_HOST_NAME_VERIFICATION)
                 .setSslSocketAndEnginePeerVerifier(new HandshakeCheck(this))
                 .build();
         put(material);
+        List<String> missing = material.missing(hosts);
+        if (!missing.isEmpty()) {
+            // Not fatal: it may be a node that nobody connects to, or that others know by another name.
+            LOG.warn("{}", notValidFor(missing));
+        }
         var unused = reloading.scheduleWithFixedDelay(
                 Surviving.failures("the check for new TLS certificates", this::reload),
                 RELOAD_S,
@@ -88,8 +95,13 @@ public final class Identity implements AutoCloseable {
      * @throws MusterException INVALID_ARGUMENT with a sentence if they cannot be used
      */
     public static Identity open(SecurityFiles files) {
+        return open(files, List.of());
+    }
+
+    /** Like {@link #open(SecurityFiles)}, for a node to which others connect at {@code hosts}. */
+    static Identity open(SecurityFiles files, List<String> hosts) {
         try {
-            return new Identity(files);
+            return new Identity(files, hosts);
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("The JVM does not take certificates that it has read: " + e, e);
         }
@@ -103,16 +115,15 @@ public final class Identity implements AutoCloseable {
     /** Reads the files again now. Returns the problem if they cannot be used; empty if they are in force. */
     public synchronized String reload() {
         try {
-            KeyMaterial next = KeyMaterial.read(files);
             KeyMaterial old = material;
+            KeyMaterial next = KeyMaterial.read(files).with(old.revoked());
             if (!isSame(old, next)) {
-                if (!next.principal().equals(old.principal())) {
-                    return refuse("The certificate in " + files.certificate() + " is that of "
-                            + next.principal().uri() + ", and this process is "
-                            + old.principal().uri() + ".");
+                String worse = whyWorse(old, next);
+                if (!worse.isEmpty()) {
+                    return refuse(worse);
                 }
                 put(next);
-                material = next.with(old.revoked());
+                material = next;
                 renewConnections();
                 LOG.info(
                         "TLS uses new files: certificate {} of {} until {}, authorities {}",
@@ -126,6 +137,26 @@ public final class Identity implements AutoCloseable {
         } catch (MusterException | GeneralSecurityException | IOException e) {
             return refuse(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Why others would refuse the new certificate where they accept the old one; empty if they would not. */
+    private String whyWorse(KeyMaterial old, KeyMaterial next) {
+        if (!next.principal().equals(old.principal())) {
+            return "The certificate in " + files.certificate() + " is that of "
+                    + next.principal().uri() + ", and this process is "
+                    + old.principal().uri() + ".";
+        }
+        if (next.isOwnRevoked() && !old.isOwnRevoked()) {
+            return "The certificate in " + files.certificate() + " is revoked. Issue a new one.";
+        }
+        List<String> missing = next.missing(hosts);
+        return old.missing(hosts).containsAll(missing) ? "" : notValidFor(missing);
+    }
+
+    private String notValidFor(List<String> missing) {
+        return "The certificate in " + files.certificate() + " is not valid for " + String.join(" and ", missing)
+                + ", where others connect to this node, so they would refuse it. Issue one that names every advertised host"
+                + " ('muster cert node --host').";
     }
 
     /**

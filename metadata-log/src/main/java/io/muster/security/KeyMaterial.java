@@ -15,6 +15,7 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
@@ -109,6 +110,19 @@ record KeyMaterial(
         } catch (GeneralSecurityException e) {
             return false;
         }
+    }
+
+    /** Those of the hosts for which the own certificate is not valid. */
+    List<String> missing(Collection<String> hosts) {
+        return hosts.stream()
+                .filter(host -> !CertifiedHosts.include(chain.get(0), host))
+                .distinct()
+                .toList();
+    }
+
+    /** True if the own certificate, or its holder, is revoked. */
+    boolean isOwnRevoked() {
+        return isRevoked(chain.get(0), principal);
     }
 
     /** True if the certificate, or its holder, is on the list of revoked ones. */

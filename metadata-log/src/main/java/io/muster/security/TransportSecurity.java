@@ -3,6 +3,7 @@ package io.muster.security;
 import io.muster.config.SecurityKeys;
 import io.muster.config.SecurityMode;
 import io.muster.config.Settings;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,15 +23,20 @@ public record TransportSecurity(SecurityMode mode, boolean dialsTls, Optional<Id
         return new TransportSecurity(SecurityMode.OFF, false, Optional.empty(), refusals);
     }
 
-    /** @throws io.muster.error.MusterException INVALID_ARGUMENT if the files cannot be used */
-    public static TransportSecurity of(Settings settings, Refusals refusals) {
+    /**
+     * Reads the node's key material, if it uses TLS.
+     *
+     * @param hosts the hosts at which others connect to the node; a renewed certificate must stay valid for them
+     * @throws io.muster.error.MusterException INVALID_ARGUMENT if the files cannot be used
+     */
+    public static TransportSecurity of(Settings settings, List<String> hosts, Refusals refusals) {
         SecurityMode mode = settings.get(SecurityKeys.MODE);
         return mode == SecurityMode.OFF
                 ? off(refusals)
                 : new TransportSecurity(
                         mode,
                         settings.get(SecurityKeys.DIAL_TLS),
-                        Optional.of(Identity.open(SecurityFiles.of(settings))),
+                        Optional.of(Identity.open(SecurityFiles.of(settings), hosts)),
                         refusals);
     }
 
