@@ -1,5 +1,6 @@
 package io.muster.client.transport;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -10,6 +11,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.muster.net.HostPort;
 import io.muster.task.Threads;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -32,23 +34,36 @@ public final class OpenChannels implements AutoCloseable {
 
     private final Map<HostPort, ManagedChannel> open = new ConcurrentHashMap<>();
 
+    /** The addresses at which a call has timed out since their connection was last replaced. */
+    private final Set<HostPort> timedOut = ConcurrentHashMap.newKeySet();
+
     public OpenChannels(Channels channels) {
         this.channels = channels;
         // Calls that are under way end over the old connection.
         this.endRenewal = channels.onChange(() -> open.values().forEach(ManagedChannel::enterIdle));
     }
 
-    /** The channel to {@code address}. If it is waiting after a failure, it reconnects at once. */
+    /**
+     * The channel to {@code address}. After a failed connection attempt or a timeout, the next call uses a new connection, so it waits for
+     * neither gRPC's reconnect backoff nor TCP's retransmission backoff. Calls in progress keep the old connection.
+     */
     public ManagedChannel to(HostPort address) {
         ManagedChannel channel = open.computeIfAbsent(address, this::connect);
-        channel.resetConnectBackoff();
+        if (timedOut.remove(address) || channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            channel.enterIdle();
+        }
         return channel;
     }
 
     private ManagedChannel connect(HostPort address) {
-        ManagedChannelBuilder<?> builder = channels.to(address.toString()).maxInboundMessageSize(MAX_REPLY_BYTES);
+        ManagedChannelBuilder<?> builder = channels.to(address.toString())
+                .maxInboundMessageSize(MAX_REPLY_BYTES)
+                .intercept(new TimeoutWatch(() -> timedOut.add(address)));
         if (builder instanceof NettyChannelBuilder netty) {
-            netty.eventLoopGroup(loop).channelType(NioSocketChannel.class);
+            netty.eventLoopGroup(loop)
+                    .channelType(NioSocketChannel.class)
+                    .keepAliveTime(Channels.KEEP_ALIVE_S, TimeUnit.SECONDS)
+                    .keepAliveTimeout(Channels.KEEP_ALIVE_TIMEOUT_S, TimeUnit.SECONDS);
         }
         return builder.build();
     }
