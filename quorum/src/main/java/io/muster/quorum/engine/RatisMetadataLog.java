@@ -29,6 +29,7 @@ import io.muster.quorum.leadership.DiskHandover;
 import io.muster.quorum.leadership.EarlyElection;
 import io.muster.quorum.leadership.ExitNotices;
 import io.muster.quorum.leadership.Handover;
+import io.muster.quorum.leadership.PeerConnections;
 import io.muster.quorum.leadership.PeerTraffic;
 import io.muster.quorum.leadership.ReplicationView;
 import io.muster.quorum.wire.QuorumMembers;
@@ -156,7 +157,7 @@ public final class RatisMetadataLog implements MetadataLog {
         return members.hasSelf();
     }
 
-    /** With TLS, a leader that this log does not name is followed only if {@code isVoter} accepts its Raft id. It may block. */
+    /** With TLS, a leader or candidate that this log does not name is heard only if {@code isVoter} accepts its Raft id. It may block. */
     public void confirmUnknownLeadersBy(Predicate<String> isVoter) {
         members.confirmBy(isVoter);
     }
@@ -215,6 +216,7 @@ public final class RatisMetadataLog implements MetadataLog {
         failure = end;
         VoterServer server = null;
         DivisionWatch watch;
+        PeerConnections connections;
         try {
             StartChecks.check(storage);
             InterruptedInstall.repair(storage.raftDirectory());
@@ -237,7 +239,8 @@ public final class RatisMetadataLog implements MetadataLog {
             own.follow(division);
             var appender = new Appender(division);
             Threads.daemon("muster-append-" + nodeId, appender).start();
-            var early = new EarlyElection(server.ratis(), division, settings, members, traffic, timer);
+            connections = new PeerConnections(division, settings, teller);
+            var early = new EarlyElection(server.ratis(), division, settings, members, traffic, connections, timer);
             var view = new ReplicationView(members, division);
             running = new Running(server, division, machine, appender, early, view);
             watch = new DivisionWatch(division, own, end);
@@ -249,7 +252,7 @@ public final class RatisMetadataLog implements MetadataLog {
             close();
             throw StartFailure.explain(e, settings, storage);
         }
-        lookFromNowOn(watch, started().early(), diskHandover());
+        lookFromNowOn(watch, connections, started().early(), diskHandover());
         LOG.info(
                 "Voter {} started in the quorum {} of cluster {}",
                 nodeId,
@@ -257,9 +260,11 @@ public final class RatisMetadataLog implements MetadataLog {
                 storage.identity().clusterId());
     }
 
-    private void lookFromNowOn(DivisionWatch watch, EarlyElection early, DiskHandover disk) {
+    private void lookFromNowOn(
+            DivisionWatch watch, PeerConnections connections, EarlyElection early, DiskHandover disk) {
         DivisionInfo info = started().division().getInfo();
         repeat(timer, "the watch over the Raft division", watch::look, () -> DivisionWatch.LOOK_MS);
+        repeat(timer, "the check of the connections to other voters", connections::look, () -> PeerConnections.LOOK_MS);
         repeat(
                 timer,
                 "the watch over the leader",

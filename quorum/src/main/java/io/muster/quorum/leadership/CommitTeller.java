@@ -1,5 +1,6 @@
 package io.muster.quorum.leadership;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.conf.Parameters;
@@ -45,6 +46,11 @@ public final class CommitTeller {
     /** An entry was applied on this voter; if it leads, it informs its followers. Never blocks. */
     public void applied() {
         appenders.values().forEach(LogAppender::notifyLogAppender);
+    }
+
+    /** The appenders of the present leadership, including those for voters that are catching up to be added. */
+    List<LogAppender> runningAppenders() {
+        return appenders.values().stream().filter(LogAppender::isRunning).toList();
     }
 
     /** Connects this object to the server that is built with {@code parameters} and {@link Transport}. */

@@ -87,6 +87,7 @@ public final class EarlyElection implements AutoCloseable {
             QuorumSettings settings,
             QuorumMembers members,
             PeerTraffic traffic,
+            PeerConnections connections,
             ScheduledExecutorService timer) {
         this.server = server;
         this.division = division;
@@ -97,7 +98,7 @@ public final class EarlyElection implements AutoCloseable {
         this.turnNsMax = TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMinMs());
         this.traffic = traffic;
         this.timer = timer;
-        this.poll = new VoterPoll(server, groupId, members);
+        this.poll = new VoterPoll(server, groupId, members, connections);
         this.silence = new LeaderSilence(
                 TimeUnit.MILLISECONDS.toNanos(settings.leaderSilenceMs()),
                 TimeUnit.MILLISECONDS.toNanos(STOOD_STILL_MS));

@@ -2,6 +2,7 @@ package io.muster.quorum.leadership;
 
 import io.muster.quorum.VoterPosition;
 import io.muster.quorum.wire.QuorumMembers;
+import io.muster.quorum.wire.RaftHeader;
 import io.muster.quorum.wire.RatisIds;
 import io.muster.task.Threads;
 import java.io.IOException;
@@ -16,17 +17,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
-import org.apache.ratis.util.ProtoUtils;
 
 /**
  * Asks the other voters for their positions with Raft's pre-vote, which changes no term and no vote. Between elections
@@ -46,18 +44,18 @@ final class VoterPoll implements AutoCloseable {
     private static final TermIndexProto BEHIND_ALL = TermIndexProto.getDefaultInstance();
 
     private final RaftServerRpc rpc;
-    private final RaftServer server;
-    private final RaftGroupId groupId;
+    private final RaftGroupMemberId self;
+    private final PeerConnections connections;
     private final QuorumMembers members;
     private final RoundTrips trips = new RoundTrips();
     private final Map<Integer, Long> failedNs = new ConcurrentHashMap<>();
     private final ExecutorService asking = Executors.newCachedThreadPool(Threads.daemons("muster-voter-poll"));
     private volatile long rehearsedTerm = -1;
 
-    VoterPoll(RaftServer server, RaftGroupId groupId, QuorumMembers members) {
-        this.server = server;
+    VoterPoll(RaftServer server, RaftGroupId groupId, QuorumMembers members, PeerConnections connections) {
+        this.self = RaftGroupMemberId.valueOf(server.getId(), groupId);
         this.rpc = server.getServerRpc();
-        this.groupId = groupId;
+        this.connections = connections;
         this.members = members;
     }
 
@@ -145,7 +143,7 @@ final class VoterPoll implements AutoCloseable {
     private PollReply preVote(int voter, long term, TermIndexProto end) throws IOException {
         long sentNs = System.nanoTime();
         RequestVoteReplyProto reply = rpc.requestVote(RequestVoteRequestProto.newBuilder()
-                .setServerRequest(header(voter))
+                .setServerRequest(RaftHeader.from(self, idOf(voter)))
                 .setCandidateTerm(term)
                 .setCandidateLastEntry(end)
                 .setPreVote(true)
@@ -183,13 +181,8 @@ final class VoterPoll implements AutoCloseable {
             if (rehearse) {
                 preVote(voter, term, BEHIND_ALL);
             } else {
-                // only a leader answers this question; a follower replies that it is none
                 long sentNs = System.nanoTime();
-                rpc.async()
-                        .readIndexAsync(ReadIndexRequestProto.newBuilder()
-                                .setServerRequest(header(voter))
-                                .build())
-                        .get(DOWN_NS, TimeUnit.NANOSECONDS);
+                connections.probe(idOf(voter)).get();
                 trips.took(System.nanoTime() - sentNs);
             }
             failedNs.remove(voter);
@@ -201,20 +194,10 @@ final class VoterPoll implements AutoCloseable {
         }
     }
 
-    /** Without this, gRPC waits for up to two minutes before it connects again to a voter that was down. */
     private void reconnect(int voter, Exception failure) {
         if (!asking.isShutdown()) {
-            members.ofNode(voter).ifPresent(id -> rpc.handleException(id, failure, true));
+            members.ofNode(voter).ifPresent(id -> connections.reconnect(id, failure));
         }
-    }
-
-    private RaftRpcRequestProto header(int voter) {
-        return RaftRpcRequestProto.newBuilder()
-                .setRequestorId(server.getId().toByteString())
-                .setReplyId(idOf(voter).toByteString())
-                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(groupId))
-                .setCallId(CallId.getAndIncrement())
-                .build();
     }
 
     @Override

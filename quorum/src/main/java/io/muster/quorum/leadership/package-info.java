@@ -1,5 +1,5 @@
 /**
- * Leadership of the quorum: how closely the followers follow, and when leadership is transferred or taken over before
+ * Leadership of the quorum: how closely the followers follow, when connections are replaced, and when leadership is transferred or taken over before
  * an election timeout. Depends on {@code wire}.
  */
 @NullMarked

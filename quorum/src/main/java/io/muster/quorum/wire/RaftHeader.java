@@ -6,11 +6,25 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the header of messages between voters. Stateless. */
+/** Reads and writes the header of messages between voters. Stateless. */
 public final class RaftHeader {
     private RaftHeader() {}
+
+    /** The header of a new request. */
+    public static RaftRpcRequestProto from(RaftGroupMemberId sender, RaftPeerId receiver) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(sender.getPeerId().toByteString())
+                .setReplyId(receiver.toByteString())
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(sender.getGroupId()))
+                .setCallId(CallId.getAndIncrement())
+                .build();
+    }
 
     /** The sender and receiver of the message; null if it is not a message between voters. */
     public static @Nullable RaftRpcRequestProto of(Object message) {

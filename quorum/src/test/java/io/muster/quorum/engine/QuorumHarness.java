@@ -54,6 +54,7 @@ public final class QuorumHarness implements AutoCloseable {
     private final QuorumSettings common;
     private final Map<Integer, Node> nodes = new TreeMap<>();
     private final Map<Integer, Integer> laterPorts = new HashMap<>();
+    private final Map<Integer, Relay> relays = new HashMap<>();
     private final AtomicInteger refusedVotes = new AtomicInteger();
     private final TransportSecurity security =
             new TransportSecurity(SecurityMode.OFF, false, Optional.empty(), new Refusals(this::refused));
@@ -101,11 +102,19 @@ public final class QuorumHarness implements AutoCloseable {
         return root.resolve("node" + id);
     }
 
+    /** Routes all connections to this initial voter through a relay. Call it before the voter starts. */
+    Relay relayTo(int id) throws IOException {
+        var relay = new Relay(common.voter(id).endpoint().port(), freePort());
+        relays.put(id, relay);
+        return relay;
+    }
+
     public QuorumSettings settings(int id) {
+        Relay relay = relays.get(id);
         return new QuorumSettings(
                 common.voters(),
                 "127.0.0.1",
-                common.voter(id).endpoint().port(),
+                relay == null ? common.voter(id).endpoint().port() : relay.targetPort(),
                 common.electionTimeoutMinMs(),
                 common.electionTimeoutMaxMs(),
                 common.snapshotIntervalEntries(),
@@ -293,5 +302,6 @@ public final class QuorumHarness implements AutoCloseable {
             node.storage.close();
         });
         nodes.clear();
+        relays.values().forEach(Relay::close);
     }
 }

@@ -1,0 +1,140 @@
+package io.muster.quorum.leadership;
+
+import io.muster.quorum.QuorumSettings;
+import io.muster.quorum.wire.RaftHeader;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.util.Timestamp;
+
+/**
+ * Replaces this voter's connections to other voters when they fail or stay silent. Ratis's channels have no keep-alive and cannot be
+ * configured. After a long outage, gRPC's reconnect backoff and TCP's retransmission backoff would each delay the next message by up to two
+ * minutes.
+ *
+ * <p>A leader watches the replies to its appends. A voter without a leader probes all others, because Ratis does not report failed vote
+ * requests. A follower probes the other followers through {@link VoterPoll}. {@link #look} is called by one thread; the rest is
+ * thread-safe.
+ */
+public final class PeerConnections {
+    /** Interval at which {@link #look} should be called. */
+    public static final long LOOK_MS = 250;
+
+    /** Enough for a TLS handshake over a slow link. Within this time, TCP retransmits at least once a second. */
+    private static final long TIMEOUT_MS_MIN = 2_000;
+
+    /** A follower replies to a snapshot once per chunk. Ratis gives a chunk this long. */
+    private static final long SNAPSHOT_TIMEOUT_MS = 24_000;
+
+    private final RaftServer.Division division;
+    private final RaftServerRpc rpc;
+    private final CommitTeller teller;
+    private final long timeoutMs;
+    private final Map<RaftPeerId, Silence> silences = new HashMap<>();
+    private final Map<RaftPeerId, CompletableFuture<?>> probes = new HashMap<>();
+    private boolean wasLeaderless;
+
+    /** A follower's last reply, and the time since. The time is counted in checks, so a pause of this process is not part of it. */
+    private record Silence(Timestamp lastReply, long ms) {}
+
+    /** @param teller knows the appenders while this voter leads */
+    public PeerConnections(RaftServer.Division division, QuorumSettings settings, CommitTeller teller) {
+        this.division = division;
+        this.rpc = division.getRaftServer().getServerRpc();
+        this.teller = teller;
+        // Well above the silence after which PeerTraffic no longer takes a closed connection for a sign of death.
+        this.timeoutMs = Math.max(TIMEOUT_MS_MIN, 2L * settings.electionTimeoutMaxMs());
+    }
+
+    /** Checks the connections that this voter's role needs. Does not block. */
+    public void look() {
+        DivisionInfo info = division.getInfo();
+        if (info.isLeader()) {
+            teller.runningAppenders().forEach(this::watch);
+        } else {
+            silences.clear();
+        }
+        boolean isLeaderless = info.getLeaderId() == null;
+        if (isLeaderless && wasLeaderless) { // an ordinary election is over before the second check
+            probeAll();
+        } else {
+            probes.clear();
+        }
+        wasLeaderless = isLeaderless;
+    }
+
+    private void watch(LogAppender appender) {
+        RaftPeerId follower = appender.getFollowerId();
+        Timestamp lastReply = appender.getFollower().getLastRpcResponseTime();
+        Silence before = silences.get(follower);
+        long silentMs = before != null && before.lastReply().compareTo(lastReply) == 0 ? before.ms() + LOOK_MS : 0;
+        if (silentMs >= timeoutMs && (silentMs >= SNAPSHOT_TIMEOUT_MS || appender.shouldInstallSnapshot() == null)) {
+            reconnect(follower, new TimeoutException("no reply to appends for " + silentMs + " ms"));
+            silentMs = 0;
+        }
+        silences.put(follower, new Silence(lastReply, silentMs));
+    }
+
+    private void probeAll() {
+        if (division.getRaftConf().getPeer(division.getId()) == null) {
+            return; // it waits to be added, or was removed
+        }
+        for (RaftPeer peer : division.getRaftConf().getAllPeers()) {
+            RaftPeerId id = peer.getId();
+            CompletableFuture<?> probe = probes.get(id);
+            if (probe == null && !id.equals(division.getId())) {
+                probes.put(id, probe(id));
+            } else if (probe != null && probe.isDone()) {
+                probes.remove(id);
+                var unused = probe.whenComplete((reply, failure) -> {
+                    if (failure != null) {
+                        reconnect(id, failure);
+                    }
+                });
+            }
+        }
+    }
+
+    /** Sends a small request that changes nothing, over the connection that votes use. Fails if there is no reply in time. */
+    CompletableFuture<ReadIndexReplyProto> probe(RaftPeerId peer) {
+        try {
+            // only a leader answers this question; any other voter replies that it is none
+            return rpc.async()
+                    .readIndexAsync(ReadIndexRequestProto.newBuilder()
+                            .setServerRequest(RaftHeader.from(division.getMemberId(), peer))
+                            .build())
+                    .orTimeout(timeoutMs, TimeUnit.MILLISECONDS);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Replaces the connections to the peer and fails the calls on them, unless {@code failure} is a refusal by the peer. Does not block. */
+    void reconnect(RaftPeerId peer, Throwable failure) {
+        if (Status.fromThrowable(failure).getCode() == Status.Code.PERMISSION_DENIED) {
+            return;
+        }
+        // Ratis waits 3 s for the calls on each old channel before it cancels them, except on an interrupted thread.
+        boolean wasInterrupted = Thread.currentThread().isInterrupted();
+        Thread.currentThread().interrupt();
+        try {
+            rpc.handleException(peer, new IOException(failure), true);
+        } finally {
+            if (!wasInterrupted) {
+                var unused = Thread.interrupted();
+            }
+        }
+    }
+}

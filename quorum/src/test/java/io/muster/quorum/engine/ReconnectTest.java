@@ -1,0 +1,67 @@
+package io.muster.quorum.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.muster.quorum.engine.QuorumHarness.Node;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Voters reconnect in bounded time, in every Raft role. */
+@Tag("slow")
+class ReconnectTest {
+    @TempDir
+    Path dir;
+
+    /** With gRPC's own backoff, the eighth attempt comes after 40 s. */
+    @Test
+    void aCandidateDoesNotBackOffFromAVoterThatIsDown() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 2, settings -> settings)) {
+            Relay down = quorum.relayTo(2);
+            quorum.start(1);
+
+            await().atMost(Duration.ofSeconds(10)).until(() -> down.accepted() >= 8);
+        }
+    }
+
+    @Test
+    void votersElectALeaderAfterANetworkCut() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 3, settings -> settings)) {
+            List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
+            quorum.startAll();
+            QuorumHarness.appendMany(quorum.awaitLeader(), 5);
+            relays.forEach(Relay::cut);
+            // Longer than the deadline of the requests that were in progress at the cut.
+            await().during(Duration.ofSeconds(4)).atMost(Duration.ofSeconds(20)).until(quorum::hasNoLeader);
+
+            relays.forEach(Relay::repair);
+
+            await().atMost(Duration.ofSeconds(5)).until(() -> !quorum.hasNoLeader());
+        }
+    }
+
+    @Test
+    void aLeaderReachesAFollowerAfterANetworkCut() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(500, 1000))) {
+            List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
+            quorum.startAll();
+            Node leader = quorum.awaitLeader();
+            QuorumHarness.appendMany(leader, 5);
+            quorum.awaitOffset(5);
+            long epoch = leader.log.leadership().epoch();
+            int follower = leader.storage.identity().nodeId() % 3 + 1;
+            relays.get(follower - 1).cut();
+            QuorumHarness.appendMany(leader, 5);
+
+            relays.get(follower - 1).repair();
+
+            await().atMost(Duration.ofSeconds(5))
+                    .until(() -> quorum.node(follower).log.image().nextOffset() == 10);
+            assertThat(leader.log.leadership().epoch()).isEqualTo(epoch);
+        }
+    }
+}
