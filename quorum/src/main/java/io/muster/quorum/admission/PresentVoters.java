@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who votes now, as the bootstrap servers say. A voter that was away, or is being added, may get entries from a leader that its own log
- * does not name yet. The certificate of that leader proves only that it is a node. Thread-safe.
+ * Who votes now, as the bootstrap servers say. A voter that was away, or is being added, may hear from a leader or candidate that its own log
+ * does not name yet. The certificate of that sender proves only that it is a node. Thread-safe.
  */
 public final class PresentVoters {
     /** A stranger must not make this voter flood the others with questions. */

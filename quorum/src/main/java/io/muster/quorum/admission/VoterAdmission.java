@@ -34,6 +34,9 @@ public final class VoterAdmission {
     /** How long to wait for late replies although there are enough: a late voter may know more. */
     private static final long GRACE_MS = 1_000;
 
+    /** Pause between surveys of the voters while this one waits: a voter that knows newer ones may start later. */
+    private static final long LEARN_EVERY_MS = 500;
+
     private static final long SAY_EVERY_MS = 10_000;
 
     private final StorageDirectory storage;
@@ -50,6 +53,9 @@ public final class VoterAdmission {
     private volatile VoterPosition reached = VoterPosition.NONE;
     private volatile boolean takesPart;
     private volatile Supplier<List<Voter>> present;
+    /** Index of the newest configuration that other voters have reported; -1 for none. */
+    private long learnedSince = -1;
+
     /** When the log last said what is missing. */
     private @Nullable Long saidNs;
 
@@ -174,11 +180,7 @@ public final class VoterAdmission {
                 milestones.markAdmitted(directories);
             }
             questions.forget();
-            // If the others may not have recorded this voter yet, it informs as many of them as a new voter does.
-            int needed = milestones.hasJoined()
-                    ? ReturnGuard.others(present.get(), storage.wasMoved())
-                    : BlankVoteGuard.others(present.get());
-            until(() -> judgeShown(needed), true, roundMs);
+            until(this::judgeShown, true, roundMs);
             if (!milestones.hasJoined()) {
                 milestones.markJoined();
                 LOG.info(
@@ -304,7 +306,9 @@ public final class VoterAdmission {
             waits = removed.get();
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, removed.get());
         }
-        newer.ifPresent(answer -> {
+        newer.filter(answer -> answer.votersSince() > learnedSince).ifPresent(answer -> {
+            learnedSince = answer.votersSince();
+            questions.forget(); // replies of former voters must not count
             List<Voter> voters = answer.voters().stream()
                     .map(seat -> new Voter(seat.nodeId(), HostPort.parse(seat.endpoint())))
                     .toList();
@@ -325,7 +329,11 @@ public final class VoterAdmission {
         return BlankVoteGuard.judge(answer(), earlier, present.get(), answers());
     }
 
-    private Verdict judgeShown(int needed) {
+    private Verdict judgeShown() {
+        // If the others may not have recorded this voter yet, it informs as many of them as a new voter does.
+        int needed = milestones.hasJoined()
+                ? ReturnGuard.others(present.get(), storage.wasMoved())
+                : BlankVoteGuard.others(present.get());
         List<PeerLog> answers = answers();
         Verdict verdict = ReturnGuard.judge(claim(), false, storage.placeFile().toString(), present.get(), answers);
         return verdict instanceof Verdict.Refuse || answers.size() >= needed
@@ -339,6 +347,7 @@ public final class VoterAdmission {
     private Map<Integer, String> until(Supplier<Verdict> judge, boolean takePart, long roundMs)
             throws InterruptedException {
         long beganNs = System.nanoTime();
+        long learnedNs = beganNs;
         while (true) {
             questions.ask(claim(), takePart, roundMs);
             // First, because a voter of the recovered quorum keeps no record of this one: its answer proves nothing.
@@ -363,6 +372,10 @@ public final class VoterAdmission {
                 if (due) {
                     saidNs = now;
                     LOG.warn("{}", wait.sentence());
+                }
+                if (now - learnedNs >= TimeUnit.MILLISECONDS.toNanos(LEARN_EVERY_MS)) {
+                    learnVoters();
+                    learnedNs = System.nanoTime();
                 }
             }
         }

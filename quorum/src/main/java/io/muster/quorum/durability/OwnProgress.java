@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -66,6 +67,14 @@ public final class OwnProgress implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Ratis's present term; empty while the voter does not run. */
+    OptionalLong currentTerm() {
+        RaftServer.Division running = division;
+        return running == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(running.getInfo().getCurrentTerm());
     }
 
     DurableTerm term() {

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Filters the requests to the Raft listener. Only messages between voters pass. Ratis also serves its client and
  * administration protocols there, with which anyone could write entries, change the members or delete the log; Muster
  * uses neither over the network. A message from a sender that is not a voter is refused (Ratis itself would answer
- * SUCCESS and adopt the stranger's term). So is a message addressed to another voter. Ratis does not check that, and if
+ * SUCCESS and adopt the stranger's term), unless it may have become one while this voter was away: a leader, or one of
+ * the {@link UnknownCandidates}. A message addressed to another voter is refused too. Ratis does not check that, and if
  * two addresses lead to one process (a stale name, a reused address), it would acknowledge for two voters. Before a
  * reply is sent, the state behind it is durable: the term and vote ({@link DurableTerm}), and the mark of what was
  * acknowledged ({@link CommittedMark}). With TLS, each message must also come from the node that it names as its sender, with a
@@ -48,14 +49,18 @@ public final class QuorumGuard implements ServerInterceptor {
     private final ByteString self;
     private final QuorumMembers members;
     private final OwnProgress own;
+    private final UnknownCandidates candidates;
     private final TransportSecurity security;
 
     /**
      * @param members who votes
      * @param own informed of each message that arrives, and before each reply
+     * @param candidates decides on vote requests of senders that the log does not name
      * @param security knows which certificates count
      */
-    public QuorumGuard(QuorumMembers members, OwnProgress own, TransportSecurity security) {
+    public QuorumGuard(
+            QuorumMembers members, OwnProgress own, UnknownCandidates candidates, TransportSecurity security) {
+        this.candidates = candidates;
         this.security = security;
         this.self = members.self().toByteString();
         this.members = members;
@@ -93,15 +98,16 @@ public final class QuorumGuard implements ServerInterceptor {
     }
 
     /** A voter that waits to be added knows no voters; it learns them from the leader that adds it. */
-    private boolean mayBeHeard(ByteString sender, boolean isFromLeader) {
+    private boolean mayBeHeard(ByteString sender, Object message) {
         return members.names(sender)
                 || members.all().isEmpty()
-                || (isFromLeader && !members.hasOtherLeaderThan(sender));
+                || (isFromLeader(message) && !members.hasOtherLeaderThan(sender))
+                || candidates.accepts(message);
     }
 
     /** Why a message is refused; empty if it may pass. */
-    private String whyRefused(@Nullable RaftRpcRequestProto sender, boolean isFromLeader) {
-        if (sender == null || !mayBeHeard(sender.getRequestorId(), isFromLeader)) {
+    private String whyRefused(@Nullable RaftRpcRequestProto sender, Object message) {
+        if (sender == null || !mayBeHeard(sender.getRequestorId(), message)) {
             return (sender == null
                             ? "an unknown sender"
                             : sender.getRequestorId().toStringUtf8()) + " is not a voter of this quorum";
@@ -122,7 +128,7 @@ public final class QuorumGuard implements ServerInterceptor {
     }
 
     /** Why the certificate of the connection does not allow a message of {@code sender}; empty if it does. */
-    private String whyRefused(@Nullable Peer peer, ByteString sender) {
+    private String whyCertificateRefused(@Nullable Peer peer, ByteString sender) {
         if (peer == null) {
             return ""; // without TLS, which the listener has accepted
         }
@@ -206,9 +212,9 @@ public final class QuorumGuard implements ServerInterceptor {
         @Override
         public void onMessage(Q message) {
             RaftRpcRequestProto sender = RaftHeader.of(message);
-            String why = whyRefused(sender, isFromLeader(message));
+            String why = whyRefused(sender, message);
             if (why.isEmpty() && sender != null) {
-                why = whyRefused(peer, sender.getRequestorId());
+                why = whyCertificateRefused(peer, sender.getRequestorId());
             }
             if (why.isEmpty() && termOf(message) - own.reached().term() > TERM_JUMP_MAX) {
                 why = "its term " + termOf(message) + " is impossible; this voter is in term "

@@ -5,6 +5,7 @@ import io.muster.metadata.storage.StorageDirectory;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.durability.OwnProgress;
 import io.muster.quorum.durability.QuorumGuard;
+import io.muster.quorum.durability.UnknownCandidates;
 import io.muster.quorum.leadership.CommitTeller;
 import io.muster.quorum.leadership.PeerTraffic;
 import io.muster.quorum.wire.QuorumMembers;
@@ -64,7 +65,8 @@ final class VoterServer implements AutoCloseable {
         RaftPeerId self = members.self();
         // Ratis refuses a group without this voter: one that was removed, or stopped while it caught up.
         RaftGroup group = RaftGroup.valueOf(RatisIds.groupId(storage), members.hasSelf() ? members.all() : List.of());
-        var guard = new QuorumGuard(members, own, security);
+        var candidates = new UnknownCandidates(members, own);
+        var guard = new QuorumGuard(members, own, candidates, security);
         var parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
@@ -72,7 +74,10 @@ final class VoterServer implements AutoCloseable {
                         // the interceptor added last is called first
                         VoterTls.accept(
                                 security,
-                                builder.intercept(traffic).intercept(guard).addTransportFilter(traffic)));
+                                builder.intercept(candidates)
+                                        .intercept(traffic)
+                                        .intercept(guard)
+                                        .addTransportFilter(traffic)));
         VoterTls.dial(security, parameters);
         teller.giveTo(parameters);
         RaftProperties properties = RatisProperties.of(settings, storage.raftDirectory());

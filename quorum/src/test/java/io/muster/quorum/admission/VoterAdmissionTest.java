@@ -3,6 +3,7 @@ package io.muster.quorum.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.muster.config.Voter;
 import io.muster.error.MusterException;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -312,6 +314,35 @@ class VoterAdmissionTest {
         assertThatThrownBy(() -> knownOf(1, 2))
                 .isInstanceOf(MusterException.class)
                 .hasMessageContaining("voters.seen");
+    }
+
+    /** Voter 4 has replaced voter 2 while voter 1 was down, and starts after it. Voter 3 stays down. */
+    @Test
+    void aWaitingVoterLearnsOfVotersThatStartLater() throws Exception {
+        formAll();
+        start(1);
+        List<VoterSeat> seats =
+                List.of(new VoterSeat("1", 1, "a:1"), new VoterSeat("3", 3, "c:3"), new VoterSeat("4-aa", 4, "d:4"));
+        PeerLog four =
+                new PeerLog(4, CLUSTER, "d4", false, Map.of(), true, Optional.empty(), seats, 9, Generation.FIRST);
+        AtomicInteger surveys = new AtomicInteger();
+        VoterAdmission stale = new VoterAdmission(storage(1), VOTERS, new PeerLogProbe() {
+            @Override
+            public CompletableFuture<PeerLog> ask(Voter voter, VoterClaim own, boolean takesPart) {
+                return voter.id() == 4
+                        ? CompletableFuture.completedFuture(four)
+                        : CompletableFuture.failedFuture(new java.net.ConnectException("refused"));
+            }
+
+            @Override
+            public List<PeerLog> everybody() {
+                return surveys.getAndIncrement() == 0 ? List.of() : List.of(four);
+            }
+        });
+
+        assertTimeoutPreemptively(Duration.ofSeconds(10), () -> stale.await(5));
+
+        assertThat(stale.waits()).isEmpty();
     }
 
     private static PeerLogProbe peersOf(long generation) {

@@ -30,7 +30,7 @@ class VoterChangeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /** A voter that starts in this JVM holds up the others, which must not cost the leader its place. */
-    private static final UnaryOperator<QuorumSettings> PATIENT = settings -> settings.withElectionTimeoutMs(1000, 2000);
+    static final UnaryOperator<QuorumSettings> PATIENT = settings -> settings.withElectionTimeoutMs(1000, 2000);
 
     @TempDir
     Path dir;
@@ -60,11 +60,19 @@ class VoterChangeTest {
         return next;
     }
 
-    private static void add(QuorumHarness quorum, int id) throws Exception {
+    static void add(QuorumHarness quorum, int id) throws Exception {
         Node added = quorum.startNewcomer(id);
         assertThat(added.log.isMember()).isFalse();
         changeAtTheLeader(quorum, leader -> with(leader, quorum.seat(id)));
         await().atMost(PATIENCE).until(added.log::isMember);
+    }
+
+    static void remove(QuorumHarness quorum, int id) {
+        changeAtTheLeader(
+                quorum,
+                leader -> leader.log.seats().stream()
+                        .filter(seat -> seat.nodeId() != id)
+                        .toList());
     }
 
     private static void delete(Path tree) throws IOException {
@@ -122,11 +130,7 @@ class VoterChangeTest {
                 if (gone == 2) {
                     quorum.start(3);
                 }
-                changeAtTheLeader(
-                        quorum,
-                        next -> next.log.seats().stream()
-                                .filter(seat -> seat.nodeId() != gone)
-                                .toList());
+                remove(quorum, gone);
                 quorum.stop(gone);
             }
             QuorumHarness.appendMany(quorum.awaitLeader(), 20);
