@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stream that ends while its connection stays open was ended by a living voter, so it is no sign of death. A
  * closed connection is a sign only if the voter sent messages until then; after a long silence, this host itself may
- * have given the connection up.
+ * have given the connection up. Nor is it a sign just after such a silence has ended: if this process was paused, it
+ * now reads old messages, and then the end of a connection that a living leader has replaced ({@link PeerConnections}).
  */
 public final class PeerTraffic extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<Link> LINK = Attributes.Key.create("muster-link");
@@ -43,6 +44,10 @@ public final class PeerTraffic extends ServerTransportFilter implements ServerIn
         final Set<Link> open = new HashSet<>();
         long lastNs;
         boolean hungUp;
+
+        /** When the latest long silence ended; null if there was none. */
+        @Nullable
+        Long resumedNs;
     }
 
     /**
@@ -76,8 +81,14 @@ public final class PeerTraffic extends ServerTransportFilter implements ServerIn
     }
 
     private synchronized void heard(ByteString voter, @Nullable Link link) {
+        long nowNs = clock.getAsLong();
+        boolean isKnown = voters.containsKey(voter);
         Heard heard = voters.computeIfAbsent(voter, id -> new Heard());
-        heard.lastNs = clock.getAsLong();
+        // A leader replaces its connections after twice silenceNsMax at the earliest.
+        if (isKnown && nowNs - heard.lastNs > silenceNsMax + silenceNsMax / 2) {
+            heard.resumedNs = nowNs;
+        }
+        heard.lastNs = nowNs;
         // a message sent before the connection closed may be read afterwards
         if (link != null && !link.ended) {
             heard.open.add(link);
@@ -89,7 +100,9 @@ public final class PeerTraffic extends ServerTransportFilter implements ServerIn
         link.ended = true;
         for (Heard heard : voters.values()) {
             if (heard.open.remove(link) && heard.open.isEmpty()) {
-                heard.hungUp = clock.getAsLong() - heard.lastNs <= silenceNsMax;
+                long nowNs = clock.getAsLong();
+                boolean hasJustResumed = heard.resumedNs != null && nowNs - heard.resumedNs <= silenceNsMax;
+                heard.hungUp = nowNs - heard.lastNs <= silenceNsMax && !hasJustResumed;
             }
         }
     }

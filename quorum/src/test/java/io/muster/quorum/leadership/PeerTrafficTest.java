@@ -113,6 +113,26 @@ class PeerTrafficTest {
     }
 
     @Test
+    void connectionThatWasReplacedDuringAPauseOfThisProcessIsNoSign() {
+        Attributes old = connect();
+        append(stream(old));
+        now += 2 * SILENCE_NS_MAX;
+        append(stream(old)); // it waited in the socket
+        traffic.transportTerminated(old);
+        now += APPEND_NS;
+        assertThat(traffic.hasHungUp(LEADER)).isFalse();
+
+        Attributes replacement = connect();
+        for (long ns = 0; ns < SILENCE_NS_MAX; ns += APPEND_NS) {
+            now += APPEND_NS;
+            append(stream(replacement));
+        }
+        traffic.transportTerminated(replacement);
+        now += APPEND_NS;
+        assertThat(traffic.hasHungUp(LEADER)).as("later it is a sign again").isTrue();
+    }
+
+    @Test
     void voterThatNeverSpokeHasNotHungUp() {
         traffic.transportTerminated(connect());
         now += 2 * APPEND_NS;
