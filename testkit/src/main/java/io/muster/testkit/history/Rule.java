@@ -24,6 +24,14 @@ public enum Rule {
     LOGS_AGREE,
     /** The committed log satisfies the cluster's invariants. */
     LOG_INVARIANTS,
+    /** The last complete copy of a durable partition is not dropped, and its last ready replica is not forgotten. */
+    LAST_COPY_KEPT,
+    /** A leader has every acknowledged write, unless the log records an unclean election. */
+    LEADER_HAS_WRITES,
+    /** In the end, every durable partition has as many complete, ready copies as its replication factor. */
+    REPAIRED,
+    /** A healthy, connected majority of the voters commits within {@link CommitGap#LIMIT}. */
+    MAJORITY_COMMITS,
     /** A run must be large enough to be meaningful. */
     LARGE_ENOUGH
 }
