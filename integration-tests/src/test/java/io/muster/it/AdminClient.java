@@ -26,6 +26,8 @@ final class AdminClient implements AutoCloseable {
     private static final int ATTEMPTS_MAX = 6;
     private static final long ATTEMPT_MS = 1_500;
     private static final long OVERLOADED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** Without it, the clients take the processors from the voters that are starting or electing. */
+    private static final long NO_CONTROLLER_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /**
      * How a call ended.
@@ -80,6 +82,7 @@ final class AdminClient implements AutoCloseable {
                 preferred = (preferred + 1) % channels.size();
             }
         }
+        LockSupport.parkNanos(NO_CONTROLLER_PAUSE_NANOS);
         return new Answer<>(open ? Outcome.UNKNOWN : Outcome.REFUSED, null, open, "");
     }
 

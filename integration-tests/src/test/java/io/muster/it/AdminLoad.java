@@ -16,7 +16,6 @@ import io.muster.rpc.v1.ListResourcesReply;
 import io.muster.rpc.v1.ListResourcesRequest;
 import io.muster.rpc.v1.MovePartitionRequest;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
-import io.muster.testkit.history.Change;
 import io.muster.testkit.history.Outcome;
 import io.muster.testkit.history.Read;
 import java.util.ArrayList;
@@ -34,8 +33,6 @@ final class AdminLoad implements Runnable {
 
     static final int WORK_PARTITIONS = 40;
     private static final int NAMES = 4;
-    /** So many changes that were acknowledged, one is asked for again under the same request id. */
-    private static final int ASKED_AGAIN_ONE_IN = 10;
 
     /** So that a fast machine does not write more than a checker wants to read. */
     private static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -46,9 +43,8 @@ final class AdminLoad implements Runnable {
     private final Random random;
     private final AdminClient client;
     private final HistoryRecorder recorder;
-    private final List<String> defects;
+    private final RecordingClient changes;
     private volatile boolean stopped;
-    private int sequence;
     private int held = -1;
 
     /** @param defects hears of what a controller calls a defect of its own; thread-safe */
@@ -59,7 +55,7 @@ final class AdminLoad implements Runnable {
         this.random = new Random(seed * 31 + id);
         this.client = new AdminClient(cluster.voters(), cluster.connecting(), random);
         this.recorder = recorder;
-        this.defects = defects;
+        this.changes = new RecordingClient(idPrefix, client, random, recorder, defects);
     }
 
     void stop() {
@@ -106,63 +102,13 @@ final class AdminLoad implements Runnable {
 
     // ---- changes
 
-    private <R> void change(
-            String what,
-            ChangeOptions.Builder options,
-            ToLongFunction<R> offset,
-            Function<ChangeOptions, Function<AdminServiceBlockingStub, R>> call) {
-        String requestId = idPrefix + sequence++;
-        ChangeOptions with = options.setRequestId(requestId).setActor("nemesis").build();
-        long invoked = System.nanoTime();
-        Change done = ask(what, requestId, invoked, offset, call.apply(with));
-        if (done.isDone() && random.nextInt(ASKED_AGAIN_ONE_IN) == 0) {
-            // The answer must be the first one again: anything else shows as a change that was said not to be done, or
-            // twice.
-            // That nobody who leads could be asked says nothing about the first.
-            askAgain(what + ", asked again", requestId, invoked, offset, call.apply(with));
-        }
-    }
-
-    private <R> Change ask(
-            String what,
-            String requestId,
-            long invoked,
-            ToLongFunction<R> offset,
-            Function<AdminServiceBlockingStub, R> call) {
-        return recorded(what, requestId, invoked, offset, client.call(call));
-    }
-
-    private <R> void askAgain(
-            String what,
-            String requestId,
-            long invoked,
-            ToLongFunction<R> offset,
-            Function<AdminServiceBlockingStub, R> call) {
-        AdminClient.Answer<R> answer = client.call(call);
-        if (answer.reached()) {
-            recorded(what, requestId, invoked, offset, answer);
-        }
-    }
-
-    private <R> Change recorded(
-            String what, String requestId, long invoked, ToLongFunction<R> offset, AdminClient.Answer<R> answer) {
-        if (!answer.defect().isEmpty()) {
-            defects.add(what + ": " + answer.defect());
-        }
-        R reply = answer.reply();
-        long at = reply == null ? -1 : offset.applyAsLong(reply);
-        Change change = new Change(requestId, what, invoked, System.nanoTime(), answer.outcome(), at);
-        recorder.add(change, answer.reached());
-        return change;
-    }
-
     private void create(String name, ChangeOptions.Builder options) {
         CreateResourceRequest.Builder request = CreateResourceRequest.newBuilder()
                 .setName(name)
                 .setPartitions(1 + random.nextInt(4))
                 .setReplicas(1 + random.nextInt(3))
                 .setOwnership(random.nextInt(5) == 0 ? OwnershipMode.TOKEN_FENCED : OwnershipMode.LEASED);
-        change(
+        changes.change(
                 "create " + name,
                 options,
                 reply -> reply.getOffset(),
@@ -170,7 +116,7 @@ final class AdminLoad implements Runnable {
     }
 
     private void delete(String name) {
-        change(
+        changes.change(
                 "delete " + name,
                 ChangeOptions.newBuilder(),
                 reply -> reply.getOffset(),
@@ -183,7 +129,7 @@ final class AdminLoad implements Runnable {
     private void move() {
         int partition = random.nextInt(WORK_PARTITIONS);
         int to = 1 + random.nextInt(brokers);
-        change(
+        changes.change(
                 "move " + WORK + "/" + partition + " to " + to,
                 ChangeOptions.newBuilder(),
                 reply -> reply.getOffset(),
@@ -208,7 +154,7 @@ final class AdminLoad implements Runnable {
     }
 
     private void setFence(int broker, boolean fenced) {
-        change(
+        changes.change(
                 (fenced ? "fence " : "unfence ") + broker,
                 ChangeOptions.newBuilder(),
                 reply -> reply.getOffset(),

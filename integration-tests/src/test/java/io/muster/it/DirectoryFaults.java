@@ -1,5 +1,6 @@
 package io.muster.it;
 
+import io.muster.it.store.StoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,30 +31,26 @@ final class DirectoryFaults {
 
     private final ProcessCluster cluster;
     private final Nemesis nemesis;
+    private final StoreFiles store;
     private int copies;
 
-    DirectoryFaults(ProcessCluster cluster, Nemesis nemesis) {
+    DirectoryFaults(ProcessCluster cluster, Nemesis nemesis, StoreFiles store) {
+        this.store = store;
         this.cluster = cluster;
         this.nemesis = nemesis;
     }
 
-    private NodeProcess one(Random random, Predicate<NodeProcess> which) {
-        List<NodeProcess> nodes = cluster.nodes().stream().filter(which).toList();
-        return nodes.get(random.nextInt(nodes.size()));
-    }
-
     /**
      * The second process has the same node id and directory id, and a port of its own. The first must go on as if nothing was, unless it
-     * is cut off for so long that the second takes its place, as after a restart.
+     * is cut off for so long that the second takes its place, as after a restart. Both use the same files of the store.
      */
-    void copy(Random random, int holdMs) {
-        NodeProcess node = one(random, n -> !cluster.isVoter(n.id()));
+    void copy(NodeProcess node, int holdMs) {
         nemesis.expectAlive(node);
         NodeProcess twin = cluster.twin(node, "copy-" + ++copies);
         nemesis.note("the directory of node " + node.id() + ", which runs, is copied and started as "
                 + twin.dir().getFileName());
         copyTree(node.dir(), twin.dir());
-        twin.start();
+        twin.startInside(StoreNode.class);
         nemesis.awaitListening(twin);
         boolean unused = waitFor(() -> !twin.isAlive(), COPY_MS + holdMs);
         nemesis.note(twin.dir().getFileName() + (twin.isAlive() ? " is killed" : " ended by itself"));
@@ -75,8 +71,7 @@ final class DirectoryFaults {
      * The older directory must be refused: the voter may have forgotten a vote, or what it acknowledged. Only a voter that took part
      * after the copy was made has anything to forget.
      */
-    void putBack(Random random, int holdMs) {
-        NodeProcess node = one(random, n -> cluster.isVoter(n.id()));
+    void putBack(NodeProcess node, int holdMs) {
         nemesis.expectAlive(node);
         Path older = node.dir().resolveSibling("older-" + node.id());
         Path newest = node.dir().resolveSibling("newest-" + node.id());
@@ -110,12 +105,12 @@ final class DirectoryFaults {
     }
 
     /** Until the empty one votes, no other disk may be lost: two of three are all that there are. */
-    void loseDisk(Random random) {
-        NodeProcess node = one(random, n -> cluster.isVoter(n.id()));
+    void loseDisk(NodeProcess node) {
         nemesis.expectAlive(node);
         nemesis.note("the disk of voter " + node.id() + " is lost, and an empty one takes its place");
         node.kill();
         deleteTree(node.dir());
+        store.loseDisk(node.id());
         cluster.format(node);
         configure(node, List.of("controller.quorum.voters=", JOINS), JOINS + "true\n");
         int earlier = node.output().length();
@@ -140,13 +135,12 @@ final class DirectoryFaults {
     private static long timesInQuorum(NodeProcess node) {
         return node.output()
                 .lines()
-                .filter(line -> line.contains("started in the quorum"))
+                .filter(line -> line.contains(NodeProcess.JOINED_QUORUM))
                 .count();
     }
 
     /** As in the middle of a rollout that nobody finishes for a while. */
-    void differ(Random random, int holdMs) {
-        NodeProcess node = one(random, n -> cluster.isVoter(n.id()));
+    void differ(NodeProcess node, Random random, int holdMs) {
         nemesis.expectAlive(node);
         String ms = OTHER_SESSIONS_MS.get(random.nextInt(OTHER_SESSIONS_MS.size()));
         nemesis.note("voter " + node.id() + " restarts with " + SESSION_KEY + "=" + ms + " for " + holdMs + " ms");

@@ -6,12 +6,16 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The distribution under test, and its command line as a user types it. Stateless. */
 final class Distribution {
@@ -39,6 +43,39 @@ final class Distribution {
 
     static Path home() {
         return HOME;
+    }
+
+    /** Its jars, in the order of the launcher. */
+    static String classPath() {
+        return libraryFiles(".jar").stream().map(Path::toString).sorted().collect(Collectors.joining(":"));
+    }
+
+    /** An archive of loaded classes that the launcher has made since the jars were built. It shortens the start of a JVM. */
+    static Optional<Path> classArchive() {
+        FileTime built = libraryFiles(".jar").stream()
+                .map(Distribution::changed)
+                .max(FileTime::compareTo)
+                .orElseThrow();
+        return libraryFiles(".jsa").stream()
+                .filter(archive -> changed(archive).compareTo(built) > 0)
+                .findFirst();
+    }
+
+    private static List<Path> libraryFiles(String suffix) {
+        try (Stream<Path> files = Files.list(HOME.resolve("lib"))) {
+            return files.filter(file -> file.toString().endsWith(suffix)).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Not the modification time, which the build sets to a constant. */
+    private static FileTime changed(Path file) {
+        try {
+            return (FileTime) Files.getAttribute(file, "unix:ctime");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** What a command printed and how it ended. */

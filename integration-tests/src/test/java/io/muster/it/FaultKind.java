@@ -43,5 +43,11 @@ enum FaultKind {
     /** One voter runs for a while with another session timeout than the others. */
     DIFFERING_SETTINGS,
     /** A node is closed by a thread that is interrupted, while what it owns acts. */
-    INTERRUPTED_CLOSE
+    INTERRUPTED_CLOSE,
+    /** {@code prepare} of durable replicas throws an exception, on one broker or on all. */
+    PREPARE_FAILS,
+    /** {@code prepare} of durable replicas takes seconds, on one broker or on all. */
+    PREPARE_SLOW,
+    /** {@code prepare} of durable replicas does not return, on one broker or on all. */
+    PREPARE_HANGS
 }

@@ -13,6 +13,7 @@ final class Maintenance {
     private final ProcessCluster cluster;
     private final Nemesis nemesis;
     private final Optional<Path> earlier;
+    private volatile boolean isFinal;
     private int versionChanges;
 
     /** @param earlier the distribution of an earlier version, if nodes change between it and this one */
@@ -23,7 +24,7 @@ final class Maintenance {
     }
 
     boolean changesVersions() {
-        return earlier.isPresent() && versionChanges < VERSION_CHANGES;
+        return earlier.isPresent() && !isFinal;
     }
 
     /** Everybody refuses the node meanwhile, also if it is the controller. It must come back by itself. */
@@ -51,6 +52,7 @@ final class Maintenance {
                     .filter(old -> !old.home().equals(Distribution.home()))
                     .forEach(this::restartWithTheOther);
             cluster.controller(stub -> stub.finalizeFeatures(FinalizeFeaturesRequest.getDefaultInstance()));
+            isFinal = true;
             nemesis.note("the format level is final");
         }
     }

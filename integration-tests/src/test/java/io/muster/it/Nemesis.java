@@ -4,6 +4,9 @@ import io.muster.it.lab.NetworkLab;
 import io.muster.it.lab.NetworkLab.Direction;
 import io.muster.it.lab.NetworkLab.Refusal;
 import io.muster.it.lab.WallClock;
+import io.muster.it.store.PrepareFault;
+import io.muster.it.store.StoreFiles;
+import io.muster.testkit.history.FaultPeriod;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -16,13 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Does harm, one fault after the other, on two lanes at once: one for processes, their clocks and
- * directories, one for the network. What
+ * Does harm, one fault after the other, on three lanes at once: one for processes, their clocks and
+ * directories, one for the network, one for the application. What
  * it does and for how long comes from the seed alone. It heals each of its faults itself. {@link #stop} and the counts may be
  * called by any thread.
  */
@@ -73,11 +78,14 @@ final class Nemesis {
             FaultKind.REJECT_PORT,
             FaultKind.REJECT_PORT,
             FaultKind.SLOW);
+    private static final List<FaultKind> TO_APPLICATION =
+            List.of(FaultKind.PREPARE_FAILS, FaultKind.PREPARE_SLOW, FaultKind.PREPARE_HANGS);
 
     private final long seed;
     private final NetworkLab lab;
     private final ProcessCluster cluster;
     private final List<NodeProcess> nodes;
+    private final StoreFiles store;
     private final DirectoryFaults directories;
     private final Maintenance maintenance;
     private final Map<Integer, WallClock> clocks;
@@ -87,6 +95,7 @@ final class Nemesis {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final List<Thread> lanes = new ArrayList<>();
     private final Map<FaultKind, Integer> done = new EnumMap<>(FaultKind.class);
+    private final List<FaultPeriod> periods = Collections.synchronizedList(new ArrayList<>());
     private final List<String> diary = Collections.synchronizedList(new ArrayList<>());
     private final List<String> surprises = Collections.synchronizedList(new ArrayList<>());
 
@@ -94,12 +103,19 @@ final class Nemesis {
      * @param clocks by node id; empty if clocks cannot be set off here
      * @param earlier the distribution of an earlier version, if nodes change between it and this one
      */
-    Nemesis(long seed, NetworkLab lab, ProcessCluster cluster, Map<Integer, WallClock> clocks, Optional<Path> earlier) {
+    Nemesis(
+            long seed,
+            NetworkLab lab,
+            ProcessCluster cluster,
+            StoreFiles store,
+            Map<Integer, WallClock> clocks,
+            Optional<Path> earlier) {
         this.seed = seed;
         this.lab = lab;
         this.cluster = cluster;
         this.nodes = cluster.nodes();
-        this.directories = new DirectoryFaults(cluster, this);
+        this.store = store;
+        this.directories = new DirectoryFaults(cluster, this, store);
         this.maintenance = new Maintenance(cluster, this, earlier);
         this.cannotReject = lab.cannotReject().orElse("");
         this.clocks = clocks;
@@ -115,10 +131,16 @@ final class Nemesis {
         return cannotReject;
     }
 
+    /** True while nodes may run an earlier version. */
+    boolean changesVersions() {
+        return maintenance.changesVersions();
+    }
+
     void start() {
         startNanos = System.nanoTime();
         lane("nemesis-processes", TO_PROCESSES, new Random(seed));
         lane("nemesis-network", TO_NETWORK, new Random(seed + 1));
+        lane("nemesis-application", TO_APPLICATION, new Random(seed + 2));
     }
 
     private void lane(String name, List<FaultKind> kinds, Random random) {
@@ -160,9 +182,13 @@ final class Nemesis {
         note("all is healed");
     }
 
+    /** The number of faults of processes and of the network. */
     int faults() {
         synchronized (done) {
-            return done.values().stream().mapToInt(i -> i).sum();
+            return done.entrySet().stream()
+                    .filter(kind -> !TO_APPLICATION.contains(kind.getKey()))
+                    .mapToInt(Map.Entry::getValue)
+                    .sum();
         }
     }
 
@@ -170,6 +196,11 @@ final class Nemesis {
         synchronized (done) {
             return new EnumMap<>(done);
         }
+    }
+
+    /** The faults that have ended. */
+    List<FaultPeriod> periods() {
+        return List.copyOf(periods);
     }
 
     /** What was done and when, for people. */
@@ -202,37 +233,92 @@ final class Nemesis {
 
     private void harm(FaultKind kind, Random random) {
         int holdMs = HOLD_MIN_MS + random.nextInt(HOLD_MAX_MS - HOLD_MIN_MS);
-        NodeProcess node = nodes.get(random.nextInt(nodes.size()));
+        NodeProcess node = victim(kind, random);
+        List<Direction> links = links(kind, node.id(), random);
+        long began = System.nanoTime();
+        try {
+            inject(kind, node, links, holdMs, random);
+        } finally {
+            periods.add(new FaultPeriod(
+                    kind.name(),
+                    began,
+                    System.nanoTime(),
+                    impaired(kind, node.id()),
+                    links.stream().map(link -> Set.of(link.from(), link.to())).collect(Collectors.toSet())));
+        }
+        synchronized (done) {
+            done.merge(kind, 1, Integer::sum);
+        }
+    }
+
+    private NodeProcess victim(FaultKind kind, Random random) {
+        List<NodeProcess> candidates =
+                switch (kind) {
+                    case COPY_DIRECTORY -> nodes.subList(cluster.voters().size(), nodes.size());
+                    case PUT_BACK, LOST_DISK, DIFFERING_SETTINGS -> cluster.voters();
+                    default -> nodes;
+                };
+        return candidates.get(random.nextInt(candidates.size()));
+    }
+
+    /** The directions in which a fault drops, refuses or delays packets. */
+    private List<Direction> links(FaultKind kind, int id, Random random) {
+        return switch (kind) {
+            case ISOLATE, FLAP, SLOW -> both(List.of(id), others(id));
+            case MUTE -> directions(List.of(id), others(id));
+            case DEAF -> directions(others(id), List.of(id));
+            case SPLIT -> {
+                List<Integer> shuffled = new ArrayList<>(ids());
+                Collections.shuffle(shuffled, random);
+                int at = 1 + random.nextInt(shuffled.size() - 1);
+                yield both(shuffled.subList(0, at), shuffled.subList(at, shuffled.size()));
+            }
+            case PARTIAL -> both(List.of(id), List.of(other(id, random)));
+            case ONE_WAY -> directions(List.of(id), List.of(other(id, random)));
+            case REJECT_PORT -> directions(random.nextBoolean() ? others(id) : List.of(other(id, random)), List.of(id));
+            default -> List.of();
+        };
+    }
+
+    /** The nodes that may be unable to vote during a fault. */
+    private Set<Integer> impaired(FaultKind kind, int id) {
+        return switch (kind) {
+            // the last change of version restarts all nodes
+            case KILL_ALL, VERSION -> Set.copyOf(ids());
+            case KILL,
+                    RESTART,
+                    PAUSE,
+                    COPY_DIRECTORY,
+                    PUT_BACK,
+                    LOST_DISK,
+                    REVOKE,
+                    DIFFERING_SETTINGS,
+                    INTERRUPTED_CLOSE -> Set.of(id);
+            default -> Set.of();
+        };
+    }
+
+    private void inject(FaultKind kind, NodeProcess node, List<Direction> links, int holdMs, Random random) {
         switch (kind) {
             case KILL -> kill(List.of(node), holdMs);
             case KILL_ALL -> kill(nodes, holdMs / 4);
             case RESTART -> restart(node);
             case PAUSE -> pause(node, holdMs);
             case CLOCK -> stepClock(node.id(), holdMs, random);
-            case ISOLATE -> cut(kind, holdMs, both(List.of(node.id()), others(node.id())));
-            case MUTE -> cut(kind, holdMs, directions(List.of(node.id()), others(node.id())));
-            case DEAF -> cut(kind, holdMs, directions(others(node.id()), List.of(node.id())));
-            case SPLIT -> {
-                List<Integer> shuffled = new ArrayList<>(ids());
-                Collections.shuffle(shuffled, random);
-                int at = 1 + random.nextInt(shuffled.size() - 1);
-                cut(kind, holdMs, both(shuffled.subList(0, at), shuffled.subList(at, shuffled.size())));
-            }
-            case PARTIAL -> cut(kind, holdMs, both(List.of(node.id()), List.of(other(node.id(), random))));
-            case ONE_WAY -> cut(kind, holdMs, directions(List.of(node.id()), List.of(other(node.id(), random))));
-            case FLAP -> flap(node.id(), random);
+            case ISOLATE, MUTE, DEAF, SPLIT, PARTIAL, ONE_WAY -> cut(kind, holdMs, links);
+            case FLAP -> flap(node.id(), links, random);
             case SLOW -> slow(node.id(), holdMs, random);
-            case REJECT_PORT -> reject(node, holdMs, random);
-            case COPY_DIRECTORY -> directories.copy(random, holdMs);
-            case PUT_BACK -> directories.putBack(random, holdMs);
-            case LOST_DISK -> directories.loseDisk(random);
+            case REJECT_PORT -> reject(node, links, holdMs, random);
+            case COPY_DIRECTORY -> directories.copy(node, holdMs);
+            case PUT_BACK -> directories.putBack(node, holdMs);
+            case LOST_DISK -> directories.loseDisk(node);
             case REVOKE -> maintenance.revoke(node, holdMs);
             case VERSION -> maintenance.changeVersion(node);
-            case DIFFERING_SETTINGS -> directories.differ(random, holdMs);
+            case DIFFERING_SETTINGS -> directories.differ(node, random, holdMs);
             case INTERRUPTED_CLOSE -> directories.closeInterrupted(node, holdMs);
-        }
-        synchronized (done) {
-            done.merge(kind, 1, Integer::sum);
+            case PREPARE_FAILS -> breakPrepare(PrepareFault.FAILS, node, holdMs, random);
+            case PREPARE_SLOW -> breakPrepare(PrepareFault.SLOW, node, holdMs, random);
+            case PREPARE_HANGS -> breakPrepare(PrepareFault.HANGS, node, holdMs, random);
         }
     }
 
@@ -334,6 +420,17 @@ final class Nemesis {
         return some.stream().map(n -> "node " + n.id()).toList().toString();
     }
 
+    // ---- application
+
+    /** Lasts twice as long as other faults, so that it often spans a restart or a change of leader. */
+    private void breakPrepare(PrepareFault fault, NodeProcess node, int holdMs, Random random) {
+        List<NodeProcess> victims = random.nextInt(3) == 0 ? nodes : List.of(node);
+        note("prepare on " + names(victims) + ": " + fault + " for " + 2 * holdMs + " ms");
+        victims.forEach(victim -> store.setFault(victim.id(), fault));
+        rest(2L * holdMs);
+        victims.forEach(victim -> store.setFault(victim.id(), PrepareFault.NONE));
+    }
+
     // ---- network
 
     private void cut(FaultKind kind, int holdMs, List<Direction> directions) {
@@ -345,10 +442,10 @@ final class Nemesis {
     }
 
     /** Never all that one node sends and hears: who can forge that can forge anybody's death. */
-    private void reject(NodeProcess node, int holdMs, Random random) {
+    private void reject(NodeProcess node, List<Direction> directions, int holdMs, Random random) {
         boolean raft = cluster.isVoter(node.id()) && random.nextBoolean();
         int port = raft ? cluster.raftPort(node.id()) : node.rpcPort();
-        List<Integer> askers = random.nextBoolean() ? others(node.id()) : List.of(other(node.id(), random));
+        List<Integer> askers = directions.stream().map(Direction::from).toList();
         Refusal refusal = random.nextBoolean() ? Refusal.RESET : Refusal.ICMP;
         boolean breaks = random.nextBoolean();
         note("the %s port of node %d refuses %s by %s for %d ms%s"
@@ -359,7 +456,6 @@ final class Nemesis {
                         refusal,
                         holdMs,
                         breaks ? ", and what stands breaks" : ""));
-        List<Direction> directions = directions(askers, List.of(node.id()));
         directions.forEach(direction -> lab.reject(direction, port, refusal));
         if (breaks) {
             directions.forEach(direction -> lab.breakConnections(direction, port));
@@ -368,8 +464,7 @@ final class Nemesis {
         directions.forEach(direction -> lab.accept(direction, port));
     }
 
-    private void flap(int id, Random random) {
-        List<Direction> directions = both(List.of(id), others(id));
+    private void flap(int id, List<Direction> directions, Random random) {
         int times = 3 + random.nextInt(6);
         note("the link of node " + id + " comes and goes " + times + " times");
         IntStream.range(0, times).forEach(i -> {

@@ -7,6 +7,8 @@ import io.muster.error.MusterException;
 import io.muster.it.lab.NetworkLab;
 import io.muster.it.lab.Skip;
 import io.muster.it.lab.WallClock;
+import io.muster.it.store.ReplicatedStore;
+import io.muster.it.store.StoreFiles;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.Duty;
 import io.muster.log.v1.OwnershipMode;
@@ -18,9 +20,12 @@ import io.muster.rpc.v1.PartitionPhase;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import io.muster.security.Identity;
 import io.muster.testkit.history.CommittedLog;
+import io.muster.testkit.history.DataChecker;
+import io.muster.testkit.history.DataSize;
 import io.muster.testkit.history.History;
 import io.muster.testkit.history.HistoryChecker;
 import io.muster.testkit.history.Outcome;
+import io.muster.testkit.history.Rule;
 import io.muster.testkit.history.RunSize;
 import io.muster.testkit.history.Violation;
 import io.muster.testkit.witness.ServiceGap;
@@ -37,6 +42,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -44,15 +50,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Real nodes, each in its own network namespace, under random faults: three voters and two brokers, administrators that
- * create, delete, move, fence and read, and owners that beat to a sink. When the last fault has healed the cluster must
- * converge without help; then the histories are judged against the log on the voters' disks.
+ * create, delete, move, fence and read, a careless operator, and owners that beat to a sink and write to a replicated store. When the
+ * last fault has healed the cluster must converge without help; then the histories are judged against the log on the voters' disks.
  *
  * <p>A failure prints its seed; {@code -Dmuster.nemesis.seed=} does the same harm again, {@code -Dmuster.nemesis.seconds=} does
- * more of it; {@code -Dmuster.nemesis.upgrade=true} has nodes change between an earlier version and this one. Only a machine that is very slow fails for its slowness.
+ * more of it; {@code -Dmuster.nemesis.upgrade=true} has nodes change between an earlier version and this one.
+ * A failed run keeps its directory, with the logs of the nodes.
  */
 @Tag("serial")
 class NemesisIT {
@@ -73,11 +81,12 @@ class NemesisIT {
     /** Nodes are started many times and live for seconds. */
     private static final Map<String, String> QUICK_START = Map.of("MUSTER_OPTS", "-XX:TieredStopAtLevel=1");
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path dir;
 
     private final long seed = Long.getLong("muster.nemesis.seed", System.nanoTime() % 1_000_000);
     private final long seconds = Long.getLong("muster.nemesis.seconds", 100);
+    private final boolean upgrades = Boolean.getBoolean("muster.nemesis.upgrade");
     private final HistoryRecorder recorder = new HistoryRecorder();
     private final LogKeeper keeper = new LogKeeper();
     private final List<String> defects = Collections.synchronizedList(new ArrayList<>());
@@ -87,8 +96,7 @@ class NemesisIT {
         String impossible = NetworkLab.impossible().orElse("");
         Skip.unless(impossible.isEmpty(), impossible);
         System.out.println("nemesis: seed " + seed + "; again with -Dmuster.nemesis.seed=" + seed);
-        Optional<Path> earlier =
-                Boolean.getBoolean("muster.nemesis.upgrade") ? EarlierVersion.distribution() : Optional.empty();
+        Optional<Path> earlier = upgrades ? EarlierVersion.distribution() : Optional.empty();
         try (NetworkLab lab = NetworkLab.create(BROKERS)) {
             run(lab, earlier);
         } finally {
@@ -103,10 +111,11 @@ class NemesisIT {
         try (Identity anna = certificates.identity(Certificates.ANNA);
                 WitnessSink sink = WitnessSink.start(new InetSocketAddress(lab.address(0), 0), recorder);
                 ProcessCluster cluster = cluster(lab, sink, certificates)) {
+            cluster.nodes().forEach(node -> node.setHostProgram(StoreNode.class));
             cluster.setPatience(CONVERGENCE);
             cluster.connectWith(Channels.tls(anna));
             earlier.ifPresent(version -> cluster.nodes().forEach(node -> node.setHome(version)));
-            Nemesis nemesis = new Nemesis(seed, lab, cluster, clocks(cluster), earlier);
+            Nemesis nemesis = new Nemesis(seed, lab, cluster, store(), clocks(cluster), earlier);
             if (!nemesis.canSlowLinks()) {
                 Skip.note("slow links, for this kernel holds no link to a rate (tc tbf)");
             }
@@ -114,15 +123,27 @@ class NemesisIT {
                 Skip.note("ports that refuse, for " + nemesis.cannotReject());
             }
             boolean passed = false;
-            try {
-                run(cluster, sink, nemesis);
+            try (AdminClient client = new AdminClient(cluster.voters(), cluster.connecting(), new Random(seed))) {
+                run(
+                        cluster,
+                        sink,
+                        nemesis,
+                        new CarelessOperator(
+                                seed, cluster, client, recorder, defects, () -> !nemesis.changesVersions()));
                 passed = true;
             } finally {
                 if (!passed || Boolean.getBoolean("muster.nemesis.diary")) {
                     nemesis.diary().forEach(System.out::println);
                 }
+                if (!passed) {
+                    System.out.println("nemesis: the logs and the data of the nodes are kept in " + dir);
+                }
             }
         }
+    }
+
+    private StoreFiles store() {
+        return StoreNode.files(dir);
     }
 
     private ProcessCluster cluster(NetworkLab lab, WitnessSink sink, Certificates certificates) {
@@ -158,7 +179,8 @@ class NemesisIT {
         return clocks;
     }
 
-    private void run(ProcessCluster cluster, WitnessSink sink, Nemesis nemesis) throws Exception {
+    private void run(ProcessCluster cluster, WitnessSink sink, Nemesis nemesis, CarelessOperator operator)
+            throws Exception {
         cluster.nodes().forEach(NodeProcess::start);
         cluster.awaitUnfenced(IntStream.rangeClosed(1, BROKERS).toArray());
         cluster.create(AdminLoad.WORK, AdminLoad.WORK_PARTITIONS, 3);
@@ -168,29 +190,46 @@ class NemesisIT {
                 .setReplicas(2)
                 .setOwnership(OwnershipMode.TOKEN_FENCED)
                 .build()));
+        operator.beginIfPossible();
         awaitServed(cluster, sink, System.nanoTime());
 
         long began = System.nanoTime();
-        harm(cluster, nemesis);
-        double harmed = secondsSince(began);
-
-        long healed = System.nanoTime();
-        cluster.awaitThat("every broker may own work", () -> takeFencesBack(cluster));
-        cluster.awaitAllLedBy(IntStream.rangeClosed(1, BROKERS).toArray());
-        awaitServed(cluster, sink, healed);
-        long end = awaitSettled(cluster);
-        double converged = secondsSince(healed);
+        CommitProbe probe = new CommitProbe(cluster);
+        double harmed;
+        long end;
+        try (probe) {
+            harm(cluster, nemesis, operator);
+            harmed = secondsSince(began);
+            end = converge(cluster, sink, operator);
+        } catch (AssertionError e) {
+            probe.check(nemesis.periods()).forEach(System.out::println);
+            throw e;
+        }
+        double converged = secondsSince(began) - harmed;
 
         sink.close();
         cluster.nodes().forEach(NodeProcess::kill);
-        List<Violation> violations = judge(cluster, nemesis, end);
+        List<Violation> violations = judge(cluster, nemesis, operator, end);
+        violations.addAll(probe.check(nemesis.periods()));
         String summary = summary(nemesis, harmed)
+                + " longest without a leader beside a healthy, connected majority %.1f s,"
+                        .formatted(probe.longestGap(nemesis.periods()).toMillis() / 1e3)
                 + " longest gap of a partition %.1f s, converged in %.1f s; %d batches, %d violations"
                         .formatted(longestGap(sink, began), converged, end, violations.size());
         System.out.println(summary);
         assertThat(violations).as(summary).isEmpty();
         assertThat(defects).as(summary).isEmpty();
         assertThat(nemesis.surprises()).as(summary).isEmpty();
+    }
+
+    /** Returns the number of committed batches. */
+    private static long converge(ProcessCluster cluster, WitnessSink sink, CarelessOperator operator) {
+        long healed = System.nanoTime();
+        cluster.awaitThat("every broker may own work", () -> takeFencesBack(cluster));
+        cluster.awaitThat("the operator has cleaned up", operator::cleanUp);
+        cluster.awaitAllLedBy(IntStream.rangeClosed(1, BROKERS).toArray());
+        awaitServed(cluster, sink, healed);
+        return awaitSettled(cluster);
     }
 
     private String summary(Nemesis nemesis, double seconds) {
@@ -204,8 +243,8 @@ class NemesisIT {
                                 recorder.count(Outcome.UNKNOWN),
                                 nemesis.faults(),
                                 nemesis.byKind())
-                + " %d effects; longest without an acknowledged change %.1f s,"
-                        .formatted(recorder.history().effects().size(), recorder.longestSilenceSeconds());
+                + " %d effects; %s; longest without an acknowledged change %.1f s,"
+                        .formatted(recorder.history().effects().size(), dataSize(), recorder.longestSilenceSeconds());
     }
 
     private static double longestGap(WitnessSink sink, long sinceNanos) {
@@ -217,7 +256,7 @@ class NemesisIT {
                 / 1e3;
     }
 
-    private void harm(ProcessCluster cluster, Nemesis nemesis) throws InterruptedException {
+    private void harm(ProcessCluster cluster, Nemesis nemesis, CarelessOperator operator) throws InterruptedException {
         Map<AdminLoad, Thread> loads = new LinkedHashMap<>();
         for (int i = 0; i < ADMINISTRATORS; i++) {
             AdminLoad load = new AdminLoad(i, seed, cluster, recorder, defects);
@@ -225,13 +264,17 @@ class NemesisIT {
             thread.setDaemon(true);
             loads.put(load, thread);
         }
+        Thread operating = new Thread(operator, "operator");
+        operating.setDaemon(true);
+        operating.setUncaughtExceptionHandler((thread, e) -> nemesis.surprise("the operator ended: " + e));
         try {
             loads.values().forEach(Thread::start);
+            operating.start();
             recorder.begin();
             nemesis.start();
             long began = System.nanoTime();
             while (secondsSince(began) < seconds
-                    || (!size(nemesis).isEnough() && secondsSince(began) < seconds * TIMES_LONGER)) {
+                    || (!checkSize(nemesis).isEmpty() && secondsSince(began) < seconds * TIMES_LONGER)) {
                 TimeUnit.SECONDS.sleep(LOOK_EVERY_SECONDS);
                 look(cluster);
             }
@@ -241,6 +284,8 @@ class NemesisIT {
                 nemesis.stop();
             } finally {
                 loads.keySet().forEach(AdminLoad::stop);
+                operator.stop();
+                operating.join();
                 for (Thread thread : loads.values()) {
                     thread.join();
                 }
@@ -259,8 +304,17 @@ class NemesisIT {
         }
     }
 
-    private RunSize size(Nemesis nemesis) {
-        return new RunSize(recorder.operations(), nemesis.faults());
+    private List<Violation> checkSize(Nemesis nemesis) {
+        List<Violation> violations = new ArrayList<>(new RunSize(recorder.operations(), nemesis.faults()).check());
+        // The store begins when the upgrade is final, which a short run does not reach.
+        if (!nemesis.changesVersions()) {
+            violations.addAll(dataSize().check());
+        }
+        return violations;
+    }
+
+    private DataSize dataSize() {
+        return DataSize.of(store().events());
     }
 
     private static double secondsSince(long nanos) {
@@ -305,7 +359,7 @@ class NemesisIT {
         AtomicLong end = new AtomicLong(-1);
         AtomicLong stillSince = new AtomicLong();
         cluster.awaitThat("all is settled, and every voter has all", () -> {
-            boolean settled = cluster.partitions().stream().allMatch(p -> p.getPhase() == PartitionPhase.STEADY);
+            boolean settled = cluster.partitions().stream().allMatch(NemesisIT::isSettled);
             DescribeQuorumReply quorum = cluster.quorum();
             if (end.getAndSet(quorum.getMetadataOffset()) != quorum.getMetadataOffset() || !settled) {
                 stillSince.set(System.nanoTime());
@@ -317,7 +371,13 @@ class NemesisIT {
         return end.get();
     }
 
-    private List<Violation> judge(ProcessCluster cluster, Nemesis nemesis, long end) {
+    private static boolean isSettled(PartitionInfo partition) {
+        return partition.getPhase() == PartitionPhase.STEADY
+                && (!partition.getResource().startsWith(ReplicatedStore.PREFIX)
+                        || partition.getReadyCount() == partition.getReplicasCount());
+    }
+
+    private List<Violation> judge(ProcessCluster cluster, Nemesis nemesis, CarelessOperator operator, long end) {
         History history = recorder.history();
         List<Violation> violations = new ArrayList<>();
         look(cluster);
@@ -328,7 +388,10 @@ class NemesisIT {
             violations.addAll(HistoryChecker.compare("voter 1", first, "voter " + id, log));
         }
         violations.addAll(HistoryChecker.check(history, first));
-        violations.addAll(size(nemesis).check());
+        if (violations.stream().noneMatch(violation -> violation.rule() == Rule.LOG_INVARIANTS)) {
+            violations.addAll(DataChecker.check(store().events(), store().copies(), first, operator.uncleanRequests()));
+        }
+        violations.addAll(checkSize(nemesis));
         return violations;
     }
 }

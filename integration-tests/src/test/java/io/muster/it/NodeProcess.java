@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One node: its config file, its log, and the process that runs it. Not thread-safe. */
 final class NodeProcess {
+    /** A voter logs this when it begins to take part in elections. */
+    static final String JOINED_QUORUM = "started in the quorum";
+
     private final int id;
     private final Path config;
     private final Path dir;
@@ -28,6 +31,7 @@ final class NodeProcess {
     private final List<String> nodeArgs;
     private Map<String, String> environment = Map.of();
     private Path home = Distribution.home();
+    private @Nullable Class<?> hostProgram;
     private volatile @Nullable Process process;
 
     NodeProcess(int id, Path dir, Path config, Places places, int rpcPort, int httpPort, List<String> nodeArgs) {
@@ -86,8 +90,17 @@ final class NodeProcess {
         environment = Map.copyOf(variables);
     }
 
+    /** From now on {@link #start} runs the node inside this program, unless it runs an earlier version. */
+    void setHostProgram(Class<?> program) {
+        hostProgram = program;
+    }
+
     void start(String... extra) {
-        startWith(Map.of(), extra);
+        if (hostProgram != null && home.equals(Distribution.home())) {
+            startInside(hostProgram, extra);
+        } else {
+            startWith(Map.of(), extra);
+        }
     }
 
     /** Starts the node with further environment variables. */
@@ -100,16 +113,22 @@ final class NodeProcess {
     }
 
     /** Starts the node inside a program of these tests, which is given the config file and the node's arguments. */
-    void startInside(Class<?> program) {
+    void startInside(Class<?> program, String... extra) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
                 "-Xmx512m",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Dio.grpc.netty.shaded.io.netty.jfr.enabled=false",
+                "-Dorg.apache.ratis.thirdparty.io.netty.jfr.enabled=false",
+                "-Dlogback.configurationFile=" + Distribution.home().resolve("conf/logback.xml"),
+                "-Djava.util.logging.config.file=" + Distribution.home().resolve("conf/logging.properties"),
                 "-cp",
-                Distribution.home().resolve("lib") + "/*:" + classesOf(program),
-                program.getName(),
-                config.toString()));
+                Distribution.classPath() + ":" + classesOf(program)));
+        Distribution.classArchive().ifPresent(archive -> command.add("-XX:SharedArchiveFile=" + archive));
+        command.addAll(List.of(program.getName(), config.toString()));
         command.addAll(nodeArgs);
+        command.addAll(List.of(extra));
         run(command, Map.of());
     }
 
@@ -229,6 +248,16 @@ final class NodeProcess {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The length of {@link #output()} in bytes. Thread-safe. */
+    long outputBytes() {
+        return log.toFile().length();
+    }
+
+    /** The output with one character for each byte, so that values of {@link #outputBytes} are indexes into it. */
+    String rawOutput() {
+        return new String(output().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
     /** The last lines the node printed, for messages. */

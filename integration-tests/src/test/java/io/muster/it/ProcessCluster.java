@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -56,7 +57,7 @@ final class ProcessCluster implements AutoCloseable {
     private final Path root;
     private final Places places;
     private final List<NodeProcess> nodes = new ArrayList<>();
-    private final Map<Integer, ManagedChannel> channels = new LinkedHashMap<>();
+    private final Map<Integer, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Map<String, Process> processOfIncarnation = new HashMap<>();
     private final FreePorts ports = new FreePorts(new Random());
     private final List<String> nodeArgs;
@@ -362,23 +363,24 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     void create(String name, int partitions, int replicas) {
-        // With an id it is done once, however often it is asked until an answer arrives.
-        ChangeOptions once = ChangeOptions.newBuilder()
-                .setRequestId("create-" + name + "-" + UUID.randomUUID())
-                .build();
-        controller(stub -> stub.createResource(CreateResourceRequest.newBuilder()
+        create(CreateResourceRequest.newBuilder()
                 .setName(name)
                 .setPartitions(partitions)
-                .setReplicas(replicas)
-                .setOptions(once)
-                .build()));
+                .setReplicas(replicas));
+    }
+
+    void create(CreateResourceRequest.Builder request) {
+        // With an id it is done once, however often it is asked until an answer arrives.
+        request.setOptions(
+                ChangeOptions.newBuilder().setRequestId("create-" + request.getName() + "-" + UUID.randomUUID()));
+        controller(stub -> stub.createResource(request.build()));
     }
 
     List<PartitionInfo> partitions() {
         return controller(ProcessCluster::allPartitions);
     }
 
-    private static List<PartitionInfo> allPartitions(AdminServiceGrpc.AdminServiceBlockingStub stub) {
+    static List<PartitionInfo> allPartitions(AdminServiceGrpc.AdminServiceBlockingStub stub) {
         List<PartitionInfo> all = new ArrayList<>();
         stub.listPartitions(ListPartitionsRequest.getDefaultInstance())
                 .forEachRemaining(piece -> all.addAll(piece.getPartitionsList()));
