@@ -2,13 +2,23 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.store.StoreFiles;
+import io.muster.log.v1.OperationKind;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
+import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.PartitionInfo;
+import io.muster.rpc.v1.SetBrokerCordonRequest;
+import io.muster.rpc.v1.StartOperationRequest;
+import io.muster.testkit.history.DataChecker;
+import io.muster.testkit.history.DataEvent;
+import io.muster.testkit.history.DataEvent.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -159,6 +169,96 @@ class RecoveryIT {
             assertThat(done(run(node, "resources list", Map.of())))
                     .contains("orders")
                     .doesNotContain("later");
+        }
+    }
+
+    @Test
+    @Tag("trust-13")
+    void dataThatMovedOrWasCreatedSinceTheBackupSurvivesTheRestore() throws Exception {
+        StoreFiles store = StoreNode.files(dir);
+        List<String> moved = List.of("data-moved/0", "data-moved/1");
+        List<String> all = List.of("data-moved/0", "data-moved/1", "data-newer/0");
+        String backup = dir.resolve("muster.backup").toString();
+        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 1, 2, witness.nodeArgs(), Map.of())) {
+            NodeProcess voter = cluster.node(1);
+            servers = voter.endpoint();
+            cluster.nodes().forEach(node -> node.setHostProgram(StoreNode.class));
+            cluster.nodes().forEach(NodeProcess::start);
+            cluster.awaitUnfenced(1, 2, 3);
+            setCordon(cluster, 1, true);
+            setCordon(cluster, 3, true);
+            createDurable(cluster, "data-moved", 2);
+            awaitWrites(cluster, store, 2, moved);
+            done(run(voter, "backup create FILE", Map.of("FILE", backup)));
+
+            // Broker 2, which has the data according to the backup, is drained and scrapped.
+            setCordon(cluster, 3, false);
+            cluster.controller(stub -> stub.startOperation(StartOperationRequest.newBuilder()
+                    .setKind(OperationKind.DRAIN)
+                    .addBrokers(2)
+                    .build()));
+            createDurable(cluster, "data-newer", 1);
+            awaitWrites(cluster, store, 3, all);
+            cluster.node(2).kill();
+            store.loseDisk(2);
+
+            voter.kill();
+            FileTree.delete(voter.dir());
+            done(run(voter, "storage restore -c node.properties --from FILE", Map.of("FILE", backup)));
+            voter.start();
+            cluster.awaitUnfenced(1, 3);
+            assertAllWritesAreOn(store, 3, all);
+            Distribution.Result health = run(voter, "health", Map.of());
+            assertThat(health.exitCode()).as(health.all()).isEqualTo(4);
+            assertThat(health.out()).contains("data-moved", "paused");
+
+            setCordon(cluster, 3, false); // the backup has restored the cordon
+            done(run(voter, "partitions elect data-moved/0 --unclean --to 3", Map.of()));
+            done(run(voter, "partitions reassign data-moved/1 --replicas 3", Map.of()));
+            done(run(voter, "resources resume data-moved", Map.of()));
+            awaitWrites(cluster, store, 3, moved);
+            assertAllWritesAreOn(store, 3, all);
+        }
+    }
+
+    private static void setCordon(ProcessCluster cluster, int broker, boolean isCordoned) {
+        cluster.controller(stub -> stub.setBrokerCordon(SetBrokerCordonRequest.newBuilder()
+                .setId(broker)
+                .setCordoned(isCordoned)
+                .build()));
+    }
+
+    private static void createDurable(ProcessCluster cluster, String name, int partitions) {
+        cluster.create(CreateResourceRequest.newBuilder()
+                .setName(name)
+                .setPartitions(partitions)
+                .setReplicas(1)
+                .setStateKind(StateKind.STATE_DURABLE));
+    }
+
+    /** Waits until {@code leader} has acknowledged a new write to each of the partitions. */
+    private static void awaitWrites(ProcessCluster cluster, StoreFiles store, int leader, List<String> partitions) {
+        int earlier = store.events().size();
+        cluster.awaitThat(
+                "broker " + leader + " writes to " + partitions,
+                () -> store.events().stream()
+                        .skip(earlier)
+                        .filter(event -> event.kind() == Kind.ACKNOWLEDGED && event.broker() == leader)
+                        .map(DataEvent::partition)
+                        .collect(Collectors.toSet())
+                        .containsAll(partitions));
+    }
+
+    private static void assertAllWritesAreOn(StoreFiles store, int broker, List<String> partitions) {
+        List<DataEvent> events = store.events();
+        assertThat(DataChecker.checkWithoutLoss(events)).isEmpty();
+        for (String partition : partitions) {
+            BitSet copy = store.copies().getOrDefault(partition, Map.of()).getOrDefault(broker, new BitSet());
+            assertThat(events)
+                    .filteredOn(event -> event.kind() == Kind.ACKNOWLEDGED
+                            && event.partition().equals(partition))
+                    .isNotEmpty()
+                    .allMatch(write -> copy.get((int) write.number()), "is on broker " + broker);
         }
     }
 
