@@ -220,7 +220,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot use its new certificates"
-          description: "It goes on with the old ones, and would not start again. Its log says what is wrong."
+          description: "It keeps the old ones; with the new ones it would not start, or others would refuse it. Its log says what is wrong."
           runbook: docs/runbooks/MusterCertificateReloadFailed.md
 
   - name: muster-nodes

@@ -137,7 +137,7 @@ class RecoveryIT {
     @Tag("trust-13")
     void aClusterBeginsAgainWithItsBackup() throws Exception {
         List<String> page = commands("backup.md");
-        assertThat(page).hasSize(4);
+        assertThat(page).hasSize(5);
         Path file = dir.resolve("muster.backup");
         Map<String, String> names = Map.of("muster.backup", file.toString());
         try (ProcessCluster cluster = start()) {

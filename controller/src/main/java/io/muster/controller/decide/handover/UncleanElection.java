@@ -147,8 +147,9 @@ final class UncleanElection {
         BrokerIndex brokers = transitions.brokers();
         int index = brokers.indexOf(request.getTo());
         Map<String, String> tags = state.resource().requiredTags();
-        String objection =
-                state.hasReplica(request.getTo()) ? "" : brokers.objection(Question.GET_REPLICA, index, tags);
+        // After a restore the operator states where the data is, and a cordon or a drain does not change that.
+        boolean mayHold = state.hasReplica(request.getTo()) || blocker == Blocker.UNCONFIRMED;
+        String objection = mayHold ? "" : brokers.objection(Question.GET_REPLICA, index, tags);
         return objection.isEmpty() && mayBeLed ? brokers.objection(Question.LEAD_IN_NEED, index, tags) : objection;
     }
 

@@ -388,6 +388,22 @@ class LastCopyTest {
     }
 
     @Test
+    void afterARestoreTheDataMayBeOnABrokerThatIsBeingDrained() {
+        DurableCluster c = placedOn(1);
+        c.start(OperationKind.DRAIN, 3, false);
+        c.restore(c.decider.image());
+        c.unfence(2);
+        c.unfence(3);
+
+        c.elect(unclean(0).setTo(3));
+        c.pause(false);
+        c.decider.settle();
+
+        assertThat(c.at(0).replicas()).containsExactly(2);
+        assertThat(c.at(0).leader()).isEqualTo(2);
+    }
+
+    @Test
     void afterARestoreAnOperatorSaysWhereTheDataIs() {
         DurableCluster c = placedOn(2);
         MetadataImage backup = c.decider.image();
