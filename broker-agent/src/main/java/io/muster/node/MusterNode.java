@@ -272,7 +272,7 @@ public final class MusterNode implements AutoCloseable {
                 0,
                 HEALTH_MS,
                 TimeUnit.MILLISECONDS);
-        var removing = mirror.scheduleWithFixedDelay(
+        var unusedRemoval = mirror.scheduleWithFixedDelay(
                 Surviving.failures("the check for the removal of this node's broker", this::isBrokerRemoved),
                 HEALTH_MS,
                 HEALTH_MS,
