@@ -232,6 +232,27 @@ class RehearsalTest {
     }
 
     @Test
+    void durableWorkIsLedAgainAfterARestore() {
+        List<String> trace = new ArrayList<>();
+
+        Rehearsal.of(Counters::new, Counter::new)
+                .durable()
+                .partitions(4)
+                .seeds(1, 4)
+                .duration(Duration.ofMinutes(8))
+                .trace(trace::add)
+                .check(RehearsalTest::nothingWrong)
+                .checkWhenWhole((cluster, store) -> {
+                    for (int partition = 0; partition < 4; partition++) {
+                        assertThat(cluster.ownersOf(partition)).hasSize(1);
+                    }
+                })
+                .run();
+
+        assertThat(trace).anyMatch(line -> line.contains("The quorum was recovered as generation"));
+    }
+
+    @Test
     void withoutFaultsNothingBreaksAndAllWorkIsDone() {
         RehearsalResult result = Rehearsal.of(broker -> new Counter(broker, new Counters()))
                 .withoutFaults()

@@ -27,7 +27,11 @@ final class LogVerifier implements Consumer<Item> {
     private static final Map<Integer, String> NOT_JUDGED = new TreeMap<>(Map.of(
             7, "deadlines exist only in the controller's memory",
             11, "refused requests leave nothing in the log",
-            12, "the log does not record which faults occurred"));
+            12, "the log does not record which faults occurred",
+            14, "the log does not record which voters were connected",
+            15, "the log does not record the application's data",
+            16, "the log does not record the application's data",
+            17, "the log does not record which faults occurred"));
 
     private final Invariants invariants = new Invariants(1);
     /** Snapshots on the same disk that the log passes: index to image. */

@@ -8,6 +8,7 @@ import io.muster.cli.output.OutputFormat;
 import io.muster.testkit.sim.run.Simulate;
 import io.muster.testkit.sim.run.SimulationFailed;
 import io.muster.testkit.sim.run.SimulationSummary;
+import io.muster.testkit.sim.work.DataEvent;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashSet;
@@ -143,6 +144,10 @@ public final class SimulateCommand implements Callable<Integer> {
         JsonObject faults = new JsonObject();
         summary.faults()
                 .forEach((kind, count) -> faults.addProperty(kind.label().replace(' ', '_'), count));
+        JsonObject data = new JsonObject();
+        for (DataEvent event : DataEvent.values()) {
+            data.addProperty(event.label().replace(' ', '_'), summary.data().getOrDefault(event, 0L));
+        }
         JsonObject checks = new JsonObject();
         summary.checks().forEach((number, count) -> checks.addProperty(String.valueOf(number), count));
         JsonArray failures = new JsonArray();
@@ -161,6 +166,7 @@ public final class SimulateCommand implements Callable<Integer> {
         json.add("invariantChecks", checks);
         json.addProperty("faultCount", summary.faultCount());
         json.add("faults", faults);
+        json.add("data", data);
         json.add("failures", failures);
         return json;
     }

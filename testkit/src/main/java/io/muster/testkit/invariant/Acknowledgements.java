@@ -1,8 +1,11 @@
 package io.muster.testkit.invariant;
 
 import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.KeptAnswer;
+import io.muster.metadata.image.MetadataImage;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Invariants 3 and 11: compares the replies to callers with the contents of the log. */
 final class Acknowledgements {
@@ -11,9 +14,24 @@ final class Acknowledgements {
     private final Map<String, Long> standing = new HashMap<>();
 
     private final Map<String, Long> acknowledged = new HashMap<>();
+    /** The image with which the generation began. */
+    private MetadataImage base = MetadataImage.EMPTY;
 
     Acknowledgements(Tally tally) {
         this.tally = tally;
+    }
+
+    /** Only the requests that {@code first} contains are still done. */
+    void beginGeneration(MetadataImage first) {
+        standing.clear();
+        base = first;
+    }
+
+    private @Nullable Long offsetOf(String requestId) {
+        Long offset = standing.get(requestId);
+        return offset != null
+                ? offset
+                : base.request(requestId).map(KeptAnswer::offset).orElse(null);
     }
 
     void accepted(Applied applied) {
@@ -35,7 +53,7 @@ final class Acknowledgements {
         if (offset < 0) {
             return;
         }
-        Long stands = standing.get(requestId);
+        Long stands = offsetOf(requestId);
         if (stands == null || stands != offset) {
             throw tally.broken(
                     3,
@@ -47,7 +65,7 @@ final class Acknowledgements {
 
     void refused(String requestId) {
         tally.checked(11);
-        Long stands = standing.get(requestId);
+        Long stands = offsetOf(requestId);
         if (stands != null) {
             throw tally.broken(11, "request " + requestId + " was refused and stands at offset " + stands);
         }

@@ -4,6 +4,7 @@ import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.placement.BrokerUse;
+import io.muster.controller.placement.Colocation;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Broker;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.Set;
 
-/** Invariants 8 and 12: finds what is missing until an image has converged, given the live brokers. Stateless. */
+/** Invariants 8, 12 and 17: finds what is missing until an image has converged, given the live brokers. Stateless. */
 final class Convergence {
     private Convergence() {}
 
@@ -74,6 +75,32 @@ final class Convergence {
                 boolean handedOver = state.isHandingOver() && live.contains(state.releasing());
                 if (!led && !handedOver && image.mayBeLed(state) && hasCandidate(image, state, live)) {
                     return Optional.of("nobody alive leads " + state);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * A durable partition that has a live leader to copy from, and fewer ready replicas than the live brokers could hold. A co-located
+     * one counts only if its anchor has a leader, because it moves only with that.
+     */
+    static Optional<String> notRepaired(MetadataImage image, Set<Integer> live) {
+        for (Resource resource : image.resources()) {
+            for (int p = 0; resource.stateKind() == StateKind.STATE_DURABLE && p < resource.partitions(); p++) {
+                PartitionState state = image.partitionAt(resource.slotOf(p));
+                PartitionState anchor = Colocation.anchor(image, state);
+                if (!live.contains(state.leader()) || (anchor != null && !live.contains(anchor.leader()))) {
+                    continue;
+                }
+                long ready = Arrays.stream(state.readyBrokers())
+                        .filter(live::contains)
+                        .count();
+                long hosts =
+                        live.stream().filter(id -> mayHost(image, id, state)).count();
+                if (ready < Math.min(hosts, resource.replicationFactor())) {
+                    return Optional.of(state + " has " + ready + " of " + resource.replicationFactor()
+                            + " ready replicas, and " + hosts + " live brokers could hold one");
                 }
             }
         }

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +36,9 @@ public final class Invariants {
     private final ExcerptAgreement excerpts = new ExcerptAgreement(tally);
     private final Acknowledgements acknowledgements = new Acknowledgements(tally);
     private final OwnerInvariants owners = new OwnerInvariants(tally);
+    private Consumer<Applied> observer = applied -> {};
     private @Nullable Applied last;
+    private long batches;
 
     /**
      * @param wholeEvery the number of offsets between two comparisons of the voters' complete images; in between, only
@@ -51,6 +55,18 @@ public final class Invariants {
         log.startFrom(term, snapshot);
     }
 
+    /** The log ends, and a new generation of the quorum begins with {@code first}. Later changes of the old one are lost. */
+    public void beginGeneration(long term, MetadataImage first) {
+        log.startFrom(term, first);
+        agreement.beginGeneration();
+        acknowledgements.beginGeneration(first);
+    }
+
+    /** Sets the receiver of every valid batch of the log. */
+    public void observe(Consumer<Applied> receiver) {
+        observer = receiver;
+    }
+
     /** The next entry of the committed log. */
     public void committed(long term, LogEntry entry) {
         log.committed(term, entry);
@@ -58,9 +74,11 @@ public final class Invariants {
 
     private void accepted(Applied applied) {
         last = applied;
+        batches++;
         agreement.accepted(applied);
         acknowledgements.accepted(applied);
         owners.accepted(applied);
+        observer.accept(applied);
     }
 
     /** The image after all entries committed so far, from this class's own replay. */
@@ -71,6 +89,11 @@ public final class Invariants {
     /** The offset of the current batch, or of the last one. */
     public long judgedOffset() {
         return log.judgedOffset();
+    }
+
+    /** Number of valid batches, in all generations. */
+    public long batches() {
+        return batches;
     }
 
     /** Number of ignored batches in the log. */
@@ -193,11 +216,22 @@ public final class Invariants {
         return Convergence.notLed(image(), live);
     }
 
+    /** Invariant 17: a durable partition with fewer ready replicas than {@code live} could hold; empty if there is none. */
+    public Optional<String> notRepaired(Set<Integer> live) {
+        tally.checked(17);
+        return Convergence.notRepaired(image(), live);
+    }
+
     /** Records the result of an invariant that only the caller can check. */
     public void judge(int number, boolean holds, String otherwise) {
+        judge(number, holds, () -> otherwise);
+    }
+
+    /** As {@link #judge(int, boolean, String)}, for frequent checks. */
+    public void judge(int number, boolean holds, Supplier<String> otherwise) {
         tally.checked(number);
         if (!holds) {
-            throw tally.broken(number, otherwise);
+            throw tally.broken(number, otherwise.get());
         }
     }
 

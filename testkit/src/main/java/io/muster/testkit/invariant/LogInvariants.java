@@ -47,14 +47,15 @@ final class LogInvariants {
     void startFrom(long term, MetadataImage snapshot) {
         image = snapshot;
         lastTerm = term;
+        incarnations.clear();
         for (Broker broker : snapshot.brokers()) {
-            brokerEpochs.put(broker.id(), broker.epoch());
+            brokerEpochs.merge(broker.id(), broker.epoch(), Math::max);
             incarnations.put(broker.incarnation(), broker.id());
         }
         for (Resource resource : snapshot.resources()) {
             for (int p = 0; p < resource.partitions(); p++) {
                 PartitionState state = snapshot.partitionAt(resource.slotOf(p));
-                leaderEpochs.put(name(state), state.leaderEpoch());
+                leaderEpochs.merge(name(state), state.leaderEpoch(), Math::max);
             }
         }
     }

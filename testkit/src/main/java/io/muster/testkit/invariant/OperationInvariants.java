@@ -3,6 +3,7 @@ package io.muster.testkit.invariant;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.BrokerUse;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
@@ -10,6 +11,7 @@ import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Broker;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -69,7 +71,7 @@ final class OperationInvariants {
         }
     }
 
-    /** A dead broker keeps only durable state that may be nowhere else, and what no living broker could hold. */
+    /** A dead broker keeps only durable state that cannot be copied from anywhere, and what no living broker could hold. */
     private void checkReplaced(int id, Applied applied) {
         MetadataImage image = applied.before();
         if (!image.broker(id).map(Broker::isFenced).orElse(false)) {
@@ -79,7 +81,11 @@ final class OperationInvariants {
         while (slots.hasNext()) {
             PartitionState state = image.partitionAt(slots.nextInt());
             boolean waits = state.resource().stateKind() == StateKind.STATE_DURABLE
-                    && Arrays.stream(state.readyBrokers()).allMatch(ready -> ready == id);
+                    && (Generation.isUnconfirmed(state, applied.offset())
+                            || Arrays.stream(state.readyBrokers())
+                                    .noneMatch(ready -> image.broker(ready)
+                                            .filter(holder -> !holder.isFenced() && !holder.isFencing())
+                                            .isPresent()));
             for (Broker broker : image.brokers()) {
                 if (!waits
                         && broker.isUnfenced()
@@ -111,6 +117,10 @@ final class OperationInvariants {
         PartitionState after = change.after();
         if (before == null || after == null) {
             return;
+        }
+        if (applied.batch().getCause().getKind() == CauseKind.OPERATOR
+                && Generation.isUnconfirmed(before, applied.offset())) {
+            return; // after a restore, an operator may name any broker as the one with the data
         }
         tally.checked(13);
         for (int id : after.replicas()) {

@@ -56,6 +56,11 @@ final class ReplicaAgreement {
         next = applied.offset() + 1;
     }
 
+    void beginGeneration() {
+        first = -1;
+        next = 0;
+    }
+
     void leads(int voter, long epoch) {
         tally.checked(1);
         Integer other = actors.putIfAbsent(epoch, voter);

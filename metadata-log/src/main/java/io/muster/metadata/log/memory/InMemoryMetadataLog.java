@@ -90,6 +90,7 @@ public final class InMemoryMetadataLog implements MetadataLog {
     @Override
     public void readHistory(HistoryReader reader) {
         HistoryReplay replay = new HistoryReplay(reader, image().nextOffset());
+        replay.from(quorum.first());
         for (Slot slot : List.copyOf(quorum.committed().subList(0, applied))) {
             if (!replay.next(slot.term(), slot.entry())) {
                 return;

@@ -47,9 +47,9 @@ public final class InMemoryQuorum {
         private List<SnapshotChunk> chunks = List.of();
         private int applied;
 
-        private MetadataImage load() {
+        private MetadataImage load(MetadataImage first) {
             if (header == null) {
-                return MetadataImage.EMPTY;
+                return first;
             }
             ImageLoader loader = new ImageLoader(header);
             chunks.forEach(loader::add);
@@ -64,6 +64,9 @@ public final class InMemoryQuorum {
     private final List<Slot> tail = new ArrayList<>();
     private final List<Slot> held = new ArrayList<>();
     private Tampering tampering = new Tampering() {};
+    /** What an empty disk starts from. */
+    private MetadataImage first = MetadataImage.EMPTY;
+
     private int holding = -1;
     private long term;
     private int leader = -1;
@@ -119,7 +122,7 @@ public final class InMemoryQuorum {
             throw new IllegalStateException("voter " + voter + " runs already");
         }
         Disk disk = disk(voter);
-        InMemoryMetadataLog log = new InMemoryMetadataLog(this, voter, disk.load(), disk.applied);
+        InMemoryMetadataLog log = new InMemoryMetadataLog(this, voter, disk.load(first), disk.applied);
         processes.put(voter, log);
         return log;
     }
@@ -139,6 +142,16 @@ public final class InMemoryQuorum {
         }
         disk(voter);
         disks.put(voter, new Disk());
+    }
+
+    /** Replaces the log of all voters, which must be stopped, by an empty one that follows {@code image}, as a restore does. */
+    public void beginWith(MetadataImage image) {
+        List.copyOf(disks.keySet()).forEach(this::wipe);
+        first = image;
+        committed.clear();
+        tail.clear();
+        held.clear();
+        committedAtElection = 0;
     }
 
     void closed(InMemoryMetadataLog log) {
@@ -378,11 +391,15 @@ public final class InMemoryQuorum {
         target.header = source.header;
         target.chunks = source.chunks;
         target.applied = source.applied;
-        log.replace(source.load(), source.applied);
+        log.replace(source.load(first), source.applied);
         return true;
     }
 
     // ---- calls from the processes
+
+    MetadataImage first() {
+        return first;
+    }
 
     QuorumDriver driver() {
         return driver;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Damages the disks of voters, but never of more than a minority, because Raft does not tolerate more. Not thread-safe.
+ * Damages disks, but never those of more than a minority of the voters, because Raft does not tolerate more. Not thread-safe.
  */
 final class DiskFaults {
     private static final long MS = 1_000_000;
@@ -44,6 +44,19 @@ final class DiskFaults {
         }
         round.within(5000, () -> cluster.start(id));
         return wiped;
+    }
+
+    /** Kills a broker, which restarts without its data. */
+    boolean loseData() {
+        int id = victims.anyNode();
+        boolean lost = !cluster.isRehearsal()
+                && cluster.shape().isBroker(id)
+                && (!cluster.shape().isVoter(id) || mayDamage(id));
+        if (lost) {
+            cluster.replaceDisk(id);
+            round.within(10_000, () -> cluster.start(id));
+        }
+        return lost;
     }
 
     /** The controller removes a voter, which comes back with an empty directory. */

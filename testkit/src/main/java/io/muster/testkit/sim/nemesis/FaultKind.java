@@ -74,7 +74,17 @@ public enum FaultKind {
     /** A call into the application throws. */
     CALLBACK_THROWS,
     /** A call into the application takes very long. */
-    CALLBACK_HANGS;
+    CALLBACK_HANGS,
+    /** Every {@code prepare} of a broker throws for a while, often just after a restart. */
+    PREPARE_FAILS,
+    /** No {@code prepare} of a broker returns until all faults end. */
+    ENDLESS_PREPARE,
+    /** A broker restarts with an empty disk: its data is lost, and its directory has a new id. */
+    LOST_DATA_DISK,
+    /** All voters are lost, and the cluster is restored from an earlier backup. */
+    RESTORE,
+    /** The majority of the voters is lost, and the quorum is recovered from one that was behind. */
+    RECOVERY;
 
     /** The name for people: "one way cut". */
     public String label() {

@@ -31,6 +31,7 @@ public final class Nemesis {
     private final AddressFaults addresses;
     private final QuorumFaults quorum;
     private final DiskFaults disks;
+    private final GenerationFaults generations;
     private final Map<FaultKind, Long> struck = new EnumMap<>(FaultKind.class);
 
     /** @param everyMs mean pause between faults */
@@ -46,11 +47,13 @@ public final class Nemesis {
         this.addresses = new AddressFaults(cluster, random, victims, round);
         this.quorum = new QuorumFaults(cluster, random, victims, round);
         this.disks = new DiskFaults(cluster, random, victims, round);
+        this.generations = new GenerationFaults(cluster, random, victims, round);
     }
 
     public void start() {
         cluster.calls().throwing(true);
         round.next();
+        generations.scheduleBackup();
         strikeNowAndThen();
     }
 
@@ -99,6 +102,11 @@ public final class Nemesis {
             case UNHEALTHY -> gray.unhealthy();
             case GRACEFUL_STOP -> restarts.gracefulStop();
             case CALLBACK_HANGS -> gray.hangCallbacks();
+            case PREPARE_FAILS -> gray.failPrepare();
+            case ENDLESS_PREPARE -> gray.blockPrepare();
+            case LOST_DATA_DISK -> disks.loseData();
+            case RESTORE -> generations.restore();
+            case RECOVERY -> generations.recover();
             case LOST_TAIL, CALLBACK_THROWS -> false;
         };
     }
@@ -112,16 +120,20 @@ public final class Nemesis {
     public Map<FaultKind, Long> faults() {
         Map<FaultKind, Long> all = new EnumMap<>(struck);
         all.merge(FaultKind.LOST_TAIL, cluster.quorum().lostTails(), Long::sum);
+        all.merge(FaultKind.SNAPSHOT_INSTALL, cluster.quorum().snapshotInstalls(), Long::sum);
         all.merge(FaultKind.CALLBACK_THROWS, cluster.calls().thrown(), Long::sum);
         all.merge(FaultKind.CALLBACK_HANGS, cluster.calls().hung(), Long::sum);
         all.values().removeIf(n -> n == 0);
         return all;
     }
 
-    /** Ends all faults: repairs every link, process and node. */
+    /** Ends all faults: repairs every link, process and node. If the quorum is being restored, time passes until that is done. */
     public void heal() {
         round.next();
-        cluster.calls().throwing(false);
+        while (cluster.isQuorumLost()) {
+            cluster.runFor(100 * MS);
+        }
+        cluster.calls().heal();
         cluster.world().network().healAll();
         cluster.world().addresses().healAll();
         cluster.stopCopies();

@@ -39,6 +39,8 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     /** The longest time that a stopping broker waits before it exits anyway. */
     private static final long LONGEST_STOP_NS = 12_000 * MS;
 
+    private static final int OVERDUE_TICKS_MAX = 1000;
+
     private final Shared shared;
     private final SimWorld world;
     private final Invariants invariants;
@@ -49,6 +51,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private final NodeClock clock;
     private final SuspendAwareClock agentClock;
     private final SplittableRandom random;
+    private final int brokerId;
     private final long leaseNs;
     private final AgentCore core;
     private final SimFeed feed;
@@ -61,6 +64,8 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private List<UnfinishedLead> untold;
 
     private boolean leaving;
+    /** How often in a row the next tick was due at once. */
+    private int overdueTicks;
     /** How late this broker applies what its feed delivers. */
     private long lateNs;
     /** When the last step of the feed is applied. */
@@ -84,6 +89,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         SimMachine machine = host.machine();
         this.clock = machine.clock();
         this.random = random;
+        this.brokerId = settings.nodeId();
         this.untold = settings.diedLeading();
         this.leaseNs = settings.leaseMs() * MS;
         this.agentClock = new SuspendAwareClock(
@@ -133,7 +139,10 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
             host.left(core.because());
             return;
         }
-        tick.in(Math.max(clock.delayUntil(toNanoTime(core.nextTickNs())), 1000));
+        long delayNs = clock.delayUntil(toNanoTime(core.nextTickNs()));
+        overdueTicks = delayNs > 0 ? 0 : overdueTicks + 1;
+        // With a planted bug the agent may ask for a tick for ever, and simulated time would barely advance.
+        tick.in(Math.max(delayNs, overdueTicks > OVERDUE_TICKS_MAX ? 20 * MS : 1000));
     }
 
     private long toNanoTime(long atNs) {
@@ -242,6 +251,11 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         @Override
         public SimProcess process() {
             return process;
+        }
+
+        @Override
+        public int brokerId() {
+            return brokerId;
         }
 
         @Override

@@ -5,11 +5,14 @@ import io.muster.agent.core.UnfinishedLead;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.decide.cluster.VoterPlan;
+import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.quorum.admission.Verdict;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.quorum.SimQuorum;
 import io.muster.testkit.sim.work.CallFaults;
 import io.muster.testkit.sim.work.SimApplication;
+import io.muster.testkit.sim.work.SimData;
 import io.muster.testkit.sim.work.SimStore;
 import io.muster.testkit.sim.work.SimView;
 import io.muster.testkit.sim.work.SimWork;
@@ -19,6 +22,7 @@ import io.muster.testkit.sim.world.EventQueue;
 import io.muster.testkit.sim.world.SimMachine;
 import io.muster.testkit.sim.world.SimProcess;
 import io.muster.testkit.sim.world.SimWorld;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -44,6 +48,8 @@ public final class SimCluster {
     private final SimQuorum quorum;
     private final SimWork work;
     private final SimView view;
+    /** The voters are stopped for a restore or a recovery, and none may start. */
+    private boolean quorumLost;
 
     public SimCluster(ClusterShape shape, PlantedBugs bugs) {
         this(shape, bugs, null, null);
@@ -69,7 +75,10 @@ public final class SimCluster {
                 application,
                 new SimStore(world, checks.invariants(), bugs),
                 new CallFaults(),
-                () -> checks.invariants().image());
+                new SimData(world, checks.invariants()),
+                checks.invariants(),
+                bugs);
+        checks.invariants().observe(work.data()::accepted);
         this.view = new ClusterView(world.queue(), checks.invariants(), nodes);
         for (int id = 1; id <= shape.nodes(); id++) {
             long drift = shape.driftPpm() == 0 ? 0 : random.nextLong(-shape.driftPpm(), shape.driftPpm() + 1);
@@ -91,6 +100,7 @@ public final class SimCluster {
         }
         checks.every(8, checks.invariants()::checkOwners);
         checks.every(32, this::checkDeadlines);
+        world.queue().after(0, new ElectionWatch(this)::check);
         checks.every(4096, checks.invariants()::checkAll);
         nodes.all().forEach(n -> world.queue().after(random.nextLong(500 * MS), () -> start(n.id())));
     }
@@ -142,6 +152,16 @@ public final class SimCluster {
     /** The faults of calls into the application. */
     public CallFaults calls() {
         return work.faults();
+    }
+
+    /** The data of durable partitions. */
+    public SimData data() {
+        return work.data();
+    }
+
+    /** True if the brokers run a user's workload, whose data the simulator cannot destroy. */
+    public boolean isRehearsal() {
+        return work.application() != null;
     }
 
     /** The cluster as seen by the checks of an application. */
@@ -197,7 +217,7 @@ public final class SimCluster {
     public void start(int id) {
         SimNode node = node(id);
         SimMachine machine = node.machine();
-        if (node.runs() || node.isCopy()) {
+        if (node.runs() || node.isCopy() || (quorumLost && shape.isVoter(id))) {
             return;
         }
         if (machine.disk().state() == DiskState.CUT) {
@@ -275,6 +295,43 @@ public final class SimCluster {
                 kill(copy.brokerId);
             }
         }
+    }
+
+    /** Kills a broker and replaces its disk: its data is lost, and its directory has a new id. */
+    public void replaceDisk(int id) {
+        nodes().stream().filter(node -> node.brokerId == id).forEach(node -> kill(node.id()));
+        trace(() -> "the disk of node " + id + " is replaced");
+        node(id).leadsUnderWay.clear();
+        data().replaceDisk(id);
+        if (shape.isVoter(id)) {
+            quorum.blankDisk(id);
+        }
+    }
+
+    /** Kills all voters. None starts until {@link #beginGeneration}. */
+    public void loseQuorum() {
+        quorumLost = true;
+        voterIds().forEach(this::kill);
+    }
+
+    public boolean isQuorumLost() {
+        return quorumLost;
+    }
+
+    /**
+     * Starts the voters with a new generation of the log, as after a restore or a recovery. All leases must have expired.
+     *
+     * @param left the image in the backup, or on the surviving disk
+     */
+    public void beginGeneration(MetadataImage left) {
+        long generation = Generation.after(Generation.of(invariants().image().nextOffset()), Instant.EPOCH, random);
+        trace(() -> "generation " + generation + " begins from offset " + left.nextOffset());
+        MetadataImage first = Generation.begin(generation, left, settings.clusterId());
+        quorum.beginGeneration(first);
+        invariants().beginGeneration(quorum.memory().term(), first);
+        data().beginGeneration(first);
+        quorumLost = false;
+        voterIds().forEach(this::start);
     }
 
     /** Gives a voter another configuration than the others from its next start; null for the same one. */

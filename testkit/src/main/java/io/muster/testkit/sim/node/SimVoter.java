@@ -115,7 +115,8 @@ public final class SimVoter implements LogListener {
         return log.leadingTerm() != 0;
     }
 
-    MetadataImage image() {
+    /** The image of what this voter has applied. */
+    public MetadataImage image() {
         return log.image();
     }
 
@@ -168,6 +169,10 @@ public final class SimVoter implements LogListener {
         if (!on) {
             wakeLoop();
         }
+    }
+
+    boolean isStalled() {
+        return stalled;
     }
 
     // ---- liveness

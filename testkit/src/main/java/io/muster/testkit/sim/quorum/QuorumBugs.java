@@ -17,6 +17,11 @@ public interface QuorumBugs {
         return false;
     }
 
+    /** A voter that starts takes part only when all other voters answer. */
+    default boolean waitsForAllVoters() {
+        return false;
+    }
+
     /** The controller believes that every voter answers when it removes one. */
     default boolean trustsSilentVoters() {
         return false;

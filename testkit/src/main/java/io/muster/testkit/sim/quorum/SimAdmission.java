@@ -60,6 +60,9 @@ public final class SimAdmission {
                     Optional.ofNullable(known(witness).get(node.id()))));
         }
         boolean moved = node.disk().state() == DiskState.OLD && !bugs.numbersStartsByTheClock();
+        if (bugs.waitsForAllVoters() && answers.size() < members.size() - 1) {
+            return new Verdict.Wait("planted");
+        }
         return ReturnGuard.judge(own, moved, "place", members.voters(), answers);
     }
 

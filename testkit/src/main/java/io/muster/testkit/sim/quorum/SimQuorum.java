@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.quorum;
 
 import io.muster.log.v1.Batch;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.memory.InMemoryMetadataLog;
 import io.muster.metadata.log.memory.InMemoryQuorum;
@@ -14,6 +15,7 @@ import io.muster.testkit.sim.world.EventQueue;
 import io.muster.testkit.sim.world.SimDisk;
 import io.muster.testkit.sim.world.SimNetwork;
 import io.muster.testkit.sim.world.SimWorld;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -56,6 +58,7 @@ public final class SimQuorum implements QuorumDriver {
     private int hungDisk = -1;
     private final DiskWatch diskWatch;
     private long lostTails;
+    private long snapshotInstalls;
 
     /**
      * @param ids the nodes that may vote; all do at first
@@ -112,6 +115,11 @@ public final class SimQuorum implements QuorumDriver {
     /** Elections that lost some of the uncommitted tail. */
     public long lostTails() {
         return lostTails;
+    }
+
+    /** Snapshots that voters got because the entries that they lacked were purged. */
+    public long snapshotInstalls() {
+        return snapshotInstalls;
     }
 
     /** From now on, {@code voter} applies the log late; -1 for none. */
@@ -188,6 +196,41 @@ public final class SimQuorum implements QuorumDriver {
         quorum.wipe(voter);
         admission.forget(voter);
         disk(voter).blank();
+    }
+
+    /** All voters, which must be stopped, get the log of a new generation that begins with {@code first}. */
+    public void beginGeneration(MetadataImage first) {
+        quorum.beginWith(first);
+        read = 0;
+        for (int id : ids) {
+            admission.forget(id);
+            disk(id).beginGeneration();
+        }
+    }
+
+    /**
+     * A majority of running voters with intact, fast disks that all reach each other; empty if none is found. They need not
+     * have been admitted yet.
+     */
+    public List<Integer> healthyMajority() {
+        if (slowDisk >= 0 || hungDisk >= 0) {
+            return List.of();
+        }
+        List<Integer> healthy = ids.stream()
+                .filter(id -> members.has(id) && world.machine(id).isAwake() && disk(id).state() == DiskState.WHOLE)
+                .toList();
+        for (int first : healthy) {
+            List<Integer> connected = new ArrayList<>(List.of(first));
+            for (int id : healthy) {
+                if (id != first && connected.stream().allMatch(other -> network.connected(id, other))) {
+                    connected.add(id);
+                }
+            }
+            if (2 * connected.size() > members.size()) {
+                return connected;
+            }
+        }
+        return List.of();
     }
 
     private SimDisk disk(int id) {
@@ -345,7 +388,7 @@ public final class SimQuorum implements QuorumDriver {
         if (quorum.committed().size() - log.applied() > PURGED_AFTER
                 && quorum.process(leader).isPresent()) {
             quorum.takeSnapshot(leader);
-            quorum.installSnapshot(leader, log.voter());
+            snapshotInstalls += quorum.installSnapshot(leader, log.voter()) ? 1 : 0;
         }
         deliver(log, 200);
     }

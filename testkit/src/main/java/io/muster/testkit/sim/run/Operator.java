@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.run;
 
 import io.muster.controller.decide.balance.PauseBalance;
+import io.muster.controller.decide.cluster.LiftHold;
 import io.muster.controller.decide.cluster.SetSettings;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.decide.handover.MoveLeader;
@@ -10,6 +11,7 @@ import io.muster.controller.decide.operation.ChangeOperation;
 import io.muster.controller.decide.operation.SetCordon;
 import io.muster.controller.decide.operation.SetTraits;
 import io.muster.controller.decide.operation.StartOperation;
+import io.muster.controller.decide.suspicion.ReleasePartition;
 import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
@@ -23,11 +25,13 @@ import io.muster.rpc.v1.ChangeOperationRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.ElectLeaderRequest;
+import io.muster.rpc.v1.LiftFencingHoldRequest;
 import io.muster.rpc.v1.MovePartitionRequest;
 import io.muster.rpc.v1.OperationAction;
 import io.muster.rpc.v1.OperationReply;
 import io.muster.rpc.v1.PauseBalanceRequest;
 import io.muster.rpc.v1.ReassignPartitionRequest;
+import io.muster.rpc.v1.ReleasePartitionRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import io.muster.rpc.v1.SetBrokerTraitsRequest;
@@ -37,7 +41,6 @@ import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.node.SimCluster;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.PrimitiveIterator;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
@@ -48,14 +51,19 @@ import java.util.TreeSet;
 final class Operator {
     private static final long MS = 1_000_000;
     private static final long USUAL_PAUSE_MS = 3000;
+    private static final int LIFT_MS = 20_000;
+    private static final int REVERT_ROUNDS = 8;
+    private static final long REVERT_EVERY_NS = 5000 * MS;
 
     private final SimCluster cluster;
     private final SplittableRandom random;
     private final long everyMs;
     private final boolean mayCreate;
     private boolean active;
+    private long revertsUntilNs;
     private final OperatorRequests requests;
     private final ResourceOrders resources;
+    private final Runbook runbook;
 
     /**
      * All brokers that the operator has ever fenced. If the reply to a fence was lost, it may be repeated in the next
@@ -78,9 +86,11 @@ final class Operator {
         this.random = random;
         this.requests = new OperatorRequests(cluster, random, () -> active);
         this.resources = new ResourceOrders(cluster, random, requests);
+        this.runbook = new Runbook(cluster, random, requests);
     }
 
     void start() {
+        runbook.start();
         if (!active) {
             active = true;
             next();
@@ -95,9 +105,15 @@ final class Operator {
             unfence(id);
             cluster.queue().after(5000 * MS, () -> unfence(id));
         }
-        for (int round = 0; round < 8; round++) {
-            cluster.queue().after(round * 5000 * MS, this::endPlans);
+        for (int round = 0; round < REVERT_ROUNDS; round++) {
+            cluster.queue().after(round * REVERT_EVERY_NS, this::endPlans);
         }
+        revertsUntilNs = cluster.queue().nowNs() + REVERT_ROUNDS * REVERT_EVERY_NS;
+    }
+
+    /** True while {@link #stop} still reverts changes. */
+    boolean isReverting() {
+        return cluster.queue().nowNs() < revertsUntilNs;
     }
 
     /**
@@ -117,11 +133,31 @@ final class Operator {
             }
         });
         resources.resumeAll(image);
-        for (SettingRecord setting : image.settings().all()) {
+        resetSettings();
+    }
+
+    /** Returns to the settings of the config files. */
+    void resetSettings() {
+        for (SettingRecord setting : cluster.invariants().image().settings().all()) {
             set(
                     SettingChange.newBuilder().setKey(setting.getKey()),
                     requests.options().setDryRun(false));
         }
+    }
+
+    /** Has the replicas of lost brokers replaced soon, however many are lost, and only {@code moves} at a time. */
+    void replaceSoon(int moves) {
+        liftHold(LIFT_MS);
+        set(
+                SettingChange.newBuilder().setKey("replacement.delay.ms").setValue("1000"),
+                requests.options().setDryRun(false));
+        set(
+                SettingChange.newBuilder().setKey("moves.in.flight.max").setValue(Integer.toString(moves)),
+                requests.options().setDryRun(false));
+    }
+
+    Runbook runbook() {
+        return runbook;
     }
 
     ResourceOrders resources() {
@@ -143,7 +179,10 @@ final class Operator {
 
     private void act() {
         MetadataImage image = cluster.invariants().image();
-        switch (mayCreate ? random.nextInt(19) : 4 + random.nextInt(15)) {
+        if (!mayCreate && runbook.pending().isPresent()) {
+            return; // a careless request during a restore would lose a user's data
+        }
+        switch (mayCreate ? random.nextInt(25) : 4 + random.nextInt(15)) {
             case 0, 1 -> resources.create(image);
             case 2 -> resources.delete(image);
             case 3 -> resources.grow(image);
@@ -159,7 +198,12 @@ final class Operator {
             case 15 -> resources.alter(image);
             case 16 -> elect(image);
             case 17 -> changeTiming();
-            default -> resources.mistake();
+            case 18 -> resources.mistake();
+            case 19 -> resources.recreate(image);
+            case 20, 21 -> electCarelessly(image);
+            case 22 -> remove(image);
+            case 23 -> liftHold(random.nextInt(LIFT_MS));
+            default -> release(image);
         }
     }
 
@@ -184,21 +228,89 @@ final class Operator {
 
     /** Of a partition that nobody leads, if there is any, so that data is given up now and then. */
     private void elect(MetadataImage image) {
-        PrimitiveIterator.OfInt leaderless = image.sets().leaderless();
+        if (image.resourceCount() > 0) {
+            PartitionState state = anyLeaderless(image);
+            elect(
+                    state,
+                    ElectLeaderRequest.newBuilder()
+                            .setPartition(state.partition())
+                            .setUnclean(random.nextBoolean()));
+        }
+    }
+
+    /** An unclean election of one partition or of all, without a look at the disks. */
+    private void electCarelessly(MetadataImage image) {
         if (image.resourceCount() == 0) {
             return;
         }
-        Resource resource = resources.any(image);
-        PartitionState state = leaderless.hasNext()
-                ? image.partitionAt(leaderless.nextInt())
-                : image.partitionAt(resource.slotOf(random.nextInt(resource.partitions())));
-        ElectLeaderRequest request = ElectLeaderRequest.newBuilder()
-                .setResource(state.resource().name())
-                .setPartition(state.partition())
-                .setUnclean(random.nextBoolean())
+        PartitionState state = anyLeaderless(image);
+        boolean all = random.nextInt(3) == 0;
+        ElectLeaderRequest.Builder election = ElectLeaderRequest.newBuilder()
+                .setUnclean(true)
+                .setAllPartitions(all)
+                .setPartition(all ? -1 : state.partition());
+        switch (random.nextInt(3)) {
+            case 0 -> election.setTo(anyBroker(image));
+            case 1 -> election.setTo(state.replica(random.nextInt(state.replicaCount())));
+            default -> {}
+        }
+        elect(state, election);
+    }
+
+    private void elect(PartitionState state, ElectLeaderRequest.Builder election) {
+        ElectLeaderRequest request = election.setResource(state.resource().name())
                 .setOptions(requests.options())
                 .build();
         requests.ask(new ElectLeader(request), request.getOptions(), ChangeReply.class, ChangeReply::getOffset);
+    }
+
+    /** Any partition if all are led. Not for an image without resources. */
+    private PartitionState anyLeaderless(MetadataImage image) {
+        List<Integer> slots = new ArrayList<>();
+        image.sets().leaderless().forEachRemaining((int slot) -> slots.add(slot));
+        Resource resource = resources.any(image);
+        return image.partitionAt(
+                slots.isEmpty()
+                        ? resource.slotOf(random.nextInt(resource.partitions()))
+                        : slots.get(random.nextInt(slots.size())));
+    }
+
+    private void release(MetadataImage image) {
+        if (image.resourceCount() > 0) {
+            PartitionState state = anyLeaderless(image);
+            ReleasePartitionRequest request = ReleasePartitionRequest.newBuilder()
+                    .setResource(state.resource().name())
+                    .setPartition(state.partition())
+                    .setOptions(requests.options())
+                    .build();
+            requests.ask(
+                    new ReleasePartition(request), request.getOptions(), ChangeReply.class, ChangeReply::getOffset);
+        }
+    }
+
+    private void liftHold(int forMs) {
+        LiftFencingHoldRequest request = LiftFencingHoldRequest.newBuilder()
+                .setDurationMs(forMs)
+                .setOptions(requests.options().setDryRun(false))
+                .build();
+        requests.ask(new LiftHold(request), request.getOptions(), ChangeReply.class, ChangeReply::getOffset);
+    }
+
+    /** Decommissions a broker, or removes a dead one, often with its data. The {@link Runbook} brings the machine back. */
+    private void remove(MetadataImage image) {
+        int id = anyDeadBroker(image);
+        if (cluster.shape().isVoter(id)) {
+            return;
+        }
+        boolean dead = image.broker(id).filter(Broker::isFenced).isPresent();
+        StartOperationRequest request = StartOperationRequest.newBuilder()
+                .setKind(dead ? OperationKind.REMOVE : OperationKind.DECOMMISSION)
+                .addBrokers(id)
+                .setAcceptsLoss(dead && random.nextInt(3) > 0)
+                .setOptions(requests.options())
+                .build();
+        requests.ask(
+                new StartOperation(request), request.getOptions(), OperationReply.class, OperationReply::getOffset);
     }
 
     private void fence() {
@@ -248,7 +360,7 @@ final class Operator {
         return anyBroker(image);
     }
 
-    /** Not those that remove brokers: their processes could not come back. */
+    /** An operation that keeps the broker in the cluster. */
     private void operate(MetadataImage image) {
         OperationKind[] kinds = {
             OperationKind.DRAIN,

@@ -27,6 +27,7 @@ import java.util.function.ToLongFunction;
 /** Sends the requests of a simulated operator, and repeats those that nobody answers. Not thread-safe. */
 final class OperatorRequests {
     private static final long MS = 1_000_000;
+    private static final int RETRIES_MAX = 40;
 
     private final SimCluster cluster;
     private final SplittableRandom random;
@@ -64,10 +65,16 @@ final class OperatorRequests {
         attempt(new AdminChange<>(command, options, type), options, offset, 0);
     }
 
+    /** Without retries, for a caller that inspects the cluster again before it repeats a request. */
+    <R extends Message> void askOnce(
+            AdminCommand<R> command, ChangeOptions options, Class<R> type, ToLongFunction<R> offset) {
+        attempt(new AdminChange<>(command, options, type), options, offset, RETRIES_MAX);
+    }
+
     private <R extends Message> void attempt(
             AdminChange<R> change, ChangeOptions options, ToLongFunction<R> offset, int tries) {
         cluster.trace(() -> "operator asks " + change.name() + " " + options.getRequestId()
-                + (options.getDryRun() ? ", dry run" : "") + (tries > 0 ? ", again" : ""));
+                + (options.getDryRun() ? ", dry run" : "") + (tries > 0 && tries < RETRIES_MAX ? ", again" : ""));
         SimVoter controller = cluster.controller();
         if (controller == null) {
             again(change, options, offset, tries);
@@ -94,6 +101,7 @@ final class OperatorRequests {
                             cluster.invariants().acknowledged(options.getRequestId(), offset.applyAsLong(reply));
                         }
                     } else if (isRefusal(error)) {
+                        cluster.trace(() -> "request " + options.getRequestId() + " is refused: " + error.getMessage());
                         if (tries == 0) {
                             cluster.invariants().refused(options.getRequestId());
                         }
@@ -125,7 +133,7 @@ final class OperatorRequests {
 
     private <R extends Message> void again(
             AdminChange<R> change, ChangeOptions options, ToLongFunction<R> offset, int tries) {
-        if (tries < 40 && (isActive.getAsBoolean() || !isToBeUndone(change.change()))) {
+        if (tries < RETRIES_MAX && (isActive.getAsBoolean() || !isToBeUndone(change.change()))) {
             cluster.queue()
                     .after(300 * MS + random.nextLong(1000 * MS), () -> attempt(change, options, offset, tries + 1));
         }

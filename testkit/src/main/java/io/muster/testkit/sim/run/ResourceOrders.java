@@ -101,12 +101,25 @@ final class ResourceOrders {
 
     void delete(MetadataImage image) {
         if (image.resourceCount() > 2) {
-            DeleteResourceRequest request = DeleteResourceRequest.newBuilder()
-                    .setName(any(image).name())
-                    .setOptions(requests.options())
-                    .build();
-            requests.ask(new DeleteResource(request), request.getOptions(), ChangeReply.class, ChangeReply::getOffset);
+            delete(any(image));
         }
+    }
+
+    /** Deletes a resource, and at once creates one with the same name. */
+    void recreate(MetadataImage image) {
+        if (image.resourceCount() > 0) {
+            Resource old = any(image);
+            delete(old);
+            create(old.name(), old.partitions(), old.replicationFactor(), old.stateKind(), old.ownership(), false);
+        }
+    }
+
+    private void delete(Resource resource) {
+        DeleteResourceRequest request = DeleteResourceRequest.newBuilder()
+                .setName(resource.name())
+                .setOptions(requests.options())
+                .build();
+        requests.ask(new DeleteResource(request), request.getOptions(), ChangeReply.class, ChangeReply::getOffset);
     }
 
     /** Up to the size of new ones: the pieces of decisions are small here, and a large resource would take many. */
@@ -149,9 +162,10 @@ final class ResourceOrders {
         }
     }
 
+    /** Except those that the {@link Runbook} resumes. */
     void resumeAll(MetadataImage image) {
         for (Resource resource : image.resources()) {
-            if (resource.isPaused()) {
+            if (resource.isPaused() && !Runbook.awaitsConfirmation(image, resource)) {
                 ask(
                         AlterResourceRequest.newBuilder()
                                 .setName(resource.name())
@@ -187,7 +201,10 @@ final class ResourceOrders {
                     case 2 -> good.toBuilder().setName("").build();
                     case 3 -> good.toBuilder().setPartitions(1_000_000_000).build();
                     case 4 ->
-                        requests.usedId().isEmpty()
+                        cluster.invariants()
+                                        .image()
+                                        .request(requests.usedId())
+                                        .isEmpty() // none yet, or lost in a restore
                                 ? good.toBuilder().setReplicas(0).build()
                                 : good.toBuilder()
                                         .setOptions(

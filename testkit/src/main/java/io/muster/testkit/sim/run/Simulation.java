@@ -1,6 +1,8 @@
 package io.muster.testkit.sim.run;
 
 import io.muster.config.BrokerKeys;
+import io.muster.log.v1.OwnershipMode;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.nemesis.Nemesis;
@@ -11,7 +13,9 @@ import io.muster.testkit.sim.node.SimNode;
 import io.muster.testkit.sim.work.SimApplication;
 import io.muster.testkit.sim.world.DiskState;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -28,6 +32,8 @@ public final class Simulation {
     private static final long CONVERGE_SECONDS = 60;
     /** How long nothing may be written in a converged cluster without faults (invariant 9). */
     private static final long QUIET_SECONDS = 15;
+    /** Covers the longest pause before a failed {@code prepare} is repeated (invariant 17). */
+    private static final long REPAIR_SECONDS = 90;
 
     /** Where pieces hold a few partitions, a decision may wait after six of them until brokers say how far they are. */
     private static final long SMALL_PIECE_MS = 40;
@@ -89,10 +95,11 @@ public final class Simulation {
                 cluster.queue().nowNs(),
                 cluster.queue().done(),
                 cluster.queue().hash(),
-                cluster.invariants().image().nextOffset(),
+                cluster.invariants().batches(),
                 operator.answered(),
                 cluster.invariants().checks(),
-                nemesis.faults());
+                nemesis.faults(),
+                cluster.data().events());
     }
 
     private long seed() {
@@ -108,6 +115,9 @@ public final class Simulation {
         }
         operator.resources().create("base", 8 + random.nextInt(24), 2, false);
         operator.resources().create("single", 4 + random.nextInt(8), 1, false);
+        operator.resources()
+                .create(new SimSetup.Work(
+                        "data", 4 + random.nextInt(6), 2, StateKind.STATE_DURABLE, OwnershipMode.LEASED));
         cluster.runFor(5 * SECOND);
     }
 
@@ -121,6 +131,7 @@ public final class Simulation {
         nemesis.heal();
         operator.stop();
         converge("after the last fault");
+        repair(cluster.liveBrokers(), "after the last fault");
         nothingParked();
         cluster.invariants().checkAll();
         quiet();
@@ -129,7 +140,51 @@ public final class Simulation {
         }
         if (faults && random.nextInt(3) == 0) {
             loseOne();
+        } else if (setup == null && random.nextInt(3) == 0) {
+            loseTwo();
         }
+    }
+
+    /** Invariant 17: waits until every durable partition with a live leader has all the ready replicas that it can have. */
+    private void repair(Set<Integer> live, String when) {
+        long refused = cluster.calls().refusedPrepares();
+        long deadline = cluster.queue().nowNs() + REPAIR_SECONDS * SECOND;
+        Optional<String> missing = cluster.invariants().notRepaired(live);
+        while (missing.isPresent() && cluster.queue().nowNs() < deadline) {
+            cluster.runFor(SECOND);
+            missing = cluster.invariants().notRepaired(live);
+        }
+        // A user's workload may have its reasons not to become ready.
+        boolean excused = cluster.calls().refusedPrepares() > refused;
+        cluster.invariants()
+                .judge(
+                        17,
+                        missing.isEmpty() || excused,
+                        "not repaired " + REPAIR_SECONDS + " s " + when + ": " + missing.orElse(""));
+    }
+
+    /** Invariant 17: two brokers stay dead. The partitions that have lost every copy must not delay the repair of the others. */
+    private void loseTwo() {
+        TreeSet<Integer> live = cluster.liveBrokers();
+        List<Integer> victims = live.descendingSet().stream().limit(2).toList();
+        long lostVoters = victims.stream().filter(plan.shape()::isVoter).count();
+        if (live.size() < 4 || 2 * lostVoters >= plan.shape().voters()) {
+            return;
+        }
+        while (operator.isReverting()) {
+            cluster.runFor(SECOND);
+        }
+        operator.replaceSoon(2);
+        cluster.runFor(SECOND);
+        for (int victim : victims) {
+            cluster.kill(victim);
+            nemesis.count(FaultKind.KILL);
+            live.remove(victim);
+        }
+        cluster.runFor(10 * SECOND);
+        repair(live, "after brokers " + victims + " died");
+        operator.resetSettings();
+        converge("after two brokers came back");
     }
 
     private void converge(String when) {
@@ -178,7 +233,7 @@ public final class Simulation {
                 return Optional.of("voter " + voter + " has not caught up after its disk was replaced");
             }
         }
-        return cluster.invariants().notConverged(brokers);
+        return cluster.invariants().notConverged(brokers).or(operator.runbook()::pending);
     }
 
     /** Invariant 9: balancing ends, and then nothing more is written. */

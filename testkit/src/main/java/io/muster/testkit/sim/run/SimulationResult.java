@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.run;
 
 import io.muster.testkit.sim.nemesis.FaultKind;
+import io.muster.testkit.sim.work.DataEvent;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
  * @param answered answered requests of the operator
  * @param checks checks by number of the invariant
  * @param faults faults by kind
+ * @param data what happened to the data of durable partitions
  */
 public record SimulationResult(
         long seed,
@@ -25,9 +27,11 @@ public record SimulationResult(
         long offsets,
         long answered,
         Map<Integer, Long> checks,
-        Map<FaultKind, Long> faults) {
+        Map<FaultKind, Long> faults,
+        Map<DataEvent, Long> data) {
     public SimulationResult {
         checks = Collections.unmodifiableMap(new TreeMap<>(checks));
         faults = Collections.unmodifiableMap(new TreeMap<>(faults));
+        data = Collections.unmodifiableMap(new TreeMap<>(data));
     }
 }

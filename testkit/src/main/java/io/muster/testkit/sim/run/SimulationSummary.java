@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.run;
 
 import io.muster.testkit.sim.nemesis.FaultKind;
+import io.muster.testkit.sim.work.DataEvent;
 import java.io.PrintWriter;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
  * @param batches batches committed
  * @param checks checks by number of the invariant
  * @param faults faults by kind
+ * @param data what happened to the data of durable partitions
  * @param failures runs that failed, by seed
  */
 public record SimulationSummary(
@@ -27,12 +29,14 @@ public record SimulationSummary(
         long batches,
         Map<Integer, Long> checks,
         Map<FaultKind, Long> faults,
+        Map<DataEvent, Long> data,
         List<SimulationFailed> failures) {
     private static final double HOUR_NS = 3600e9;
 
     public SimulationSummary {
         checks = Collections.unmodifiableMap(new TreeMap<>(checks));
         faults = Collections.unmodifiableMap(new TreeMap<>(faults));
+        data = Collections.unmodifiableMap(new TreeMap<>(data));
         failures = List.copyOf(failures);
     }
 
@@ -46,6 +50,9 @@ public record SimulationSummary(
         out.printf(Locale.ROOT, "%-26s %,14.1f%n", "simulated hours", simulatedHours);
         out.printf(Locale.ROOT, "%-26s %,14.1f%n", "real seconds", realSeconds);
         row(out, "batches committed", batches);
+        for (DataEvent event : DataEvent.values()) {
+            row(out, event.label(), data.getOrDefault(event, 0L));
+        }
         row(out, "checks", checks.values().stream().mapToLong(n -> n).sum());
         checks.forEach((number, n) -> row(out, "  of invariant " + number, n));
         row(out, "faults", faultCount());
@@ -69,6 +76,7 @@ public record SimulationSummary(
         private long batches;
         private final Map<Integer, Long> checks = new TreeMap<>();
         private final Map<FaultKind, Long> faults = new EnumMap<>(FaultKind.class);
+        private final Map<DataEvent, Long> data = new EnumMap<>(DataEvent.class);
         private final Map<Long, SimulationFailed> failures = new TreeMap<>();
 
         /** @param whole false if the run was ended early */
@@ -78,6 +86,7 @@ public record SimulationSummary(
             batches += result.offsets();
             result.checks().forEach((number, n) -> checks.merge(number, n, Long::sum));
             result.faults().forEach((kind, n) -> faults.merge(kind, n, Long::sum));
+            result.data().forEach((event, n) -> data.merge(event, n, Long::sum));
         }
 
         synchronized void add(SimulationFailed failed) {
@@ -93,6 +102,7 @@ public record SimulationSummary(
                     batches,
                     checks,
                     faults,
+                    data,
                     List.copyOf(failures.values()));
         }
     }

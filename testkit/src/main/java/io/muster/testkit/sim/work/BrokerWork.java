@@ -2,6 +2,8 @@ package io.muster.testkit.sim.work;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.core.Callback;
+import io.muster.agent.core.CallbackKind;
+import java.io.IOException;
 import java.util.SplittableRandom;
 
 /** The application on one broker, as the simulator calls it for the agent. Not thread-safe. */
@@ -11,9 +13,11 @@ public abstract class BrokerWork {
     final WorkHost host;
     final SplittableRandom random;
     final CallFaults faults;
+    final LocalCopies copies;
     private boolean hanging;
 
-    BrokerWork(WorkHost host, CallFaults faults, SplittableRandom random) {
+    BrokerWork(WorkHost host, CallFaults faults, LocalCopies copies, SplittableRandom random) {
+        this.copies = copies;
         this.host = host;
         this.faults = faults;
         this.random = random;
@@ -21,6 +25,20 @@ public abstract class BrokerWork {
 
     /** The agent makes a call. The call takes some time; its end is reported to {@link WorkHost#returned}. */
     public final void run(Callback callback) {
+        copies.began(callback);
+        if (callback.kind() == CallbackKind.PREPARE && faults.failsPrepare(host.brokerId())) {
+            host.process()
+                    .after(MS, () -> host.returned(callback, new IOException("planted: the disk is not mounted")));
+        } else {
+            runUnlessBlocked(callback);
+        }
+    }
+
+    private void runUnlessBlocked(Callback callback) {
+        if (callback.kind() == CallbackKind.PREPARE && faults.blocksPrepare(host.brokerId())) {
+            host.process().after(2000 * MS, () -> runUnlessBlocked(callback));
+            return;
+        }
         long takesNs =
                 switch (callback.kind()) {
                     case PREPARE -> random.nextLong(300 * MS);

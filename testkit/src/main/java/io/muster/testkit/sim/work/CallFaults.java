@@ -1,6 +1,8 @@
 package io.muster.testkit.sim.work;
 
 import io.muster.agent.Partition;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -9,6 +11,9 @@ import java.util.function.Function;
  */
 public final class CallFaults {
     private Function<Partition, Poison> poison = partition -> Poison.NONE;
+    private final Set<Integer> failingPrepare = new HashSet<>();
+    private final Set<Integer> blockedPrepare = new HashSet<>();
+    private long refusedPrepares;
     private boolean throwing;
     private long thrown;
     private long hung;
@@ -25,6 +30,44 @@ public final class CallFaults {
     /** Turns occasional failures of the generated application on or off. */
     public void throwing(boolean on) {
         throwing = on;
+    }
+
+    /** While on, every {@code prepare} of the broker throws, also in its next process. */
+    public void failPrepare(int broker, boolean on) {
+        if (on) {
+            failingPrepare.add(broker);
+        } else {
+            failingPrepare.remove(broker);
+        }
+    }
+
+    /** Until {@link #heal}, no {@code prepare} of the broker returns. */
+    public void blockPrepare(int broker) {
+        blockedPrepare.add(broker);
+    }
+
+    /** Ends all faults except poison. */
+    public void heal() {
+        throwing = false;
+        failingPrepare.clear();
+        blockedPrepare.clear();
+    }
+
+    boolean failsPrepare(int broker) {
+        return failingPrepare.contains(broker);
+    }
+
+    boolean blocksPrepare(int broker) {
+        return blockedPrepare.contains(broker);
+    }
+
+    void countRefusedPrepare() {
+        refusedPrepares++;
+    }
+
+    /** How often the {@code prepare} of a user's workload has thrown by itself. */
+    public long refusedPrepares() {
+        return refusedPrepares;
     }
 
     boolean isThrowing() {

@@ -13,7 +13,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A generated application. Its calls only take time and may fail, and its owners write to a shared storage. Not
+ * A generated application. Its calls take time and may fail, its owners write to a shared storage, and it replicates durable
+ * partitions. Not
  * thread-safe.
  */
 final class MadeUpWork extends BrokerWork {
@@ -25,11 +26,20 @@ final class MadeUpWork extends BrokerWork {
     /** While calls fail, an owner gives a partition up once in so many turns. */
     private static final int GIVES_UP_ONE_IN = 100;
 
+    private final RetryLater noSource = new RetryLater(Duration.ofSeconds(1), "no leader to copy from");
     private final SimStore store;
+    private final WorkBugs bugs;
 
-    MadeUpWork(WorkHost host, CallFaults faults, SplittableRandom random, SimStore store) {
-        super(host, faults, random);
+    MadeUpWork(
+            WorkHost host,
+            CallFaults faults,
+            LocalCopies copies,
+            SplittableRandom random,
+            SimStore store,
+            WorkBugs bugs) {
+        super(host, faults, copies, random);
         this.store = store;
+        this.bugs = bugs;
     }
 
     @Override
@@ -44,6 +54,10 @@ final class MadeUpWork extends BrokerWork {
             host.leadsUnderWay().add(mark);
         }
         Throwable failure = failure(callback, poison);
+        if (failure == null && callback.kind() == CallbackKind.PREPARE) {
+            prepare(callback, takesNs);
+            return;
+        }
         host.process().after(takesNs, () -> {
             if (poison == Poison.KILLS) {
                 host.die();
@@ -52,7 +66,22 @@ final class MadeUpWork extends BrokerWork {
             if (mark != null) {
                 host.leadsUnderWay().remove(mark);
             }
+            if (led != null && failure == null) {
+                copies.lead(led);
+            } else if (callback.kind() == CallbackKind.DROP
+                    || (callback.kind() == CallbackKind.RELEASE && bugs.dropsOnRelease())) {
+                copies.drop(callback.partition());
+            }
             host.returned(callback, failure);
+        });
+    }
+
+    /** The copy is complete halfway through the call, so the leader may change before the call returns. */
+    private void prepare(Callback callback, long takesNs) {
+        host.process().after(takesNs / 2, () -> {
+            boolean eager = callback.partition().resourceId() % 2 == 0;
+            Throwable failure = copies.catchUp(callback.partition(), eager) ? null : noSource;
+            host.process().after(takesNs / 2, () -> host.returned(callback, failure));
         });
     }
 
@@ -83,6 +112,7 @@ final class MadeUpWork extends BrokerWork {
     /** Writes for some of the broker's partitions, and runs a guarded action for one of them. */
     @Override
     public void turn() {
+        copies.writeAll();
         List<Ownership> owned = host.ownerships();
         int first = owned.isEmpty() ? 0 : random.nextInt(owned.size());
         for (int i = 0; i < Math.min(owned.size(), WRITES_AT_ONCE); i++) {

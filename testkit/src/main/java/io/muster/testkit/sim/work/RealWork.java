@@ -4,6 +4,7 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.agent.core.Callback;
 import io.muster.agent.work.Application;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class RealWork extends BrokerWork {
     private final Workload workload;
 
-    RealWork(WorkHost host, CallFaults faults, SplittableRandom random, Workload workload) {
-        super(host, faults, random);
+    RealWork(WorkHost host, CallFaults faults, LocalCopies copies, SplittableRandom random, Workload workload) {
+        super(host, faults, copies, random);
         this.workload = workload;
     }
 
@@ -21,8 +22,29 @@ final class RealWork extends BrokerWork {
     void run(Callback callback, long takesNs) {
         host.process().after(takesNs / 2, () -> {
             Throwable failure = call(callback);
+            track(callback, failure == null);
             host.process().after(takesNs / 2, () -> host.returned(callback, failure));
         });
+    }
+
+    /** Does to the simulated data what the call is expected to have done to the application's. */
+    private void track(Callback callback, boolean succeeded) {
+        switch (callback.kind()) {
+            case PREPARE -> {
+                if (succeeded) {
+                    copies.caughtUp(callback.partition());
+                } else {
+                    faults.countRefusedPrepare();
+                }
+            }
+            case LEAD -> {
+                if (succeeded) {
+                    copies.lead(Objects.requireNonNull(callback.ownership()));
+                }
+            }
+            case RELEASE -> {}
+            case DROP -> copies.drop(callback.partition());
+        }
     }
 
     /** Returns what the call threw; null if it returned. */
@@ -43,6 +65,7 @@ final class RealWork extends BrokerWork {
 
     @Override
     public void turn() {
+        copies.writeAll();
         host.health(workload.unhealthyReason());
     }
 }

@@ -1,13 +1,12 @@
 package io.muster.testkit.sim.work;
 
-import io.muster.metadata.image.MetadataImage;
+import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.world.NodeClock;
 import io.muster.testkit.sim.world.SimProcess;
 import io.muster.testkit.sim.world.SimWorld;
 import io.muster.testkit.sim.world.VirtualScheduler;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,10 +15,17 @@ import org.jspecify.annotations.Nullable;
  * @param application the real application; null for the generated one
  * @param store the storage of the generated application
  * @param faults the faults of calls into it
- * @param image the newest committed image
+ * @param data the data of durable partitions
+ * @param invariants has the newest committed image
+ * @param bugs bugs that a test adds
  */
 public record SimWork(
-        @Nullable SimApplication application, SimStore store, CallFaults faults, Supplier<MetadataImage> image) {
+        @Nullable SimApplication application,
+        SimStore store,
+        CallFaults faults,
+        SimData data,
+        Invariants invariants,
+        WorkBugs bugs) {
     /**
      * A broker's process has started.
      *
@@ -33,16 +39,22 @@ public record SimWork(
             NodeClock clock,
             Consumer<AssertionError> onBroken,
             SplittableRandom random) {
-        if (application == null) {
-            return new MadeUpWork(host, faults, random, store);
-        }
         SimProcess process = host.process();
+        LocalCopies copies = new LocalCopies(
+                data,
+                invariants,
+                process,
+                host.brokerId(),
+                world.machine(process.node()).disk().starts());
+        if (application == null) {
+            return new MadeUpWork(host, faults, copies, random, store, bugs);
+        }
         SimHost simulated = new SimHost(
                 process,
                 world,
                 new VirtualScheduler(process, clock, onBroken),
-                new SeenRoutes(image, clock::nowNs),
+                new SeenRoutes(invariants::image, clock::nowNs),
                 clock::nowNs);
-        return new RealWork(host, faults, random, application.start(simulated));
+        return new RealWork(host, faults, copies, random, application.start(simulated));
     }
 }

@@ -9,6 +9,11 @@ public interface WorkBugs {
         return ownership.epoch();
     }
 
+    /** A broker that gives up the leadership of a partition drops its copy too. */
+    default boolean dropsOnRelease() {
+        return false;
+    }
+
     /** Whether the storage refuses lower tokens than it has seen. */
     default boolean storageChecksTokens() {
         return true;

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public interface WorkHost {
     SimProcess process();
 
+    /** The broker's id; on a cloned directory it is not the number of the machine. */
+    int brokerId();
+
     long leaseNs();
 
     /** How long the cluster waits for an owner in an orderly hand-over, as of now. */

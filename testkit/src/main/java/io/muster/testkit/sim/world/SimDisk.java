@@ -1,11 +1,15 @@
 package io.muster.testkit.sim.world;
 
+import java.util.HashMap;
+import java.util.Map;
+
 /**
  * The directory of one node, which survives its processes. It records how many processes were started on it, and, for a
  * voter, how much of the committed log it contains. Not thread-safe.
  */
 public final class SimDisk {
-    private final String id;
+    private String id;
+    private final Map<String, Long> files = new HashMap<>();
     private DiskState state = DiskState.WHOLE;
     private int starts;
     private int held;
@@ -45,6 +49,23 @@ public final class SimDisk {
     /** The number of committed log entries that it contains. */
     public int held() {
         return held;
+    }
+
+    /** The application's data: for each file, its version. It survives the loss of a voter's log. */
+    public Map<String, Long> files() {
+        return files;
+    }
+
+    /** Loses the application's data, and gives the directory a new id. */
+    public void replace() {
+        id += "+";
+        files.clear();
+    }
+
+    /** Its log is that of a new generation of the quorum, without entries. */
+    public void beginGeneration() {
+        held = 0;
+        heldBefore = 0;
     }
 
     /** A process starts on it. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.node.PlantedBugs;
+import io.muster.testkit.sim.work.DataEvent;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -49,7 +50,8 @@ class ClusterSimulationTest {
                 .contains(FaultKind.values());
         assertThat(summary.checks().keySet())
                 .as("every invariant was checked")
-                .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13);
+                .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17);
+        assertThat(summary.data().keySet()).as("the runs had data to lose").contains(DataEvent.values());
     }
 
     @ParameterizedTest

@@ -1,10 +1,14 @@
 package io.muster.testkit.sim.run;
 
+import static io.muster.metadata.image.PartitionState.NONE;
+
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.decide.handover.GrantLeaderless;
+import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.request.AdminChange;
@@ -16,13 +20,17 @@ import io.muster.controller.placement.PlacementRule;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Question;
 import io.muster.log.v1.Batch;
+import io.muster.log.v1.Cause;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourcePolicyRecord;
 import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionChanges;
 import io.muster.metadata.image.Resource;
+import io.muster.rpc.v1.PartitionRefs;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -80,6 +88,53 @@ final class DecisionBugs {
 
     /** Partitions that are to be apart are moved as if they were not. */
     static final DecisionMaker FORGETS_SEPARATION = balancing(ResourcePolicyRecord.Builder::clearApartFrom);
+
+    /** The replicas of a dead broker are never replaced. */
+    static final DecisionMaker NEVER_REPLACES = balancing(
+            policy -> policy.setFailures(policy.getFailures().toBuilder().setReplacementDelayMs(Integer.MAX_VALUE)));
+
+    /** An operator's unclean election is logged as an ordinary one. */
+    static final DecisionMaker HIDES_UNCLEAN_ELECTIONS = new DecisionMaker() {
+        @Override
+        public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+            Decision<R> decision = command.decide(image, context);
+            if (!(command instanceof AdminChange<?> admin && admin.change() instanceof ElectLeader)) {
+                return decision;
+            }
+            Cause cause = decision.cause().toBuilder()
+                    .setSentence("A leader was elected")
+                    .build();
+            return new Decision<>(cause, decision.records(), decision.reply(), decision.rest());
+        }
+    };
+
+    /** A leader whose {@code prepare} fails leaves the ready set even if it is the last one in it. */
+    static final DecisionMaker EMPTIES_THE_READY_SET = new DecisionMaker() {
+        @Override
+        public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+            Decision<R> decision = command.decide(image, context);
+            if (!(command instanceof ReportReady report) || report.unready().isEmpty()) {
+                return decision;
+            }
+            PartitionRefs refs = report.unready().get(0);
+            return image.partition(refs.getResourceId(), refs.getPartitions(0))
+                    .filter(state -> state.leader() == report.id() && state.dependsOn(report.id()))
+                    .map(state -> {
+                        PartitionChanges changes = new PartitionChanges(image);
+                        changes.put(state.edit()
+                                .ready(report.id(), false)
+                                .leader(NONE)
+                                .releasing(report.id()));
+                        return new Decision<>(
+                                Decision.cause(CauseKind.READY_CHANGE, Decision.CONTROLLER, "A replica became unready"),
+                                List.of(Record.newBuilder()
+                                        .setPartitionChanges(changes.toRecord())
+                                        .build()),
+                                decision.reply());
+                    })
+                    .orElse(decision);
+        }
+    };
 
     /** Balance goes by other policies than those in force. */
     private static DecisionMaker balancing(UnaryOperator<ResourcePolicyRecord.Builder> change) {

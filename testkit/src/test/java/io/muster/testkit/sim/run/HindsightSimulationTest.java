@@ -64,6 +64,12 @@ class HindsightSimulationTest {
         nemesis.heal();
         operator.stop();
         cluster.runFor(60 * SECOND);
+        // The history begins anew with a restore, and must still contain a fencing.
+        int victim = cluster.liveBrokers().last();
+        cluster.kill(victim);
+        cluster.runFor(15 * SECOND);
+        cluster.start(victim);
+        cluster.runFor(20 * SECOND);
         return cluster;
     }
 

@@ -17,6 +17,7 @@ import io.muster.metadata.log.memory.Slot;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
+import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.testkit.invariant.InvariantBroken;
@@ -42,13 +43,13 @@ class MutantSimulationTest {
 
     static Stream<Arguments> mutants() {
         return Stream.of(
-                mutant("a replica counts late batches of an old term", 28, tampered(new InMemoryQuorum.Tampering() {
+                mutant("a replica counts late batches of an old term", 33, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public Slot read(int voter, Slot slot) {
                         return new Slot(slot.entry().getControllerEpoch(), slot.entry());
                     }
                 })),
-                mutant("a replica skips a batch now and then", 2, tampered(new InMemoryQuorum.Tampering() {
+                mutant("a replica skips a batch now and then", 3, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public Slot read(int voter, Slot slot) {
                         boolean skipped = voter == 2
@@ -113,27 +114,27 @@ class MutantSimulationTest {
                                         .build());
                     }
                 })),
-                mutant("an owner ignores the end of its lease", 2, new PlantedBugs() {
+                mutant("an owner ignores the end of its lease", 3, new PlantedBugs() {
                     @Override
                     public LongSupplier guardClock(LongSupplier clock, LongSupplier wallMs) {
                         long stopped = clock.getAsLong();
                         return () -> stopped;
                     }
                 }),
-                mutant("an owner measures its lease by the wall clock", 26, new PlantedBugs() {
+                mutant("an owner measures its lease by the wall clock", 34, new PlantedBugs() {
                     @Override
                     public LongSupplier guardClock(LongSupplier clock, LongSupplier wallMs) {
                         long apartNs = clock.getAsLong() - wallMs.getAsLong() * 1_000_000;
                         return () -> wallMs.getAsLong() * 1_000_000 + apartNs;
                     }
                 }),
-                mutant("a node closes its port before its last guard", 22, new PlantedBugs() {
+                mutant("a node closes its port before its last guard", 79, new PlantedBugs() {
                     @Override
                     public boolean closesPortBeforeTheLastGuard() {
                         return true;
                     }
                 }),
-                mutant("storage skips the check of the token", 9, new PlantedBugs() {
+                mutant("storage skips the check of the token", 12, new PlantedBugs() {
                     @Override
                     public boolean storageChecksTokens() {
                         return false;
@@ -151,31 +152,31 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a deposed controller confirms by its own state for 1.5 s", 14, new PlantedBugs() {
+                mutant("a deposed controller confirms by its own state for 1.5 s", 34, new PlantedBugs() {
                     @Override
                     public long confirmsByReadForNs() {
                         return 1_500_000_000;
                     }
                 }),
-                mutant("work is granted on before the lease is over", 3, new PlantedBugs() {
+                mutant("work is granted on before the lease is over", 6, new PlantedBugs() {
                     @Override
                     public SessionDown down(SessionDown message) {
                         return withLease(message, 2900);
                     }
                 }),
-                mutant("a heartbeat is answered before anything confirms it", 14, new PlantedBugs() {
+                mutant("a heartbeat is answered before anything confirms it", 34, new PlantedBugs() {
                     @Override
                     public boolean answersWithoutBarrier() {
                         return true;
                     }
                 }),
-                mutant("leases are longer than the session timeout", 2, new PlantedBugs() {
+                mutant("leases are longer than the session timeout", 3, new PlantedBugs() {
                     @Override
                     public SessionDown down(SessionDown message) {
                         return withLease(message, 6000);
                     }
                 }),
-                mutant("silence counts as proof of death", 14, new PlantedBugs() {
+                mutant("silence counts as proof of death", 16, new PlantedBugs() {
                     @Override
                     public boolean silenceIsProof() {
                         return true;
@@ -186,13 +187,13 @@ class MutantSimulationTest {
                         return how == SessionEnd.UNKNOWN ? SessionEnd.BY_PEER : how;
                     }
                 }),
-                mutant("a refusal alone is proof of death", 12, new PlantedBugs() {
+                mutant("a refusal alone is proof of death", 14, new PlantedBugs() {
                     @Override
                     public SessionEnd sessionEnd(SessionEnd how) {
                         return SessionEnd.BY_PEER;
                     }
                 }),
-                mutant("a refusal at an address that was never verified is proof of death", 12, new PlantedBugs() {
+                mutant("a refusal at an address that was never verified is proof of death", 14, new PlantedBugs() {
                     @Override
                     public Dialled verified(Dialled met, List<String> claimed) {
                         return trusted(met, claimed, Dialled.Kind.REFUSED);
@@ -204,7 +205,7 @@ class MutantSimulationTest {
                         return SessionEnd.BY_PEER;
                     }
                 }),
-                mutant("an answer of another node is proof of death", 26, new PlantedBugs() {
+                mutant("an answer of another node is proof of death", 39, new PlantedBugs() {
                     @Override
                     public Dialled verified(Dialled met, List<String> claimed) {
                         return trusted(met, claimed, Dialled.Kind.ANSWERED);
@@ -230,7 +231,7 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a new process of a directory takes over at once", 9, new PlantedBugs() {
+                mutant("a new process of a directory takes over at once", 11, new PlantedBugs() {
                     @Override
                     public boolean sameDirectoryTakesOver() {
                         return true;
@@ -242,7 +243,7 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a new controller does not restart the clocks", 12, new PlantedBugs() {
+                mutant("a new controller does not restart the clocks", 14, new PlantedBugs() {
                     @Override
                     public long activationLagNs() {
                         return 4_000_000_000L;
@@ -303,16 +304,66 @@ class MutantSimulationTest {
                 }));
     }
 
+    /** Each with the beginning of the message of the check that must find it. */
+    static Stream<Arguments> mutantsOfOneCheck() {
+        return Stream.of(
+                Arguments.of("a voter waits for all others before it takes part", 6, "invariant 14", new PlantedBugs() {
+                    @Override
+                    public boolean waitsForAllVoters() {
+                        return true;
+                    }
+                }),
+                Arguments.of(
+                        "a failed prepare empties the ready set",
+                        6,
+                        "invariant 15: the last complete copy is forgotten",
+                        deciding(DecisionBugs.EMPTIES_THE_READY_SET)),
+                Arguments.of(
+                        "a leader that releases drops its copy",
+                        1,
+                        "invariant 15: the last complete copy is dropped",
+                        new PlantedBugs() {
+                            @Override
+                            public boolean dropsOnRelease() {
+                                return true;
+                            }
+                        }),
+                Arguments.of("a prepare under an earlier leader still counts", 68, "invariant 16", new PlantedBugs() {
+                    @Override
+                    public SessionUp up(SessionUp message) {
+                        Heartbeat.Builder heartbeat = message.getHeartbeat().toBuilder();
+                        heartbeat.getBecameReadyBuilderList().forEach(PartitionRefs.Builder::clearLeaderEpochs);
+                        return edited(message, heartbeat);
+                    }
+                }),
+                Arguments.of(
+                        "an unclean election is not recorded",
+                        3,
+                        "invariant 16",
+                        deciding(DecisionBugs.HIDES_UNCLEAN_ELECTIONS)),
+                Arguments.of(
+                        "the replicas of a dead broker are never replaced",
+                        7,
+                        "invariant 17",
+                        deciding(DecisionBugs.NEVER_REPLACES)));
+    }
+
     @ParameterizedTest(name = "{0}")
     @MethodSource("mutants")
     void isCaught(String name, int knownSeed, PlantedBugs bugs) {
+        isCaughtByItsCheck(name, knownSeed, "", bugs);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("mutantsOfOneCheck")
+    void isCaughtByItsCheck(String name, int knownSeed, String check, PlantedBugs bugs) {
         int seed = knownSeed;
         @Nullable SimulationFailed caught = null;
         while (caught == null && seed < knownSeed + SEEDS) {
             try {
                 new Simulation(seed++, bugs).run(MINUTES);
             } catch (SimulationFailed failed) {
-                caught = failed;
+                caught = failed.what().startsWith(check) ? failed : null;
             }
         }
         assertThat(caught).as("%s, %d seeds", name, SEEDS).isNotNull();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.agent.Partition;
 import io.muster.controller.decide.suspicion.ReleasePartition;
+import io.muster.log.v1.OwnershipMode;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.ReleasePartitionRequest;
@@ -27,9 +29,15 @@ class PoisonSimulationTest {
     private static final Partition POISONED = new Partition("orders", 0, 7);
 
     private static SimCluster formed(long seed) {
+        return formed(seed, seed % 3 == 0 ? StateKind.STATE_DURABLE : StateKind.STATE_NONE);
+    }
+
+    private static SimCluster formed(long seed, StateKind state) {
         SimCluster cluster = new SimCluster(new ClusterShape(seed, 3, 4, false, 500, 300_000), PlantedBugs.NONE);
         cluster.runFor(8 * SECOND);
-        new Operator(cluster, new SplittableRandom(seed)).resources().create("orders", 60, 2, false);
+        new Operator(cluster, new SplittableRandom(seed))
+                .resources()
+                .create(new SimSetup.Work("orders", 60, 2, state, OwnershipMode.LEASED));
         cluster.runFor(20 * SECOND);
         assertThat(cluster.invariants().notConverged(cluster.liveBrokers())).isEmpty();
         return cluster;
@@ -59,7 +67,9 @@ class PoisonSimulationTest {
             names = {"THROWS", "KILLS"})
     void aPartitionThatHarmsItsOwnersIsParkedAndTheRestIsLed(Poison poison) {
         for (long seed = 1; seed <= 5; seed++) {
-            SimCluster cluster = formed(seed);
+            // A durable replica cannot catch up with a leader that never starts, so there would be no second owner to
+            // try.
+            SimCluster cluster = formed(seed, StateKind.STATE_NONE);
             cluster.calls().poison(p -> p.number() == POISONED.number() ? poison : Poison.NONE);
             cluster.kill(poisoned(cluster).leader());
             runWithRestarts(cluster, 120);

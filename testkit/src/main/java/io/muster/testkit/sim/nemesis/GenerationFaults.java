@@ -1,0 +1,65 @@
+package io.muster.testkit.sim.nemesis;
+
+import io.muster.metadata.image.MetadataImage;
+import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.node.SimVoter;
+import io.muster.testkit.sim.world.DiskState;
+import java.util.SplittableRandom;
+
+/** Ends the quorum, and begins a new generation of it from metadata that is older than the brokers' data. Not thread-safe. */
+final class GenerationFaults {
+    private static final long MS = 1_000_000;
+    /** Longer than any lease in a simulated cluster. */
+    private static final long LEASES_OVER_NS = 10_000 * MS;
+    /** These faults stop the whole cluster for a long time, so they are rarer than the others. */
+    private static final int ONE_IN = 3;
+
+    private final SimCluster cluster;
+    private final SplittableRandom random;
+    private final Victims victims;
+    private final FaultRound round;
+    private MetadataImage backup = MetadataImage.EMPTY;
+
+    GenerationFaults(SimCluster cluster, SplittableRandom random, Victims victims, FaultRound round) {
+        this.cluster = cluster;
+        this.random = random;
+        this.victims = victims;
+        this.round = round;
+    }
+
+    /** In some rounds, takes a backup at a random moment. So a backup may be old, and may be restored several times. */
+    void scheduleBackup() {
+        if (backup.nextOffset() == 0) {
+            backup = cluster.invariants().image();
+        } else if (random.nextBoolean()) {
+            round.within(30_000, () -> backup = cluster.invariants().image());
+        }
+    }
+
+    boolean restore() {
+        return random.nextInt(ONE_IN) == 0 && replaceQuorum(backup);
+    }
+
+    /** A voter falls behind, and then its disk is the only one left. */
+    boolean recover() {
+        SimVoter survivor = cluster.node(victims.anyVoter()).voter();
+        if (random.nextInt(ONE_IN) != 0 || survivor == null || survivor.image().nextOffset() < backup.nextOffset()) {
+            return false;
+        }
+        MetadataImage left = survivor.image();
+        round.within(5000, () -> replaceQuorum(left));
+        return true;
+    }
+
+    private boolean replaceQuorum(MetadataImage left) {
+        boolean possible = !cluster.isQuorumLost()
+                && cluster.quorum().isComplete()
+                && cluster.voterIds().stream()
+                        .allMatch(id -> cluster.node(id).machine().disk().state() == DiskState.WHOLE);
+        if (possible) {
+            cluster.loseQuorum();
+            cluster.queue().after(LEASES_OVER_NS, () -> cluster.beginGeneration(left));
+        }
+        return possible;
+    }
+}

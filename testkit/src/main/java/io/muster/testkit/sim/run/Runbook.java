@@ -1,0 +1,187 @@
+package io.muster.testkit.sim.run;
+
+import io.muster.controller.decide.handover.ElectLeader;
+import io.muster.controller.decide.operation.FreeBrokerId;
+import io.muster.controller.decide.resource.AlterResource;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Broker;
+import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.RemovedBroker;
+import io.muster.metadata.image.Resource;
+import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.ChangeOptions;
+import io.muster.rpc.v1.ChangeReply;
+import io.muster.rpc.v1.CreateResourceReply;
+import io.muster.rpc.v1.ElectLeaderRequest;
+import io.muster.rpc.v1.FreeBrokerIdRequest;
+import io.muster.testkit.sim.node.SimCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * An operator who follows the runbooks in the situations that Muster leaves to people: a restore, a durable partition without a ready
+ * replica, and a broker that was removed. Not thread-safe.
+ */
+final class Runbook {
+    private static final long EVERY_NS = 2_000_000_000L;
+
+    private final SimCluster cluster;
+    private final SplittableRandom random;
+    private final OperatorRequests requests;
+    private boolean started;
+
+    Runbook(SimCluster cluster, SplittableRandom random, OperatorRequests requests) {
+        this.cluster = cluster;
+        this.random = random;
+        this.requests = requests;
+    }
+
+    /** Inspects the cluster periodically from now on. */
+    void start() {
+        if (!started) {
+            started = true;
+            inspect();
+        }
+    }
+
+    private void inspect() {
+        cluster.queue().after(EVERY_NS, this::inspect);
+        if (cluster.controller() == null) {
+            return;
+        }
+        MetadataImage image = cluster.invariants().image();
+        for (Resource resource : image.resources()) {
+            if (awaitsConfirmation(image, resource)) {
+                confirm(image, resource);
+            }
+        }
+        withoutReadyReplica(image)
+                .forEach(state -> elect(state.resource(), List.of(state.partition()), bestCopy(image, state)));
+        for (int id = 1; id <= cluster.shape().nodes(); id++) {
+            if (image.broker(id).isEmpty()) {
+                image.removedBroker(id).ifPresent(this::rebuild);
+            }
+        }
+    }
+
+    /** What still needs this operator; empty if nothing does. */
+    Optional<String> pending() {
+        MetadataImage image = cluster.invariants().image();
+        for (Resource resource : image.resources()) {
+            if (awaitsConfirmation(image, resource)) {
+                return Optional.of("resource " + resource.name() + " is still paused after a restore");
+            }
+        }
+        return withoutReadyReplica(image).stream().findFirst().map(state -> "no operator's election helps " + state);
+    }
+
+    /** True if the resource was paused by a restore or a recovery. */
+    static boolean awaitsConfirmation(MetadataImage image, Resource resource) {
+        return resource.isPaused() && !unconfirmed(image, resource).isEmpty();
+    }
+
+    private static List<PartitionState> unconfirmed(MetadataImage image, Resource resource) {
+        return IntStream.range(0, resource.partitions())
+                .mapToObj(p -> image.partitionAt(resource.slotOf(p)))
+                .filter(state -> Generation.isUnconfirmed(state, image.nextOffset()))
+                .toList();
+    }
+
+    /** Names a broker for each partition whose ready set is wrong, and resumes the resource when none is left. */
+    private void confirm(MetadataImage image, Resource resource) {
+        Map<Integer, List<Integer>> byBroker = new TreeMap<>();
+        for (PartitionState state : unconfirmed(image, resource)) {
+            boolean canBeCorrected = state.readyCount() == 0
+                    || !cluster.data().completeCopies(state).isEmpty();
+            if (canBeCorrected && !cluster.data().isReadySetComplete(state)) {
+                byBroker.computeIfAbsent(bestCopy(image, state), id -> new ArrayList<>())
+                        .add(state.partition());
+            }
+        }
+        byBroker.forEach((broker, partitions) -> elect(resource, partitions, broker));
+        if (byBroker.isEmpty()) {
+            AlterResourceRequest request = AlterResourceRequest.newBuilder()
+                    .setName(resource.name())
+                    .setPaused(false)
+                    .setOptions(options())
+                    .build();
+            requests.askOnce(
+                    AlterResource.of(request),
+                    request.getOptions(),
+                    CreateResourceReply.class,
+                    CreateResourceReply::getOffset);
+        }
+    }
+
+    /** The durable partitions that may have had data and that only an unclean election gives a leader. */
+    private static List<PartitionState> withoutReadyReplica(MetadataImage image) {
+        List<PartitionState> found = new ArrayList<>();
+        image.sets().leaderless().forEachRemaining((int slot) -> {
+            PartitionState state = image.partitionAt(slot);
+            if (state.resource().stateKind() == StateKind.STATE_DURABLE
+                    && state.readyCount() == 0
+                    && image.mayBeLed(state)
+                    && (state.leaderEpoch() > 0 || Generation.isUnconfirmed(state, image.nextOffset()))) {
+                found.add(state);
+            }
+        });
+        return found;
+    }
+
+    /** A broker with a complete copy, a live one if possible; any replica if the data is lost. */
+    private int bestCopy(MetadataImage image, PartitionState state) {
+        List<Integer> complete = cluster.data().completeCopies(state);
+        List<Integer> live = complete.stream()
+                .filter(id -> image.broker(id).filter(Broker::isUnfenced).isPresent())
+                .toList();
+        List<Integer> choices = live.isEmpty() ? complete : live;
+        return choices.isEmpty()
+                ? state.replica(random.nextInt(state.replicaCount()))
+                : choices.get(random.nextInt(choices.size()));
+    }
+
+    private void elect(Resource resource, List<Integer> partitions, int to) {
+        if (partitions.size() > 1 && cluster.shape().hasSmallPieces()) { // one request must fit into one piece
+            partitions.forEach(partition -> elect(resource, List.of(partition), to));
+            return;
+        }
+        ElectLeaderRequest.Builder election = ElectLeaderRequest.newBuilder()
+                .setResource(resource.name())
+                .setUnclean(true)
+                .setTo(to)
+                .setOptions(options());
+        ElectLeaderRequest request = partitions.size() == 1
+                ? election.setPartition(partitions.get(0)).build()
+                : election.setPartition(-1).addAllPartitions(partitions).build();
+        requests.askOnce(new ElectLeader(request), request.getOptions(), ChangeReply.class, ChangeReply::getOffset);
+    }
+
+    /** The machine of a removed broker joins again with an empty disk. */
+    private void rebuild(RemovedBroker removed) {
+        int id = removed.id();
+        if (removed.directories().contains(cluster.node(id).machine().disk().id())) {
+            cluster.replaceDisk(id);
+        }
+        if (removed.idIsFree()) {
+            cluster.start(id);
+        } else {
+            FreeBrokerIdRequest request = FreeBrokerIdRequest.newBuilder()
+                    .setId(id)
+                    .setOptions(options())
+                    .build();
+            requests.askOnce(
+                    new FreeBrokerId(request), request.getOptions(), ChangeReply.class, ChangeReply::getOffset);
+        }
+    }
+
+    private ChangeOptions.Builder options() {
+        return requests.options().setDryRun(false);
+    }
+}

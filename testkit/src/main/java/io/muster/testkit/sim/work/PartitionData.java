@@ -1,0 +1,119 @@
+package io.muster.testkit.sim.work;
+
+import io.muster.agent.Partition;
+import io.muster.testkit.sim.world.SimWorld;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The data of one durable partition: the last acknowledged write, and the copies on the brokers' disks. A copy is the number of the last
+ * write that it contains. Not thread-safe.
+ */
+final class PartitionData {
+    private final SimWorld world;
+    private final String file;
+    /** Brokers that have a copy, or had one on a disk that was lost. */
+    private final Set<Integer> brokers = new TreeSet<>();
+    /** The followers that have joined the leader of {@link #joinedEpoch} and that it has not seen in the ready set. */
+    private final Set<Integer> joined = new TreeSet<>();
+
+    private long joinedEpoch;
+    private long writes;
+    /** The last acknowledged write; 0 if there is none, or an operator has given the data up. */
+    private long acknowledged;
+
+    private boolean damaged;
+
+    /** While the partition is unconfirmed: its ready set names only complete copies, according to the backup or to an operator. */
+    boolean located;
+
+    /** The epoch of the latest successful {@code lead}. */
+    long ledAtEpoch;
+
+    /** Attempts a write on its latest leader. */
+    Runnable writeSoon = () -> {};
+
+    PartitionData(SimWorld world, Partition partition) {
+        this.world = world;
+        this.file = partition.resourceId() + "/" + partition.number();
+    }
+
+    private Map<String, Long> disk(int broker) {
+        return world.machine(broker).disk().files();
+    }
+
+    boolean hasCopy(int broker) {
+        return disk(broker).containsKey(file);
+    }
+
+    /** True if there is an acknowledged write that must not be lost. */
+    boolean isWritten() {
+        return acknowledged != 0;
+    }
+
+    /** True if the broker lacks no acknowledged write. */
+    boolean isComplete(int broker) {
+        return !isWritten() || disk(broker).getOrDefault(file, 0L) == acknowledged;
+    }
+
+    List<Integer> completeCopies() {
+        return brokers.stream().filter(id -> hasCopy(id) && isComplete(id)).toList();
+    }
+
+    /** True if one of the brokers that stored the last write has lost it with its disk. */
+    boolean isDamaged() {
+        return damaged;
+    }
+
+    /** The broker's disk is about to be lost. */
+    void losing(int broker) {
+        damaged |= isComplete(broker);
+    }
+
+    String describe(int broker) {
+        return "broker " + broker + " has " + (hasCopy(broker) ? disk(broker).get(file) + " of" : "no copy, so none of")
+                + " the " + acknowledged + " acknowledged writes";
+    }
+
+    void create(int broker) {
+        brokers.add(broker);
+        disk(broker).putIfAbsent(file, 0L);
+    }
+
+    /** Copies the partition to a follower. The leader of this epoch includes it in every later write. */
+    void join(int follower, long leaderEpoch) {
+        brokers.add(follower);
+        disk(follower).put(file, acknowledged);
+        joined(leaderEpoch).add(follower);
+    }
+
+    /** The followers that the leader of this epoch waits for besides the ready set; modifiable. */
+    Set<Integer> joined(long leaderEpoch) {
+        if (leaderEpoch != joinedEpoch) {
+            joinedEpoch = leaderEpoch;
+            joined.clear();
+        }
+        return joined;
+    }
+
+    /** Stores a write on all these brokers, and acknowledges it. */
+    void write(Set<Integer> replicas) {
+        acknowledged = ++writes;
+        damaged = false;
+        brokers.addAll(replicas);
+        replicas.forEach(id -> disk(id).put(file, acknowledged));
+    }
+
+    /** False if the broker had no copy. */
+    boolean delete(int broker) {
+        brokers.remove(broker);
+        return disk(broker).remove(file) != null;
+    }
+
+    /** An operator has accepted the loss of the writes so far. */
+    void giveUp() {
+        acknowledged = 0;
+    }
+}
