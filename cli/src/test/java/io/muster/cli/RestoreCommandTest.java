@@ -60,7 +60,7 @@ class RestoreCommandTest {
     }
 
     private Path note() {
-        return dir.resolve("muster-" + CLUSTER + ".generation");
+        return dir.resolve(".muster-" + CLUSTER + ".generation");
     }
 
     private Path config() {
@@ -119,6 +119,12 @@ class RestoreCommandTest {
         broker.newestGeneration = HIGH;
         assertThat(restore().err()).doesNotContain("Warning");
         assertThat(generation()).isGreaterThan(HIGH);
+    }
+
+    @Test
+    void aBrokerWithABlankDiskKnowsOfNoGeneration() throws IOException {
+        assertThat(restore().err()).contains("Warning: 0 of 1 other nodes answered", "--after-generation");
+        assertThat(restore("--after-generation", "0").err()).contains("Warning");
     }
 
     @Test

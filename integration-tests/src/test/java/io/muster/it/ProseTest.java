@@ -37,8 +37,9 @@ class ProseTest {
             }
         }
         assertThat(files).isGreaterThan(300);
-        // The one exception reads a stored format that had no field for it.
-        assertThat(found).containsExactly("MigrateOperatorFences.java: reason().startsWith(");
+        // One exception reads a stored format that had no field for it. The other is the simulator's check that the history tells
+        // people of each unclean election.
+        assertThat(found).containsExactlyInAnyOrder("MigrateOperatorFences.java: reason().startsWith(", "SimData.java: getSentence().contains(");
     }
 
     @Test

@@ -11,13 +11,14 @@ import java.nio.file.Path;
 
 /**
  * A file beside a cluster's backups that holds the newest generation of that cluster. It outlives the nodes' disks, so it orders two
- * restores that know nothing else of each other. All backups of one cluster in one directory share it.
+ * restores that know nothing else of each other. All backups of one cluster in one directory share it. It is hidden, so that
+ * scripts do not take it for a backup.
  *
  * @param file where it is
  */
 record GenerationNote(Path file) {
     static GenerationNote beside(Path backup, String clusterId) {
-        return new GenerationNote(backup.toAbsolutePath().resolveSibling("muster-" + clusterId + ".generation"));
+        return new GenerationNote(backup.toAbsolutePath().resolveSibling(".muster-" + clusterId + ".generation"));
     }
 
     /** The generation in the file; the first one if there is no file. */
@@ -34,10 +35,14 @@ record GenerationNote(Path file) {
         return Long.parseLong(text);
     }
 
-    /** Records the generation, unless the file holds a newer one. A file that cannot be read is left unchanged. */
+    /**
+     * Records the generation, unless the file holds a newer one. The file is rewritten either way, so that a job that deletes old files
+     * keeps it. A file that cannot be read is left unchanged.
+     */
     private void raise(long generation) throws IOException {
-        if (generation > read()) {
-            DurableFiles.write(file, (generation + "\n").getBytes(StandardCharsets.ISO_8859_1));
+        long newest = Math.max(generation, read());
+        if (newest != Generation.FIRST) {
+            DurableFiles.write(file, (newest + "\n").getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 

@@ -69,6 +69,7 @@ final class NextGeneration {
         List<HostPort> others = others(config, image);
         List<DescribeNodeReply> answers = ask(config, others).stream()
                 .filter(node -> node.getClusterId().equals(image.clusterId()))
+                .filter(node -> node.getAppliedOffset() > 0 || node.getNewestGeneration() > 0) // not a blank disk
                 .toList();
         for (DescribeNodeReply node : answers) {
             // Older versions do not send the newest generation.
@@ -76,15 +77,15 @@ final class NextGeneration {
             known = Math.max(known, Math.max(node.getNewestGeneration(), inUse));
         }
         long next = after(known);
-        if (given == null && (others.isEmpty() || answers.size() < others.size())) {
+        if ((given == null || given < known) && (others.isEmpty() || answers.size() < others.size())) {
             err.println("Warning: "
                     + (others.isEmpty()
                             ? "there is no other node to ask"
-                            : answers.size() + " of " + others.size() + " other nodes answered")
+                            : answers.size() + " of " + others.size() + " other nodes answered with their history")
                     + ", so generation " + known
                     + " may not be the newest one. If this cluster was restored or recovered since, and had"
                     + " generation " + next
-                    + " or higher, epochs would go back. In that case do not start this node; repeat this with"
+                    + " or higher, epochs would go back. In that case do not start this node; repeat this command (a restore needs an empty log.dir) with"
                     + " '--after-generation N'. N is the highest number in the file 'generation' of any node's log.dir, or the highest"
                     + " epoch in your storage divided by 2^32.");
             err.flush();

@@ -23,6 +23,9 @@ public final class OpenChannels implements AutoCloseable {
     /** Time for closing all channels together. */
     private static final long CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** A new connection gets this long, or a caller whose timeout is shorter than a TLS handshake would never connect. */
+    private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(3);
+
     private final Channels channels;
     private final Runnable endRenewal;
     /**
@@ -37,6 +40,8 @@ public final class OpenChannels implements AutoCloseable {
     /** The addresses at which a call has timed out since their connection was last replaced. */
     private final Set<HostPort> timedOut = ConcurrentHashMap.newKeySet();
 
+    private final Map<HostPort, Long> replacedNs = new ConcurrentHashMap<>();
+
     public OpenChannels(Channels channels) {
         this.channels = channels;
         // Calls that are under way end over the old connection.
@@ -49,7 +54,12 @@ public final class OpenChannels implements AutoCloseable {
      */
     public ManagedChannel to(HostPort address) {
         ManagedChannel channel = open.computeIfAbsent(address, this::connect);
-        if (timedOut.remove(address) || channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+        ConnectivityState state = channel.getState(false);
+        long nowNs = System.nanoTime();
+        boolean mayStillConnect = state == ConnectivityState.CONNECTING
+                && nowNs - replacedNs.getOrDefault(address, nowNs - CONNECT_NS) < CONNECT_NS;
+        if ((timedOut.remove(address) && !mayStillConnect) || state == ConnectivityState.TRANSIENT_FAILURE) {
+            replacedNs.put(address, nowNs);
             channel.enterIdle();
         }
         return channel;
