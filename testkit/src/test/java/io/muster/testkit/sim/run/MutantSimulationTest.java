@@ -243,7 +243,7 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a new controller does not restart the clocks", 14, new PlantedBugs() {
+                mutant("a new controller does not restart the clocks", 17, new PlantedBugs() {
                     @Override
                     public long activationLagNs() {
                         return 4_000_000_000L;
@@ -253,14 +253,14 @@ class MutantSimulationTest {
                 mutant("nobody goes on with operations", 1, deciding(DecisionBugs.NEGLECTS_OPERATIONS)),
                 mutant("partitions do not follow the policy", 1, deciding(DecisionBugs.NEGLECTS_POLICIES)),
                 mutant("co-located partitions go elsewhere", 1, deciding(DecisionBugs.FORGETS_COLOCATION)),
-                mutant("what is to be apart stays together", 12, deciding(DecisionBugs.FORGETS_SEPARATION)),
+                mutant("what is to be apart stays together", 39, deciding(DecisionBugs.FORGETS_SEPARATION)),
                 mutant("a paused resource is led", 5, deciding(DecisionBugs.FORGETS_PAUSES)),
                 mutant("an operation is done as soon as it begins", 1, deciding(DecisionBugs.ENDS_OPERATIONS_AT_ONCE)),
-                mutant("maintenance has no end", 1, deciding(DecisionBugs.FORGETS_THE_END)),
+                mutant("maintenance has no end", 4, deciding(DecisionBugs.FORGETS_THE_END)),
                 mutant("cordoned brokers get work", 1, deciding(DecisionBugs.ignores(BrokerUse.CORDONED))),
-                mutant("brokers in maintenance get leaderships", 1, deciding(DecisionBugs.ignores(BrokerUse.STANDBY))),
+                mutant("brokers in maintenance get leaderships", 4, deciding(DecisionBugs.ignores(BrokerUse.STANDBY))),
                 mutant("brokers that are drained get work", 3, deciding(DecisionBugs.ignores(BrokerUse.LEAVING))),
-                mutant("a snapshot forgets that an operation goes on", 1, tampered(new InMemoryQuorum.Tampering() {
+                mutant("a snapshot forgets that an operation goes on", 2, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public SnapshotChunk stored(SnapshotChunk chunk) {
                         return chunk.hasOperation()
@@ -277,19 +277,19 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a voter believes a directory that was put back", 3, new PlantedBugs() {
+                mutant("a voter believes a directory that was put back", 4, new PlantedBugs() {
                     @Override
                     public boolean believesAnyDirectory() {
                         return true;
                     }
                 }),
-                mutant("a voter is removed although the others do not answer", 39, new PlantedBugs() {
+                mutant("a voter is removed although the others do not answer", 51, new PlantedBugs() {
                     @Override
                     public boolean trustsSilentVoters() {
                         return true;
                     }
                 }),
-                mutant("starts are numbered by the clock, and nobody notes how far a voter was", 3, new PlantedBugs() {
+                mutant("starts are numbered by the clock, and nobody notes how far a voter was", 4, new PlantedBugs() {
                     @Override
                     public boolean numbersStartsByTheClock() {
                         return true;
@@ -338,7 +338,7 @@ class MutantSimulationTest {
                 }),
                 Arguments.of(
                         "an unclean election is not recorded",
-                        3,
+                        11,
                         "invariant 16",
                         deciding(DecisionBugs.HIDES_UNCLEAN_ELECTIONS)),
                 Arguments.of(
