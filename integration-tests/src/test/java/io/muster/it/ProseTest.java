@@ -37,9 +37,12 @@ class ProseTest {
             }
         }
         assertThat(files).isGreaterThan(300);
-        // One exception reads a stored format that had no field for it. The other is the simulator's check that the history tells
+        // One exception reads a stored format that had no field for it. The other is the simulator's check that the
+        // history tells
         // people of each unclean election.
-        assertThat(found).containsExactlyInAnyOrder("MigrateOperatorFences.java: reason().startsWith(", "SimData.java: getSentence().contains(");
+        assertThat(found)
+                .containsExactlyInAnyOrder(
+                        "MigrateOperatorFences.java: reason().startsWith(", "SimData.java: getSentence().contains(");
     }
 
     @Test

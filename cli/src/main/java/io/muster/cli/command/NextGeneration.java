@@ -122,7 +122,8 @@ final class NextGeneration {
 
     private static List<DescribeNodeReply> ask(NodeConfig config, List<HostPort> nodes) {
         ExecutorService threads = Executors.newFixedThreadPool(ASKED_AT_ONCE, Threads.daemons("muster-ask-generation"));
-        try (TransportSecurity security = TransportSecurity.of(config.settings(), List.of(), new Refusals((kind, method) -> {}))) {
+        try (TransportSecurity security =
+                TransportSecurity.of(config.settings(), List.of(), new Refusals((kind, method) -> {}))) {
             return new NodeQuestions(Channels.of(security)).askAll(nodes, ASK_TIMEOUT_MS, threads);
         } finally {
             threads.shutdownNow();

@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Ownership;
 import io.muster.controller.liveness.Dialled;
@@ -21,15 +22,19 @@ import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.testkit.invariant.InvariantBroken;
+import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
+import io.muster.testkit.sim.node.SimCluster;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,6 +45,7 @@ class MutantSimulationTest {
     private static final int SEEDS = 1_000;
 
     private static final long MINUTES = 5;
+    private static final long SECOND = 1_000_000_000;
 
     static Stream<Arguments> mutants() {
         return Stream.of(
@@ -237,12 +243,6 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a new controller waits for leases by its own settings", 92, new PlantedBugs() {
-                    @Override
-                    public boolean forgetsLongerTimeouts() {
-                        return true;
-                    }
-                }),
                 mutant("a new controller does not restart the clocks", 17, new PlantedBugs() {
                     @Override
                     public long activationLagNs() {
@@ -346,6 +346,43 @@ class MutantSimulationTest {
                         7,
                         "invariant 17",
                         deciding(DecisionBugs.NEVER_REPLACES)));
+    }
+
+    /** Random faults rarely combine a controller that has the longer timeout with a cut of its own broker, so this arranges it. */
+    @Test
+    void aNewControllerThatWaitsForLeasesByItsOwnSettingsIsCaught() {
+        isolateControllerWithLongerLeases(PlantedBugs.NONE);
+
+        assertThatThrownBy(() -> isolateControllerWithLongerLeases(new PlantedBugs() {
+                    @Override
+                    public boolean forgetsLongerTimeouts() {
+                        return true;
+                    }
+                }))
+                .hasMessageContaining("invariant 5");
+    }
+
+    private static void isolateControllerWithLongerLeases(PlantedBugs bugs) {
+        SimCluster cluster = new SimCluster(new ClusterShape(1, 3, 3, true, 500, 300_000), bugs);
+        cluster.voterIds().forEach(id -> cluster.differ(id, cluster.settings().differing(false)));
+        cluster.runFor(10 * SECOND);
+        new Operator(cluster, new SplittableRandom(1)).resources().create("orders", 12, 2, false);
+        cluster.runFor(10 * SECOND);
+        int controller = cluster.quorum().leader();
+        List<Integer> others =
+                cluster.voterIds().stream().filter(id -> id != controller).toList();
+        for (int id : others) {
+            cluster.differ(id, null);
+            cluster.kill(id);
+            cluster.start(id);
+            cluster.runFor(20 * SECOND);
+        }
+        for (int id : others) {
+            cluster.world().network().cut(controller, id);
+            cluster.world().network().cut(id, controller);
+        }
+        cluster.runFor(20 * SECOND);
+        assertThat(cluster.invariants().image().work(controller).leaders()).isZero();
     }
 
     @ParameterizedTest(name = "{0}")

@@ -29,15 +29,15 @@ class PoisonSimulationTest {
     private static final Partition POISONED = new Partition("orders", 0, 7);
 
     private static SimCluster formed(long seed) {
-        return formed(seed, seed % 3 == 0 ? StateKind.STATE_DURABLE : StateKind.STATE_NONE);
+        return formed(seed, seed % 3 == 0 ? StateKind.STATE_DURABLE : StateKind.STATE_NONE, 2);
     }
 
-    private static SimCluster formed(long seed, StateKind state) {
+    private static SimCluster formed(long seed, StateKind state, int replicas) {
         SimCluster cluster = new SimCluster(new ClusterShape(seed, 3, 4, false, 500, 300_000), PlantedBugs.NONE);
         cluster.runFor(8 * SECOND);
         new Operator(cluster, new SplittableRandom(seed))
                 .resources()
-                .create(new SimSetup.Work("orders", 60, 2, state, OwnershipMode.LEASED));
+                .create(new SimSetup.Work("orders", 60, replicas, state, OwnershipMode.LEASED));
         cluster.runFor(20 * SECOND);
         assertThat(cluster.invariants().notConverged(cluster.liveBrokers())).isEmpty();
         return cluster;
@@ -67,9 +67,12 @@ class PoisonSimulationTest {
             names = {"THROWS", "KILLS"})
     void aPartitionThatHarmsItsOwnersIsParkedAndTheRestIsLed(Poison poison) {
         for (long seed = 1; seed <= 5; seed++) {
-            // A durable replica cannot catch up with a leader that never starts, so there would be no second owner to
-            // try.
-            SimCluster cluster = formed(seed, StateKind.STATE_NONE);
+            // Only ready replicas may be tried for a durable partition, and none can catch up with a leader that never
+            // starts.
+            // So one that kills them all ends with a single owner, and is not parked (ADR 8).
+            SimCluster cluster = seed % 2 == 0 && poison == Poison.THROWS
+                    ? formed(seed, StateKind.STATE_DURABLE, 4)
+                    : formed(seed, StateKind.STATE_NONE, 2);
             cluster.calls().poison(p -> p.number() == POISONED.number() ? poison : Poison.NONE);
             cluster.kill(poisoned(cluster).leader());
             runWithRestarts(cluster, 120);
