@@ -67,11 +67,13 @@ final class ColocationRound {
         }
     }
 
-    /** What is suspected of harming its owners stays, but leaves a broker that is to have nothing; as without an anchor. */
+    /** What is suspected of harming its owners stays, but leaves a broker that is lost or is to have nothing; as without an anchor. */
     private boolean mayMove(PartitionState state, List<Integer> held) {
         BrokerIndex brokers = transitions.brokers();
         return image.suspect(state.slot()).isEmpty()
-                || held.stream().anyMatch(id -> BalanceRound.isLeaving(brokers, brokers.indexOf(id)));
+                || held.stream()
+                        .map(brokers::indexOf)
+                        .anyMatch(b -> BalanceRound.isLeaving(brokers, b) || brokers.isAway(b, state.resource()));
     }
 
     /** {@code held}, with as many of the other wanted ones as it lacks: what stays where it is may still have too few replicas. */

@@ -153,6 +153,23 @@ class ColocationTest {
         assertThat(decider.image().operations().open()).isEmpty();
     }
 
+    @Test
+    void aSuspectGetsAReplacementForALostReplica() {
+        decider.create("orders", 30, 2);
+        create(r -> r);
+        int owner = suspect(7);
+        decider.fence(owner, CauseKind.PROOF_OF_DEATH);
+
+        for (int round = 0; round < 10; round++) {
+            decider.run(new Balance(100, 0));
+            decider.agentsWork();
+        }
+
+        assertThat(decider.image().suspect(decider.partition("index", 7).slot()))
+                .isPresent();
+        assertThat(decider.replicas(owner)).isZero();
+    }
+
     /** It stays where it is, so that no place hides the failure; but it is as safe as its resource asks for (simulator, seed 530). */
     @Test
     void aSuspectGetsTheReplicasThatItLacks() {
