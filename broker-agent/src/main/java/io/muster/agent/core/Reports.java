@@ -87,9 +87,13 @@ final class Reports {
     private static void addReady(List<LocalReplica> replicas, Heartbeat.Builder heartbeat) {
         Map<Long, PartitionRefs.Builder> byResource = new LinkedHashMap<>();
         for (LocalReplica replica : replicas) {
-            add(replica.partition(), byResource).addLeaderEpochs(replica.preparedAtEpoch());
+            if (replica.becameReady()) { // the list may be behind the image
+                add(replica.partition(), byResource).addLeaderEpochs(replica.preparedAtEpoch());
+            }
         }
-        byResource.values().forEach(heartbeat::addBecameReady);
+        byResource
+                .values()
+                .forEach(refs -> heartbeat.addBecameReady(refs.setAppliedOffset(heartbeat.getAppliedOffset())));
     }
 
     private static void addRefs(List<LocalReplica> replicas, Consumer<PartitionRefs> out) {

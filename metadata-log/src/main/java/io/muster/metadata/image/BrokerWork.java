@@ -10,13 +10,15 @@ import org.roaringbitmap.RoaringBitmap;
  * on the number of partitions that the broker has. Immutable to its users; takes a few bytes for each replica.
  */
 public final class BrokerWork {
-    static final BrokerWork EMPTY = new BrokerWork(new RoaringBitmap(), new RoaringBitmap(), 0);
+    static final BrokerWork EMPTY = new BrokerWork(new RoaringBitmap(), new RoaringBitmap(), 0, 0);
 
     final RoaringBitmap slots;
     final RoaringBitmap releasing;
     private final int leaders;
+    private final long reportsValidFrom;
 
-    BrokerWork(RoaringBitmap slots, RoaringBitmap releasing, int leaders) {
+    BrokerWork(RoaringBitmap slots, RoaringBitmap releasing, int leaders, long reportsValidFrom) {
+        this.reportsValidFrom = reportsValidFrom;
         this.slots = slots;
         this.releasing = releasing;
         this.leaders = leaders;
@@ -54,8 +56,16 @@ public final class BrokerWork {
         return releasing.getCardinality();
     }
 
+    /**
+     * The offset after the last batch that took a durable replica from the broker or changed its state. A report that the broker made
+     * from an older image may be about a copy that it has dropped since, or that has missed writes. Not stored: 0 in a loaded snapshot.
+     */
+    public long reportsValidFrom() {
+        return reportsValidFrom;
+    }
+
     boolean isEmpty() {
-        return slots.isEmpty() && releasing.isEmpty() && leaders == 0;
+        return slots.isEmpty() && releasing.isEmpty() && leaders == 0 && reportsValidFrom == 0;
     }
 
     static final class SlotIterator implements PrimitiveIterator.OfInt {

@@ -13,6 +13,7 @@ import io.muster.log.v1.ResourceRemovedRecord;
 import io.muster.log.v1.ResourceSizeRecord;
 import io.muster.log.v1.RevocationRecord;
 import io.muster.log.v1.SettingRecord;
+import io.muster.log.v1.StateKind;
 import io.muster.log.v1.SuspectRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,7 +126,10 @@ final class ImageEditor {
         switch (record.getFactCase()) {
             case CLUSTER -> cluster(record.getCluster().getClusterId());
             case BROKER -> brokers.register(record.getBroker(), batch, clockMs);
-            case BROKER_STATE -> brokers.state(record.getBrokerState(), timestampMs, clockMs);
+            case BROKER_STATE -> {
+                brokers.state(record.getBrokerState(), timestampMs, clockMs);
+                partitions.outdateReports(record.getBrokerState().getBrokerId(), offset);
+            }
             case BROKER_REMOVED ->
                 brokers.remove(
                         record.getBrokerRemoved(),
@@ -414,6 +418,14 @@ final class ImageEditor {
             }
             checkPartition(state);
             partitions.replace(old, state);
+            if (old.sharedReplicas() != state.sharedReplicas()
+                    && old.resource().stateKind() == StateKind.STATE_DURABLE) {
+                for (int id : old.sharedReplicas()) {
+                    if (!state.hasReplica(id)) {
+                        partitions.outdateReports(id, offset);
+                    }
+                }
+            }
         }
     }
 

@@ -32,11 +32,13 @@ final class PartitionTableEditor {
         private @Nullable RoaringBitmap copy;
         private @Nullable RoaringBitmap releasing;
         private int leaders;
+        private long reportsValidFrom;
 
         WorkEdit(int broker, BrokerWork base) {
             this.broker = broker;
             this.base = base;
             this.leaders = base.leaders();
+            this.reportsValidFrom = base.reportsValidFrom();
         }
 
         RoaringBitmap writable() {
@@ -55,7 +57,10 @@ final class PartitionTableEditor {
 
         BrokerWork build() {
             return new BrokerWork(
-                    copy == null ? base.slots : copy, releasing == null ? base.releasing : releasing, leaders);
+                    copy == null ? base.slots : copy,
+                    releasing == null ? base.releasing : releasing,
+                    leaders,
+                    reportsValidFrom);
         }
     }
 
@@ -133,6 +138,11 @@ final class PartitionTableEditor {
         noteReleasing(old.releasing(), state.releasing(), slot);
         sets.update(slot, old, state);
         changes.add(new ImageDelta.PartitionChange(old, state));
+    }
+
+    /** See {@link BrokerWork#reportsValidFrom}. */
+    void outdateReports(int broker, long offset) {
+        edit(broker).reportsValidFrom = offset + 1;
     }
 
     /** The partitions of a resource know what it is like now. That changes nothing else about them, so it is no change of theirs. */

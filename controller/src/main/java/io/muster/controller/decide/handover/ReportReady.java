@@ -59,7 +59,7 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
             count[1] += state.isReady(id) && transitions.unready(state, id) ? 1 : 0;
         });
         boolean done = allLost
-                && forEach(ready, transitions, (state, preparedAt) -> {
+                && forEach(current(image), transitions, (state, preparedAt) -> {
                     count[0] += gain(transitions, state, preparedAt) ? 1 : 0;
                 });
         if (transitions.isEmpty()) {
@@ -71,6 +71,18 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
                         transitions.records(),
                         offset -> true)
                 .withRest(!done, allLost ? new ReportReady(id, epoch, ready, List.of()) : this);
+    }
+
+    /** The ready reports without those of durable replicas that may have been removed and added again while the report waited. */
+    private List<PartitionRefs> current(MetadataImage image) {
+        long validFrom = image.work(id).reportsValidFrom();
+        return ready.stream()
+                .filter(ref -> !ref.hasAppliedOffset()
+                        || ref.getAppliedOffset() >= validFrom
+                        || image.resource(ref.getResourceId())
+                                .filter(resource -> resource.stateKind() == StateKind.STATE_DURABLE)
+                                .isEmpty())
+                .toList();
     }
 
     private String head(int gained, int lost) {

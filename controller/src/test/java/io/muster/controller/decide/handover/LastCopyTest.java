@@ -93,6 +93,25 @@ class LastCopyTest {
     }
 
     @Test
+    void aReportThatWaitedWhileItsReplicaWasRemovedOrItsBrokerWasFencedIsIgnored() {
+        DurableCluster c = placedOn(1, 2);
+        long beforeRemoval = c.decider.image().nextOffset();
+        c.reassign(0, 1, 3);
+        c.decider.settle();
+        c.reassign(0, 1, 2);
+        assertThat(c.ready(2, c.refs(0).setAppliedOffset(beforeRemoval))).isFalse();
+        assertThat(c.ready(2, c.refs(0).setAppliedOffset(c.decider.image().nextOffset())))
+                .isTrue();
+
+        long beforeFence = c.decider.image().nextOffset();
+        c.kill(2);
+        c.unfence(2);
+        assertThat(c.ready(2, c.refs(0).setAppliedOffset(beforeFence))).isFalse();
+        assertThat(c.ready(2, c.refs(0).setAppliedOffset(c.decider.image().nextOffset())))
+                .isTrue();
+    }
+
+    @Test
     void aReplicaWithNothingToCopyFromDoesNotBecomeReady() {
         DurableCluster c = placedOn(1, 2);
         c.kill(2, 1);

@@ -164,7 +164,14 @@ public final class SimData {
         boolean anyReady = before.readyCount() > 0;
         int[] known = anyReady ? before.readyBrokers() : before.replicas();
         int[] kept = anyReady ? after.readyBrokers() : after.replicas();
-        boolean forgotten = Arrays.stream(known)
+        // A resource that allows unclean elections leaves a last replica whose prepare fails; the election follows its
+        // release.
+        boolean beginsElection = before.resource().policy().failures().getUncleanElection()
+                && before.dependsOn(before.leader())
+                && after.releasing() == before.leader()
+                && applied.batch().getCause().getKind() == CauseKind.READY_CHANGE;
+        boolean forgotten = !beginsElection
+                && Arrays.stream(known)
                         .anyMatch(id -> data.isComplete(id)
                                 && !isLossAccepted(applied.before(), id)
                                 && !hasLostDisk(applied.before(), id))
