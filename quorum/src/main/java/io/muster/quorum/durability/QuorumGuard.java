@@ -137,7 +137,13 @@ public final class QuorumGuard implements ServerInterceptor {
             return "a message in the name of voter " + sender.toStringUtf8() + " came with the certificate of "
                     + peer.principal();
         }
-        if (problem.isEmpty() && !members.names(sender) && !members.isConfirmed(sender)) {
+        // A voter with a new disk has a new Raft id. Its certificate could send in the name of the old one anyway, and
+        // nobody
+        // confirms the new id while the change is in progress.
+        if (problem.isEmpty()
+                && !members.names(sender)
+                && members.ofNode(RatisIds.nodeId(RaftPeerId.valueOf(sender))).isEmpty()
+                && !members.isConfirmed(sender)) {
             return sender.toStringUtf8()
                     + " is not a voter, as far as this voter and its bootstrap servers know; if it is one, add a running voter"
                     + " to controller.quorum.bootstrap.servers of this node";

@@ -115,7 +115,7 @@ public final class PeerConnections {
                     .readIndexAsync(ReadIndexRequestProto.newBuilder()
                             .setServerRequest(RaftHeader.from(division.getMemberId(), peer))
                             .build())
-                    .orTimeout(timeoutMs, TimeUnit.MILLISECONDS);
+                    .orTimeout(TIMEOUT_MS_MIN, TimeUnit.MILLISECONDS);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

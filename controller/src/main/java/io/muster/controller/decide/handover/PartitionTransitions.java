@@ -91,6 +91,9 @@ public final class PartitionTransitions {
     /** Takes from a broker what it has of a partition. It leaves the ready set, unless it has the {@link LastCopy}. */
     void take(PartitionState state, int id, FormerOwner owner) {
         PartitionState s = owner == FormerOwner.DATA_GONE && state.hasReplica(id) ? forgetCopy(state, id) : state;
+        if (s.isAdding(id) && !state.isAdding(id)) {
+            return; // its broker is just registering, and must not be taken for the lost target of a move
+        }
         PartitionState anchor = anchor(s);
         if (anchor != null && anchor.leader() == id) {
             take(anchor, id, owner); // first, for its next leader is to lead this one too
@@ -131,7 +134,11 @@ public final class PartitionTransitions {
         PartitionEdit edit = s.edit().ready(id, false);
         Blocker blocker = Blocker.of(image, edit.build());
         if (blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && s.replicaCount() > 1) {
-            edit = s.isRemoving(id) ? edit.dropReplica(id) : edit.adding(id, true);
+            if (!s.isRemoving(id)) {
+                edit.adding(id, true);
+            } else if (Blocker.blocksMoves(image, edit.build())) {
+                edit.dropReplica(id); // otherwise its move goes on, and may need it again
+            }
         }
         changes.put(edit);
         return changes.get(s.slot());

@@ -224,6 +224,17 @@ class LastCopyTest {
     }
 
     @Test
+    void aBlankReplicaKeepsItsPlaceWhenItsBrokerRegisters() {
+        DurableCluster c = placedOn(1, 2);
+        c.kill(2, 1);
+        c.allowUncleanElections();
+
+        c.startBlank(1);
+
+        assertThat(c.at(0).replicas()).containsExactlyInAnyOrder(1, 2);
+    }
+
+    @Test
     void aRemovalThatAcceptsTheLossRecordsAnUncleanElection() {
         DurableCluster c = placedOn(1);
         c.kill(1);
