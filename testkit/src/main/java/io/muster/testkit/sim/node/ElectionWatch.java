@@ -16,6 +16,8 @@ final class ElectionWatch {
     private List<String> waiting = List.of();
 
     private long sinceNs;
+    /** A controller may be elected and killed between two checks. */
+    private long waitingInTerm;
 
     ElectionWatch(SimCluster cluster) {
         this.cluster = cluster;
@@ -30,7 +32,9 @@ final class ElectionWatch {
         List<String> processes = majority.stream()
                 .map(id -> cluster.node(id).machine().incarnation())
                 .toList();
-        if (!processes.equals(waiting)) {
+        long term = cluster.quorum().memory().term();
+        if (!processes.equals(waiting) || term != waitingInTerm) {
+            waitingInTerm = term;
             waiting = processes;
             sinceNs = cluster.queue().nowNs();
         }

@@ -120,21 +120,21 @@ class MutantSimulationTest {
                                         .build());
                     }
                 })),
-                mutant("an owner ignores the end of its lease", 3, new PlantedBugs() {
+                mutant("an owner ignores the end of its lease", 6, new PlantedBugs() {
                     @Override
                     public LongSupplier guardClock(LongSupplier clock, LongSupplier wallMs) {
                         long stopped = clock.getAsLong();
                         return () -> stopped;
                     }
                 }),
-                mutant("an owner measures its lease by the wall clock", 34, new PlantedBugs() {
+                mutant("an owner measures its lease by the wall clock", 107, new PlantedBugs() {
                     @Override
                     public LongSupplier guardClock(LongSupplier clock, LongSupplier wallMs) {
                         long apartNs = clock.getAsLong() - wallMs.getAsLong() * 1_000_000;
                         return () -> wallMs.getAsLong() * 1_000_000 + apartNs;
                     }
                 }),
-                mutant("a node closes its port before its last guard", 79, new PlantedBugs() {
+                mutant("a node closes its port before its last guard", 125, new PlantedBugs() {
                     @Override
                     public boolean closesPortBeforeTheLastGuard() {
                         return true;
@@ -158,7 +158,7 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a deposed controller confirms by its own state for 1.5 s", 34, new PlantedBugs() {
+                mutant("a deposed controller confirms by its own state for 1.5 s", 56, new PlantedBugs() {
                     @Override
                     public long confirmsByReadForNs() {
                         return 1_500_000_000;
@@ -170,7 +170,7 @@ class MutantSimulationTest {
                         return withLease(message, 2900);
                     }
                 }),
-                mutant("a heartbeat is answered before anything confirms it", 34, new PlantedBugs() {
+                mutant("a heartbeat is answered before anything confirms it", 56, new PlantedBugs() {
                     @Override
                     public boolean answersWithoutBarrier() {
                         return true;
@@ -182,7 +182,7 @@ class MutantSimulationTest {
                         return withLease(message, 6000);
                     }
                 }),
-                mutant("silence counts as proof of death", 16, new PlantedBugs() {
+                mutant("silence counts as proof of death", 26, new PlantedBugs() {
                     @Override
                     public boolean silenceIsProof() {
                         return true;
@@ -193,13 +193,13 @@ class MutantSimulationTest {
                         return how == SessionEnd.UNKNOWN ? SessionEnd.BY_PEER : how;
                     }
                 }),
-                mutant("a refusal alone is proof of death", 14, new PlantedBugs() {
+                mutant("a refusal alone is proof of death", 68, new PlantedBugs() {
                     @Override
                     public SessionEnd sessionEnd(SessionEnd how) {
                         return SessionEnd.BY_PEER;
                     }
                 }),
-                mutant("a refusal at an address that was never verified is proof of death", 14, new PlantedBugs() {
+                mutant("a refusal at an address that was never verified is proof of death", 34, new PlantedBugs() {
                     @Override
                     public Dialled verified(Dialled met, List<String> claimed) {
                         return trusted(met, claimed, Dialled.Kind.REFUSED);
@@ -253,7 +253,7 @@ class MutantSimulationTest {
                 mutant("nobody goes on with operations", 1, deciding(DecisionBugs.NEGLECTS_OPERATIONS)),
                 mutant("partitions do not follow the policy", 1, deciding(DecisionBugs.NEGLECTS_POLICIES)),
                 mutant("co-located partitions go elsewhere", 1, deciding(DecisionBugs.FORGETS_COLOCATION)),
-                mutant("what is to be apart stays together", 39, deciding(DecisionBugs.FORGETS_SEPARATION)),
+                mutant("what is to be apart stays together", 104, deciding(DecisionBugs.FORGETS_SEPARATION)),
                 mutant("a paused resource is led", 5, deciding(DecisionBugs.FORGETS_PAUSES)),
                 mutant("an operation is done as soon as it begins", 1, deciding(DecisionBugs.ENDS_OPERATIONS_AT_ONCE)),
                 mutant("maintenance has no end", 4, deciding(DecisionBugs.FORGETS_THE_END)),
