@@ -31,11 +31,14 @@ public final class ChangeTally {
         }
     }
 
+    /** The partitions with an unclean election, the first few by name; empty if there are none. */
+    String uncleanPartitions() {
+        return unclean == 0 ? "" : Sentences.some(uncleanNames, unclean);
+    }
+
     /** The clause that records unclean elections in the history; empty if there were none. */
     public String uncleanElections() {
-        return unclean == 0
-                ? ""
-                : "unclean election of " + Sentences.some(uncleanNames, unclean) + ", whose newest data is given up";
+        return unclean == 0 ? "" : "unclean election of " + uncleanPartitions() + ", whose newest data is given up";
     }
 
     void revoked() {

@@ -64,10 +64,10 @@ public final class Departure {
                     && blocker != Blocker.UNCONFIRMED
                     && Arrays.stream(state.readyBrokers()).allMatch(going::contains);
             int next = isLost && !state.isHandingOver() && image.mayBeLed(state)
-                    ? transitions.bestRemainingCopy(state)
+                    ? transitions.lostCopies().bestRemaining(state)
                     : PartitionState.NONE;
             if (next != PartitionState.NONE) {
-                transitions.electUnclean(state, next);
+                transitions.lostCopies().electUnclean(state, next);
                 found = true;
             }
         }

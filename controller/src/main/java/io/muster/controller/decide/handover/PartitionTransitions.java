@@ -35,6 +35,7 @@ public final class PartitionTransitions {
     private final LeaderChoice choice;
     private final Adoption adoption;
     private final Neighbourhood neighbours;
+    private final LostCopies lostCopies;
     private final ChangeTally tally = new ChangeTally();
     private final BitSet parkedNow = new BitSet();
     private final BitSet releasedNow = new BitSet();
@@ -47,11 +48,17 @@ public final class PartitionTransitions {
         this.adoption = new Adoption(brokers, context.clockMs());
         this.neighbours = new Neighbourhood(image, changes);
         this.choice = new LeaderChoice(brokers, adoption, neighbours);
+        this.lostCopies = new LostCopies(this, changes, choice, adoption);
     }
 
     /** The image that the decision began with. */
     MetadataImage image() {
         return image;
+    }
+
+    /** The changes that give up a copy of the data. */
+    LostCopies lostCopies() {
+        return lostCopies;
     }
 
     /** The brokers, with what this decision changes about them. */
@@ -90,7 +97,8 @@ public final class PartitionTransitions {
 
     /** Takes from a broker what it has of a partition. It leaves the ready set, unless it has the {@link LastCopy}. */
     void take(PartitionState state, int id, FormerOwner owner) {
-        PartitionState s = owner == FormerOwner.DATA_GONE && state.hasReplica(id) ? forgetCopy(state, id) : state;
+        PartitionState s =
+                owner == FormerOwner.DATA_GONE && state.hasReplica(id) ? lostCopies.forget(state, id) : state;
         if (s.isAdding(id) && !state.isAdding(id)) {
             return; // its broker is just registering, and must not be taken for the lost target of a move
         }
@@ -124,40 +132,6 @@ public final class PartitionTransitions {
             edit.target(choose(s, id));
         }
         settle(edit.build());
-    }
-
-    /**
-     * The replica is empty or unusable, even if it was the last ready one. If no other is known to have the data, it counts as being
-     * added, so that an unclean election prefers the others.
-     */
-    private PartitionState forgetCopy(PartitionState s, int id) {
-        PartitionEdit edit = s.edit().ready(id, false);
-        Blocker blocker = Blocker.of(image, edit.build());
-        if (blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && s.replicaCount() > 1) {
-            if (!s.isRemoving(id)) {
-                edit.adding(id, true);
-            } else if (Blocker.blocksMoves(image, edit.build())) {
-                edit.dropReplica(id); // otherwise its move goes on, and may need it again
-            }
-        }
-        changes.put(edit);
-        return changes.get(s.slot());
-    }
-
-    /**
-     * The application cannot prepare a ready replica, which leaves the ready set and hands over. The last ready one stays, and its
-     * {@code prepare} is retried, unless the resource prefers an unclean election. Returns false if nothing changes.
-     */
-    boolean unready(PartitionState s, int id) {
-        if (s.dependsOn(id) && (s.leader() != id || choice.unclean(s, id) == NONE)) {
-            return false;
-        }
-        if (s.leader() == id) {
-            revoke(forgetCopy(s, id), NONE);
-        } else {
-            put(s.edit().ready(id, false).build());
-        }
-        return !now(s.slot()).isReady(id);
     }
 
     /** Takes leadership back so that {@code target} can have it next, or whoever is best if that is {@link PartitionState#NONE}. */
@@ -284,43 +258,11 @@ public final class PartitionTransitions {
         return true;
     }
 
-    /** The broker for an unclean election in which the operator names none; {@link PartitionState#NONE} if none may lead. */
-    int bestRemainingCopy(PartitionState s) {
-        return choice.withoutData(s);
-    }
-
-    /**
-     * Makes {@code next} the only ready replica of a durable partition that nobody leads or releases, and grants it unless it is paused
-     * or parked. The data that only other brokers have is given up.
-     */
-    void electUnclean(PartitionState s, int next) {
-        PartitionEdit edit = s.edit();
-        if (!s.hasReplica(next)) {
-            adoption.take(edit, s, next);
+    /** Grants a partition that nobody leads or releases to {@code next}, unless it is paused or parked. */
+    void grantTo(PartitionState s, int next) {
+        if (!isParked(s)) {
+            settle(give(s, s.edit(), next).build());
         }
-        tally.unclean(s);
-        changes.put(withOnlyReady(edit.build(), next));
-        PartitionState now = now(s.slot());
-        if (!isParked(now)) {
-            settle(give(now, now.edit(), next).build());
-        }
-    }
-
-    /** Replaces the replicas of an unconfirmed partition at once, because an operator says that its data is on {@code holder}. */
-    void relocate(PartitionState s, int[] replicas, int holder) {
-        PartitionEdit edit = s.edit().replicas(replicas);
-        for (int id : replicas) {
-            edit.adding(id, false).removing(id, false);
-        }
-        changes.put(withOnlyReady(edit.build(), holder));
-    }
-
-    private static PartitionEdit withOnlyReady(PartitionState s, int holder) {
-        PartitionEdit edit = s.edit();
-        for (int id : s.readyBrokers()) {
-            edit.ready(id, false);
-        }
-        return edit.ready(holder, true);
     }
 
     private boolean noReplicaMayLead(PartitionState s) {
@@ -357,9 +299,7 @@ public final class PartitionTransitions {
     private PartitionEdit give(PartitionState s, PartitionEdit edit, int next) {
         if (s.resource().stateKind() == StateKind.STATE_DURABLE && !s.isReady(next)) {
             tally.unclean(s);
-            for (int id : s.readyBrokers()) {
-                edit.ready(id, false); // what they have is given up
-            }
+            LostCopies.clearReady(s, edit);
         }
         if (!s.hasReplica(next)) {
             adoption.take(edit, s, next);

@@ -73,7 +73,9 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
     /** The data is on the first of the brokers. Returns the end of the sentence. */
     private static String relocate(PartitionTransitions transitions, PartitionState state, List<Integer> wanted) {
         int holder = wanted.get(0);
-        transitions.relocate(state, wanted.stream().mapToInt(Integer::intValue).toArray(), holder);
+        transitions
+                .lostCopies()
+                .relocate(state, wanted.stream().mapToInt(Integer::intValue).toArray(), holder);
         return "; nothing was copied, and it continues from the copy on broker " + holder
                 + (state.isReady(holder) ? "" : " by an unclean election");
     }

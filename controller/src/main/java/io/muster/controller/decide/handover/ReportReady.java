@@ -56,7 +56,7 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
         PartitionTransitions transitions = new PartitionTransitions(image, context);
         int[] count = {0, 0};
         boolean allLost = forEach(unready, transitions, (state, preparedAt) -> {
-            count[1] += state.isReady(id) && transitions.unready(state, id) ? 1 : 0;
+            count[1] += state.isReady(id) && transitions.lostCopies().unready(state, id) ? 1 : 0;
         });
         boolean done = allLost
                 && forEach(current(image), transitions, (state, preparedAt) -> {

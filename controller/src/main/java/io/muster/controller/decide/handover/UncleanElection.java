@@ -18,7 +18,6 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Resource;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.ElectLeaderRequest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,14 +28,10 @@ import java.util.TreeSet;
  * restore or a recovery the partition may be paused, and then gets its leader when it is resumed. Not thread-safe; lives for one decision.
  */
 final class UncleanElection {
-    private static final int NAMED = 5;
-
     private final MetadataImage image;
     private final ElectLeaderRequest request;
     private final PartitionTransitions transitions;
-    private final List<String> named = new ArrayList<>();
     private final Set<Integer> chosen = new TreeSet<>();
-    private int elected;
     private boolean waitsForResume;
 
     UncleanElection(MetadataImage image, ElectLeaderRequest request, DecisionContext context) {
@@ -96,10 +91,10 @@ final class UncleanElection {
             }
         }
         String rest = left == 0 ? "" : Sentences.count(left, "partition") + " not changed, such as " + why;
-        if (elected == 0 && left > 0) {
+        if (chosen.isEmpty() && left > 0) {
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, "No leader was elected; " + rest + ".");
         }
-        return elected == 0
+        return chosen.isEmpty()
                 ? OperatorDecision.nothing("No partition of " + resource.name() + " needs an unclean election")
                 : decision(rest);
     }
@@ -110,14 +105,11 @@ final class UncleanElection {
         if (!objection.isEmpty()) {
             return objection;
         }
-        int next = request.hasTo() ? request.getTo() : transitions.bestRemainingCopy(state);
+        int next = request.hasTo() ? request.getTo() : transitions.lostCopies().bestRemaining(state);
         if (next == NONE) {
             return "no running broker may lead it";
         }
-        transitions.electUnclean(state, next);
-        if (elected++ < NAMED) {
-            named.add(state.name());
-        }
+        transitions.lostCopies().electUnclean(state, next);
         chosen.add(next);
         waitsForResume |= !image.mayBeLed(state);
         return "";
@@ -156,12 +148,12 @@ final class UncleanElection {
     private Decision<ChangeReply> decision(String rest) {
         if (transitions.isEmpty()) {
             String same = Sentences.begin(Sentences.brokers(chosen)) + " already has the only ready replica of "
-                    + Sentences.some(named, elected);
+                    + transitions.tally().uncleanPartitions();
             return OperatorDecision.nothing(Sentences.join(same, rest));
         }
         String sentence = Sentences.begin(Sentences.brokers(chosen))
                 + (waitsForResume ? " will lead " : chosen.size() == 1 ? " leads " : " lead ")
-                + Sentences.some(named, elected) + " by an unclean election"
+                + transitions.tally().uncleanPartitions() + " by an unclean election"
                 + (waitsForResume ? ", once resumed or released" : "")
                 + ": data that only other brokers have is given up";
         return OperatorDecision.of(Sentences.join(sentence, rest), transitions.records());

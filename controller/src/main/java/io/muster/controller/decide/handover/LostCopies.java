@@ -1,0 +1,103 @@
+package io.muster.controller.decide.handover;
+
+import static io.muster.metadata.image.PartitionState.NONE;
+
+import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.LeaderChoice;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionChanges;
+import io.muster.metadata.image.PartitionEdit;
+import io.muster.metadata.image.PartitionState;
+
+/**
+ * The changes of a decision that give up a copy of a partition: its disk is gone, its {@code prepare} fails, or an operator has chosen
+ * another copy. Only these may bypass {@link LastCopy}. Not thread-safe; lives for one decision.
+ */
+final class LostCopies {
+    private final PartitionTransitions transitions;
+    private final PartitionChanges changes;
+    private final LeaderChoice choice;
+    private final Adoption adoption;
+
+    LostCopies(PartitionTransitions transitions, PartitionChanges changes, LeaderChoice choice, Adoption adoption) {
+        this.transitions = transitions;
+        this.changes = changes;
+        this.choice = choice;
+        this.adoption = adoption;
+    }
+
+    /**
+     * The replica is empty or unusable, even if it was the last ready one. If no other is known to have the data, it counts as being
+     * added, so that an unclean election prefers the others.
+     */
+    PartitionState forget(PartitionState s, int id) {
+        MetadataImage image = transitions.image();
+        PartitionEdit edit = s.edit().ready(id, false);
+        Blocker blocker = Blocker.of(image, edit.build());
+        if (blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && s.replicaCount() > 1) {
+            if (!s.isRemoving(id)) {
+                edit.adding(id, true);
+            } else if (Blocker.blocksMoves(image, edit.build())) {
+                edit.dropReplica(id); // otherwise its move goes on, and may need it again
+            }
+        }
+        changes.put(edit);
+        return changes.get(s.slot());
+    }
+
+    /**
+     * The application cannot prepare a ready replica, which leaves the ready set and hands over. The last ready one stays, and its
+     * {@code prepare} is retried, unless the resource prefers an unclean election. Returns false if nothing changes.
+     */
+    boolean unready(PartitionState s, int id) {
+        if (s.dependsOn(id) && (s.leader() != id || choice.unclean(s, id) == NONE)) {
+            return false;
+        }
+        if (s.leader() == id) {
+            transitions.revoke(forget(s, id), NONE);
+        } else {
+            transitions.put(s.edit().ready(id, false).build());
+        }
+        return !changes.get(s.slot()).isReady(id);
+    }
+
+    /** The broker for an unclean election in which the operator names none; {@link PartitionState#NONE} if none may lead. */
+    int bestRemaining(PartitionState s) {
+        return choice.withoutData(s);
+    }
+
+    /**
+     * Makes {@code next} the only ready replica of a durable partition that nobody leads or releases, and grants it unless it is paused
+     * or parked. The data that only other brokers have is given up.
+     */
+    void electUnclean(PartitionState s, int next) {
+        PartitionEdit edit = s.edit();
+        if (!s.hasReplica(next)) {
+            adoption.take(edit, s, next);
+        }
+        transitions.tally().unclean(s);
+        continueFrom(edit.build(), next);
+        transitions.grantTo(changes.get(s.slot()), next);
+    }
+
+    /** Replaces the replicas of an unconfirmed partition at once, because an operator says that its data is on {@code holder}. */
+    void relocate(PartitionState s, int[] replicas, int holder) {
+        PartitionEdit edit = s.edit().replicas(replicas);
+        for (int id : replicas) {
+            edit.adding(id, false).removing(id, false);
+        }
+        continueFrom(edit.build(), holder);
+    }
+
+    private void continueFrom(PartitionState s, int holder) {
+        changes.put(clearReady(s, s.edit()).ready(holder, true));
+    }
+
+    /** Takes the ready replicas of {@code s} out of the ready set. */
+    static PartitionEdit clearReady(PartitionState s, PartitionEdit edit) {
+        for (int id : s.readyBrokers()) {
+            edit.ready(id, false);
+        }
+        return edit;
+    }
+}
