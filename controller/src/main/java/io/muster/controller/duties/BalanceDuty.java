@@ -23,6 +23,7 @@ final class BalanceDuty {
     private final DutyCommands commands;
     private final Supplier<DutySettings> settings;
     private final FailingPrepares failingPrepares;
+    private final MovesInProgress moves = new MovesInProgress();
     private boolean underWay;
     /** A resource has a new policy, which its partitions follow by balance; whoever ordered it is waiting. */
     private boolean isAwaited;
@@ -78,7 +79,7 @@ final class BalanceDuty {
     private boolean goesOn(MetadataImage committed, DutySettings now, long nowNs) {
         return hasMore
                 && nowNs - lastNs >= Math.min(now.balanceIntervalNs(), shortestPauseNs(committed))
-                && committed.sets().unsettledCount() <= now.movesInFlightMax() / 2;
+                && moves.count(committed) <= now.movesInFlightMax() / 2;
     }
 
     /** Between two rounds of a duty that reads many partitions. */
@@ -98,6 +99,7 @@ final class BalanceDuty {
             return;
         }
         underWay = true;
+        moves.roundBegins(committed, command.failing());
         commands.normal(
                 command,
                 nowNs,

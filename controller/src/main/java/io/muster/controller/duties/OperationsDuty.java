@@ -2,9 +2,11 @@ package io.muster.controller.duties;
 
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.liveness.FailingPrepares;
+import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Goes on with operations while there are some. Not thread-safe. */
@@ -14,6 +16,7 @@ final class OperationsDuty {
     private final DutyCommands commands;
     private final Supplier<DutySettings> settings;
     private final FailingPrepares failingPrepares;
+    private final MovesInProgress moves = new MovesInProgress();
     private long lastNs;
     private boolean underWay;
     /** What the last round changed. */
@@ -33,8 +36,10 @@ final class OperationsDuty {
         }
         lastNs = nowNs;
         underWay = true;
+        Set<FailingReplica> failing = failingPrepares.current(committed, nowNs);
+        moves.roundBegins(committed, failing);
         commands.normal(
-                new AdvanceOperations(settings.get().movesInFlightMax(), failingPrepares.current(committed, nowNs)),
+                new AdvanceOperations(settings.get().movesInFlightMax(), failing),
                 nowNs,
                 changed -> {
                     underWay = false;
@@ -53,7 +58,7 @@ final class OperationsDuty {
                 && changes > 0
                 && !committed.operations().open().isEmpty()
                 && nowNs - lastNs >= BalanceDuty.shortestPauseNs(committed)
-                && committed.sets().unsettledCount() <= changes / 2;
+                && moves.count(committed) <= changes / 2;
     }
 
     /** When to look next; never while no operation is open. */

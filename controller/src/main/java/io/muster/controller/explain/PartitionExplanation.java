@@ -3,6 +3,7 @@ package io.muster.controller.explain;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.placement.FinalReplicas;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.PlacementRules;
@@ -16,6 +17,7 @@ import io.muster.rpc.v1.BrokerAnswer;
 import io.muster.rpc.v1.ExplainPartitionReply;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 
 /** Why a partition is where it is, why not elsewhere, and why it does not move. Not thread-safe. */
 public final class PartitionExplanation {
@@ -23,15 +25,24 @@ public final class PartitionExplanation {
     private final PartitionState state;
     private final boolean isPaused;
     private final int movesMax;
+    private final Set<FailingReplica> failing;
     private final BrokerIndex brokers;
     private final Seating seating;
     private final AffinityReasons affinity;
 
+    /** For a cluster in which no {@code prepare} fails. */
+    public PartitionExplanation(MetadataImage image, PartitionState state, long clockMs, int movesMax) {
+        this(image, state, clockMs, movesMax, Set.of());
+    }
+
     /**
      * @param clockMs the cluster's clock
      * @param movesMax most partitions that may be in a move or a hand-over at once
+     * @param failing the replicas whose {@code prepare} keeps failing
      */
-    public PartitionExplanation(MetadataImage image, PartitionState state, long clockMs, int movesMax) {
+    public PartitionExplanation(
+            MetadataImage image, PartitionState state, long clockMs, int movesMax, Set<FailingReplica> failing) {
+        this.failing = failing;
         this.image = image;
         this.isPaused = clockMs < image.balancePausedUntilMs();
         this.state = state;
@@ -115,7 +126,7 @@ public final class PartitionExplanation {
         if (isPaused) {
             return "Balance is paused by an operator; 'muster balance resume' lets it go on.";
         }
-        int unsettled = MoveBudget.used(image);
+        int unsettled = MoveBudget.used(image, failing);
         if (unsettled >= movesMax) {
             return "Partitions wait for their turn: " + unsettled + " are on the way, and at most " + movesMax
                     + " may be.";

@@ -48,12 +48,13 @@ public final class MoveBudget {
         return budget;
     }
 
-    /** The number of moves and hand-overs of partitions that have a leader, or need none to move. */
-    public static int used(MetadataImage image) {
+    /** The number of moves and hand-overs that hold a place in the budget of the cluster. */
+    public static int used(MetadataImage image, Set<FailingReplica> failing) {
         int used = 0;
         PrimitiveIterator.OfInt slots = image.sets().unsettled();
         while (slots.hasNext()) {
-            used += isIdle(image.partitionAt(slots.nextInt())) ? 0 : 1;
+            PartitionState state = image.partitionAt(slots.nextInt());
+            used += isIdle(state) || failingTarget(state, failing) != PartitionState.NONE ? 0 : 1;
         }
         return used;
     }
@@ -75,7 +76,7 @@ public final class MoveBudget {
         if (isIdle(state)) {
             roomWithoutLeader -= state.isMoving() && !Blocker.blocksMoves(image, state) ? 1 : 0;
         } else if (state.isMoving() || state.isHandingOver()) {
-            int failingOn = failingTarget(state, failing);
+            int failingOn = brokers.indexOf(failingTarget(state, failing));
             if (failingOn >= 0) {
                 stalled[failingOn]++;
                 return;
@@ -91,14 +92,14 @@ public final class MoveBudget {
         }
     }
 
-    /** The index of a broker that cannot prepare the replica that the move waits for; -1 if there is none. */
-    private int failingTarget(PartitionState state, Set<FailingReplica> failing) {
+    /** A broker that cannot prepare the replica that the move waits for; {@link PartitionState#NONE} if there is none. */
+    private static int failingTarget(PartitionState state, Set<FailingReplica> failing) {
         for (int i = 0; i < state.replicaCount() && !failing.isEmpty(); i++) {
             if (failing.contains(new FailingReplica(state.slot(), state.replica(i)))) {
-                return brokers.indexOf(state.replica(i));
+                return state.replica(i);
             }
         }
-        return -1;
+        return PartitionState.NONE;
     }
 
     /** True if the broker, by its index, cannot prepare so many replicas that it gets no further one. */

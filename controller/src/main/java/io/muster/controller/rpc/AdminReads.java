@@ -366,7 +366,11 @@ final class AdminReads {
             View.checkPartition(resource, request.getPartition());
             PartitionState state = image.partitionAt(resource.slotOf(request.getPartition()));
             PartitionExplanation explanation = new PartitionExplanation(
-                    image, state, clockMs(image), controller.settings().duties().movesInFlightMax());
+                    image,
+                    state,
+                    clockMs(image),
+                    controller.settings().duties().movesInFlightMax(),
+                    controller.failingReplicas());
             ExplainPartitionReply.Builder explained = explanation.reply().setPartition(View.partition(image, state));
             if (request.hasBroker()) {
                 KnownBrokers.named(image, request.getBroker());

@@ -6,8 +6,13 @@ import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.liveness.FailingPrepares;
+import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.CreateResourceRequest;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BalanceDutyTest {
@@ -35,6 +40,26 @@ class BalanceDutyTest {
     void aRoundThatUsedUpTheBudgetIsFollowedByTheNext() {
         queue.changes = SETTINGS.movesInFlightMax();
         assertThat(roundsWithin(image(), 2000)).isGreaterThan(30);
+    }
+
+    @Test
+    void blockedMovesDoNotSlowTheRoundsDown() {
+        Decider cluster = Decider.cluster(3);
+        cluster.run(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("d")
+                .setPartitions(600)
+                .setReplicas(1)
+                .setStateKind(StateKind.STATE_DURABLE)
+                .build()));
+        cluster.settle();
+        cluster.join(Decider.record(4));
+        cluster.run(new Balance(1000, Decider.DELAY_MS));
+        IntStream.of(1, 2, 3).forEach(id -> cluster.fence(id, CauseKind.PROOF_OF_DEATH));
+        settings = DutySettings.of(Settings.DEFAULTS.with(ControllerKeys.MOVES_IN_FLIGHT_MAX, 20));
+        assertThat(cluster.image().sets().unsettledCount()).isGreaterThan(20);
+        queue.changes = 20;
+
+        assertThat(roundsWithin(cluster.image(), 2000)).isGreaterThan(30);
     }
 
     @Test

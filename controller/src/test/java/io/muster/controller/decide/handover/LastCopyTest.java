@@ -13,6 +13,8 @@ import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.explain.BlockedPartitions;
 import io.muster.controller.liveness.FailingPrepares;
+import io.muster.controller.placement.FailingReplica;
+import io.muster.controller.placement.MoveBudget;
 import io.muster.error.ErrorCode;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
@@ -334,6 +336,9 @@ class LastCopyTest {
                 .singleElement()
                 .asString()
                 .contains("prepare keeps failing on broker 5");
+        Set<FailingReplica> failing = prepares.current(c.decider.image(), 0);
+        assertThat(MoveBudget.used(c.decider.image(), failing))
+                .isEqualTo(MoveBudget.used(c.decider.image(), Set.of()) - failing.size());
         assertThat(prepares.current(c.decider.image(), 11_000_000_000L)).isEmpty();
     }
 
@@ -381,6 +386,19 @@ class LastCopyTest {
             assertThat(OperationProgress.of(image, open, c.decider.wallMs()).getWaitsFor())
                     .contains("restored or recovered", "'muster resources resume d'");
         }
+    }
+
+    @Test
+    void aPartitionThatIsAddedAfterARestoreIsLedAtOnce() {
+        DurableCluster c = placedOn(1, 2);
+        c.restore(c.decider.image());
+        IntStream.of(1, 2, 3, 4).forEach(c::unfence);
+        c.pause(false);
+        c.decider.balance();
+
+        c.alter(AlterResourceRequest.newBuilder().setPartitions(3));
+
+        assertThat(c.decider.partitions()).hasSize(3).allMatch(state -> state.leader() != NONE);
     }
 
     @Test
