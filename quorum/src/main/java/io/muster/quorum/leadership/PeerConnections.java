@@ -15,6 +15,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.Timestamp;
@@ -35,19 +36,15 @@ public final class PeerConnections {
     /** Enough for a TLS handshake over a slow link. Within this time, TCP retransmits at least once a second. */
     private static final long TIMEOUT_MS_MIN = 2_000;
 
-    /** A follower replies to a snapshot once per chunk. Ratis gives a chunk this long. */
-    private static final long SNAPSHOT_TIMEOUT_MS = 24_000;
-
     private final RaftServer.Division division;
     private final RaftServerRpc rpc;
     private final CommitTeller teller;
     private final long timeoutMs;
-    private final Map<RaftPeerId, Silence> silences = new HashMap<>();
+    private final Map<RaftPeerId, FollowerSilence> silences = new HashMap<>();
+    private final Map<RaftPeerId, Timestamp> lastReplies = new HashMap<>();
     private final Map<RaftPeerId, CompletableFuture<?>> probes = new HashMap<>();
     private boolean wasLeaderless;
-
-    /** A follower's last reply, and the time since. The time is counted in checks, so a pause of this process is not part of it. */
-    private record Silence(Timestamp lastReply, long ms) {}
+    private long committedAtLastLook;
 
     /** @param teller knows the appenders while this voter leads */
     public PeerConnections(RaftServer.Division division, QuorumSettings settings, CommitTeller teller) {
@@ -63,8 +60,10 @@ public final class PeerConnections {
         DivisionInfo info = division.getInfo();
         if (info.isLeader()) {
             teller.runningAppenders().forEach(this::watch);
+            committedAtLastLook = division.getRaftLog().getLastCommittedIndex();
         } else {
             silences.clear();
+            lastReplies.clear();
         }
         boolean isLeaderless = info.getLeaderId() == null;
         if (isLeaderless && wasLeaderless) { // an ordinary election is over before the second check
@@ -76,15 +75,15 @@ public final class PeerConnections {
     }
 
     private void watch(LogAppender appender) {
-        RaftPeerId follower = appender.getFollowerId();
-        Timestamp lastReply = appender.getFollower().getLastRpcResponseTime();
-        Silence before = silences.get(follower);
-        long silentMs = before != null && before.lastReply().compareTo(lastReply) == 0 ? before.ms() + LOOK_MS : 0;
-        if (silentMs >= timeoutMs && (silentMs >= SNAPSHOT_TIMEOUT_MS || appender.shouldInstallSnapshot() == null)) {
-            reconnect(follower, new TimeoutException("no reply to appends for " + silentMs + " ms"));
-            silentMs = 0;
+        FollowerInfo follower = appender.getFollower();
+        FollowerSilence silence = silences.computeIfAbsent(follower.getId(), id -> new FollowerSilence(timeoutMs));
+        Timestamp lastReply = follower.getLastRpcResponseTime();
+        Timestamp before = lastReplies.put(follower.getId(), lastReply);
+        if (before == null || before.compareTo(lastReply) != 0) {
+            silence.replied(follower.getMatchIndex() >= committedAtLastLook);
+        } else if (silence.silentFor(LOOK_MS, follower.getMatchIndex(), appender.shouldInstallSnapshot() != null)) {
+            reconnect(follower.getId(), new TimeoutException("no reply to appends"));
         }
-        silences.put(follower, new Silence(lastReply, silentMs));
     }
 
     private void probeAll() {

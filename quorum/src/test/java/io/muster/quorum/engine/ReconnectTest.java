@@ -3,6 +3,7 @@ package io.muster.quorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.muster.metadata.log.AppendOutcome;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,39 @@ class ReconnectTest {
             quorum.start(1);
 
             await().atMost(Duration.ofSeconds(10)).until(() -> down.accepted() >= 8);
+        }
+    }
+
+    @Test
+    void aCandidateReplacesASilentConnectionWhateverItsElectionTimeout() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 2, settings -> settings.withElectionTimeoutMs(8000, 16_000))) {
+            Relay silent = quorum.relayTo(2);
+            silent.cut();
+            quorum.start(1);
+
+            await().atMost(Duration.ofSeconds(10)).until(() -> silent.accepted() >= 2);
+        }
+    }
+
+    /** Ratis sends 4 MB at once, and no heartbeat while it waits to send more. */
+    @Test
+    void aFollowerCatchesUpOverALinkOnWhichOneAppendTakesSeconds() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(500, 1000))) {
+            Relay slow = quorum.relayTo(3);
+            quorum.start(1);
+            quorum.start(2);
+            QuorumHarness.appendMany(quorum.awaitLeader(), 1);
+            for (int i = 0; i < 5; i++) {
+                var large = QuorumHarness.request("large-" + i, "x".repeat(1_000_000));
+                assertThat(QuorumHarness.outcome(QuorumHarness.append(quorum.awaitLeader(), large)))
+                        .isEqualTo(AppendOutcome.COMMITTED);
+            }
+            slow.limit(700_000);
+
+            Node follower = quorum.start(3);
+
+            await().atMost(Duration.ofSeconds(90))
+                    .until(() -> follower.log.image().nextOffset() == 6);
         }
     }
 

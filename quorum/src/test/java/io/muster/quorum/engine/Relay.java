@@ -7,7 +7,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Forwards loopback connections to a voter. A connection that exists during a cut stays open and silent afterwards, like one whose TCP
@@ -24,6 +26,8 @@ final class Relay implements AutoCloseable {
     /** Counts cuts and repairs, so it is odd during a cut. */
     private final AtomicInteger changes = new AtomicInteger();
 
+    private volatile long bytesPerSecond = Long.MAX_VALUE;
+
     Relay(int port, int targetPort) throws IOException {
         this.listener = new ServerSocket(port, 0, LOOPBACK);
         this.targetPort = targetPort;
@@ -37,6 +41,11 @@ final class Relay implements AutoCloseable {
     /** The number of connection attempts so far. */
     int accepted() {
         return accepted.get();
+    }
+
+    /** Limits each direction of each connection. */
+    void limit(long rate) {
+        bytesPerSecond = rate;
     }
 
     void cut() {
@@ -82,6 +91,7 @@ final class Relay implements AutoCloseable {
                     count >= 0 && changes.get() == since;
                     count = from.getInputStream().read(bytes)) {
                 to.getOutputStream().write(bytes, 0, count);
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(count) / bytesPerSecond);
             }
         } catch (IOException e) {
             // One side has closed its connection.
