@@ -196,7 +196,7 @@ final class QuorumVoter implements VoterRole {
                 .setQuorumEndpoint(quorumEndpoint);
         if (started) {
             log.settledSeats().forEach(seat -> reply.addRaftVoters(seat.raftId() + "@" + seat.endpoint()));
-            reply.setRaftVotersSince(log.settledSince());
+            reply.setRaftVotersSince(log.settledSince()).addAllJoiningRaftIds(log.joiningRaftIds());
         }
         boolean isOfThisQuorum = request.getGeneration() == storage.generation();
         if (request.hasVoter()
@@ -339,6 +339,7 @@ final class QuorumVoter implements VoterRole {
     public void announceExit() {
         peerLogs.announceExit();
         log.exits().ownProcessExits(log.raftId());
+        admission.abandonQuestions();
         show();
     }
 

@@ -32,7 +32,8 @@ final class VoterClaims {
                 reply.hasSeen() ? Optional.of(fromWire(reply.getSeen())) : Optional.empty(),
                 reply.getRaftVotersList().stream().map(VoterClaims::seat).toList(),
                 reply.getRaftVotersSince(),
-                reply.getGeneration());
+                reply.getGeneration(),
+                reply.getJoiningRaftIdsList());
     }
 
     /** Reads {@code raftId@host:port}. */

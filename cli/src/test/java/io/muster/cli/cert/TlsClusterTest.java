@@ -54,6 +54,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
@@ -352,15 +353,46 @@ class TlsClusterTest {
         }
     }
 
+    @Test
+    void voterWithoutALeaderHearsTheNewDiskOfAVoterButNoBroker() throws Exception {
+        try (TestCluster lost = secured(3);
+                Identity three = Identity.open(new SecurityFiles(
+                        dir.resolve("node-3.key"), dir.resolve("node-3.pem"), dir.resolve("ca.pem")));
+                Identity broker = certificates.user(Principal.Kind.NODE, "8")) {
+            lost.kill(2);
+            lost.kill(3);
+
+            // Ratis rejects the missing group id, so the request has passed the guard.
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThatThrownBy(() -> askForPreVote(firstOf(lost), three, "3-abc"))
+                            .hasMessageNotContaining("PERMISSION_DENIED")
+                            .hasMessageNotContaining("UNAVAILABLE"));
+            assertThatThrownBy(() -> askForPreVote(firstOf(lost), broker, "8-abc"))
+                    .hasMessageContaining("as far as this voter and its bootstrap servers know");
+        }
+    }
+
+    private static void askForPreVote(HostPort node, Identity identity, String sender) throws Exception {
+        ask(
+                node,
+                identity,
+                RequestVoteRequestProto.newBuilder()
+                        .setPreVote(true)
+                        .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(FORGED_TERM))
+                        .setServerRequest(header(sender, "1")));
+    }
+
     private static void askForVote(@Nullable Identity identity, String sender, String receiver) throws Exception {
-        var channel = toRaftPort(first, identity);
+        ask(first, identity, RequestVoteRequestProto.newBuilder().setServerRequest(header(sender, receiver)));
+    }
+
+    private static void ask(HostPort node, @Nullable Identity identity, RequestVoteRequestProto.Builder vote)
+            throws Exception {
+        var channel = toRaftPort(node, identity);
         try {
             var unused = RaftServerProtocolServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(10, TimeUnit.SECONDS)
-                    .requestVote(RequestVoteRequestProto.newBuilder()
-                            .setCandidateTerm(FORGED_TERM)
-                            .setServerRequest(header(sender, receiver))
-                            .build());
+                    .requestVote(vote.setCandidateTerm(FORGED_TERM).build());
         } finally {
             channel.shutdownNow();
         }

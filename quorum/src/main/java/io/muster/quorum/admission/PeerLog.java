@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param voters the voters that are certain, as its log names them; empty if it has not read that yet
  * @param votersSince index of the log entry that names them
  * @param generation the {@link io.muster.metadata.image.Generation} of the quorum that it belongs to
+ * @param joining the Raft ids that a later configuration in its log adds to {@code voters}; that change may not be committed
  */
 public record PeerLog(
         int nodeId,
@@ -32,8 +33,10 @@ public record PeerLog(
         Optional<VoterClaim> seen,
         List<VoterSeat> voters,
         long votersSince,
-        long generation) {
+        long generation,
+        List<String> joining) {
     public PeerLog {
+        joining = List.copyOf(joining);
         knownDirectories = Map.copyOf(knownDirectories);
         voters = List.copyOf(voters);
     }
@@ -41,6 +44,32 @@ public record PeerLog(
     /** Whether it names that voter. */
     boolean names(String raftId) {
         return voters.stream().anyMatch(seat -> seat.raftId().equals(raftId));
+    }
+
+    /** The reply of a voter that knows of no change in progress. */
+    public PeerLog(
+            int nodeId,
+            String clusterId,
+            String directoryId,
+            boolean blank,
+            Map<Integer, String> knownDirectories,
+            boolean notesVoters,
+            Optional<VoterClaim> seen,
+            List<VoterSeat> voters,
+            long votersSince,
+            long generation) {
+        this(
+                nodeId,
+                clusterId,
+                directoryId,
+                blank,
+                knownDirectories,
+                notesVoters,
+                seen,
+                voters,
+                votersSince,
+                generation,
+                List.of());
     }
 
     /** The reply of a voter that does not say who votes. */

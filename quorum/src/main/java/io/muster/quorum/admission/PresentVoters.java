@@ -1,42 +1,55 @@
 package io.muster.quorum.admission;
 
-import java.util.Optional;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Who votes now, as the bootstrap servers say. A voter that was away, or is being added, may hear from a leader or candidate that its own log
- * does not name yet. The certificate of that sender proves only that it is a node. Thread-safe.
+ * does not name yet. The certificate of that sender proves only that it is a node. A voter that a change in progress adds counts too,
+ * because it may be the only one that can win the election that completes the change. Thread-safe.
  */
 public final class PresentVoters {
     /** A stranger must not make this voter flood the others with questions. */
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    private final Supplier<Optional<PeerLog>> question;
+    private final Supplier<List<PeerLog>> question;
     private final LongSupplier ownSince;
     private final LongSupplier nanoClock;
     private final Semaphore asking = new Semaphore(1);
-    private volatile @Nullable PeerLog newest;
     private volatile long askedNs;
 
+    /** Index of the entry that names the newest committed voters of any reply. */
+    private long since = -1;
+
+    private final Set<String> voters = new HashSet<>();
+    private final Set<String> joining = new HashSet<>();
+
     /**
-     * @param question asks the bootstrap servers, and returns the reply with the newest voters
+     * @param question asks the bootstrap servers, and returns the replies from this quorum
      * @param ownSince index of the entry that names the voters in this voter's own log
      */
-    PresentVoters(Supplier<Optional<PeerLog>> question, LongSupplier ownSince, LongSupplier nanoClock) {
+    PresentVoters(Supplier<List<PeerLog>> question, LongSupplier ownSince, LongSupplier nanoClock) {
         this.question = question;
         this.ownSince = ownSince;
         this.nanoClock = nanoClock;
         this.askedNs = nanoClock.getAsLong() - PAUSE_NS;
     }
 
-    /** Keeps a reply, unless a newer one is known. */
+    /** Keeps the voters of a reply, unless newer ones are known. */
     synchronized void note(PeerLog reply) {
-        if (newest == null || reply.votersSince() > newest.votersSince()) {
-            newest = reply;
+        if (reply.votersSince() > since) {
+            since = reply.votersSince();
+            voters.clear();
+            joining.clear();
+            reply.voters().forEach(seat -> voters.add(seat.raftId()));
+        }
+        if (reply.votersSince() == since) {
+            joining.addAll(reply.joining());
         }
     }
 
@@ -44,7 +57,7 @@ public final class PresentVoters {
     public boolean include(String raftId) {
         if (!isNamed(raftId) && nanoClock.getAsLong() - askedNs >= PAUSE_NS && asking.tryAcquire()) {
             try {
-                question.get().ifPresent(this::note);
+                question.get().forEach(this::note);
             } finally {
                 askedNs = nanoClock.getAsLong();
                 asking.release();
@@ -54,7 +67,9 @@ public final class PresentVoters {
     }
 
     private boolean isNamed(String raftId) {
-        PeerLog known = newest;
-        return known != null && known.names(raftId) && known.votersSince() > ownSince.getAsLong();
+        long own = ownSince.getAsLong();
+        synchronized (this) {
+            return (since > own && voters.contains(raftId)) || (since >= own && joining.contains(raftId));
+        }
     }
 }

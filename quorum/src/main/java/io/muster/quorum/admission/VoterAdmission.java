@@ -73,7 +73,7 @@ public final class VoterAdmission {
         this.present = () -> this.voters;
         this.probe = probe;
         this.presentVoters = new PresentVoters(
-                () -> newer(probe.everybody()), () -> StartChecks.votersSince(storage), System::nanoTime);
+                () -> withVoters(probe.everybody()), () -> StartChecks.votersSince(storage), System::nanoTime);
         this.questions = new Questions(
                 () -> present.get().stream()
                         .filter(voter -> voter.id() != nodeId)
@@ -254,7 +254,7 @@ public final class VoterAdmission {
      */
     public void checkCanBeAdded() {
         List<PeerLog> everybody = probe.everybody();
-        newer(everybody).ifPresent(presentVoters::note);
+        withVoters(everybody).forEach(presentVoters::note);
         removal(everybody).ifPresent(sentence -> {
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, sentence);
         });
@@ -271,6 +271,13 @@ public final class VoterAdmission {
                 .toList();
     }
 
+    /** The replies of this quorum that say who votes. */
+    private List<PeerLog> withVoters(List<PeerLog> answers) {
+        return answers.stream()
+                .filter(answer -> isOfThisQuorum(answer) && !answer.voters().isEmpty())
+                .toList();
+    }
+
     /** Who knows a newer configuration than this disk, the newest of all. */
     private Optional<PeerLog> newer(List<PeerLog> answers) {
         return knowing(answers, StartChecks.votersSince(storage) + 1);
@@ -278,9 +285,8 @@ public final class VoterAdmission {
 
     /** Who knows the configuration at this index of the log or a later one, the newest of all. */
     private Optional<PeerLog> knowing(List<PeerLog> answers, long since) {
-        return answers.stream()
-                .filter(this::isOfThisQuorum)
-                .filter(answer -> !answer.voters().isEmpty() && answer.votersSince() >= since)
+        return withVoters(answers).stream()
+                .filter(answer -> answer.votersSince() >= since)
                 .max(Comparator.comparingLong(PeerLog::votersSince));
     }
 
@@ -421,6 +427,11 @@ public final class VoterAdmission {
             }
         }
         return Optional.empty();
+    }
+
+    /** Lets the next {@link #show} reach every voter, including those that have not replied to the last one. */
+    public void abandonQuestions() {
+        questions.forget();
     }
 
     /**

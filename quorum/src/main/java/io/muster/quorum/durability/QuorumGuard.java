@@ -137,9 +137,7 @@ public final class QuorumGuard implements ServerInterceptor {
             return "a message in the name of voter " + sender.toStringUtf8() + " came with the certificate of "
                     + peer.principal();
         }
-        // A voter with a new disk has a new Raft id. Its certificate could send in the name of the old one anyway, and
-        // nobody
-        // confirms the new id while the change is in progress.
+        // The new disk of a voter needs no confirmation: its certificate could send under the old Raft id anyway.
         if (problem.isEmpty()
                 && !members.names(sender)
                 && members.ofNode(RatisIds.nodeId(RaftPeerId.valueOf(sender))).isEmpty()

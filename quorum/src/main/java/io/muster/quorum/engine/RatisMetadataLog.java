@@ -182,6 +182,15 @@ public final class RatisMetadataLog implements MetadataLog {
         return members.settled().sinceIndex();
     }
 
+    /** The Raft ids that a change in progress adds to the {@link #settledSeats}. */
+    public List<String> joiningRaftIds() {
+        List<String> settled = settledSeats().stream().map(VoterSeat::raftId).toList();
+        return seats().stream()
+                .map(VoterSeat::raftId)
+                .filter(id -> !settled.contains(id))
+                .toList();
+    }
+
     @Override
     public List<VoterSeat> seats() {
         return seats(members.all());

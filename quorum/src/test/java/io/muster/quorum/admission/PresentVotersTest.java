@@ -18,10 +18,10 @@ class PresentVotersTest {
     private final PresentVoters voters =
             new PresentVoters(this::answer, () -> ownSince, () -> TimeUnit.MILLISECONDS.toNanos(nowMs));
 
-    private Optional<PeerLog> answer() {
+    private List<PeerLog> answer() {
         questions++;
         List<VoterSeat> seats = List.of(new VoterSeat(voter, 4, "host:9093"));
-        return Optional.of(new PeerLog(
+        return List.of(new PeerLog(
                 1, "cluster", "disk", false, Map.of(), true, Optional.empty(), seats, questions, Generation.FIRST));
     }
 
@@ -39,6 +39,30 @@ class PresentVotersTest {
         voter = "4-bb";
         nowMs += 300;
         assertThat(voters.include("4-bb")).isTrue();
+    }
+
+    @Test
+    void aVoterThatAChangeInProgressAddsCountsUntilALaterChangeIsCommitted() {
+        ownSince = 20;
+        voters.note(reply(20, List.of()));
+        assertThat(voters.include("5-cc")).isFalse();
+
+        voters.note(reply(20, List.of("5-cc")));
+        voters.note(reply(20, List.of())); // a voter that has not received the change
+        voters.note(reply(10, List.of("6-dd")));
+
+        assertThat(voters.include("5-cc")).isTrue();
+        assertThat(voters.include("6-dd")).as("of an earlier change").isFalse();
+        ownSince = 30;
+        assertThat(voters.include("5-cc")).as("this log has a later change").isFalse();
+        voters.note(reply(30, List.of()));
+        assertThat(voters.include("5-cc")).isFalse();
+    }
+
+    private static PeerLog reply(long since, List<String> joining) {
+        List<VoterSeat> seats = List.of(new VoterSeat("1", 1, "host:9093"));
+        return new PeerLog(
+                1, "cluster", "disk", false, Map.of(), true, Optional.empty(), seats, since, Generation.FIRST, joining);
     }
 
     @Test

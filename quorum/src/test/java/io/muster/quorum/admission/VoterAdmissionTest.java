@@ -285,6 +285,23 @@ class VoterAdmissionTest {
     }
 
     @Test
+    void anAbandonedQuestionDoesNotDelayTheNext() {
+        formAll();
+        answerAfterMs = 3_600_000;
+        voter(1).show(VoterPosition.NONE);
+        voter(1).show(VoterPosition.NONE);
+        answerAfterMs = 0;
+
+        voter(1).abandonQuestions();
+        voter(1).show(FAR);
+
+        VoterClaim probe = new VoterClaim(1, CLUSTER, storage(1).identity().directoryId(), 9, "probe", FAR);
+        await().untilAsserted(() -> assertThat(
+                        voter(2).answer(probe, false, node -> Optional.empty()).map(VoterClaim::reached))
+                .contains(FAR));
+    }
+
+    @Test
     void fullRestartWaitsForNobodyWhoIsDownForGood() {
         formAll();
         Set.of(1, 2, 3).forEach(this::stop);

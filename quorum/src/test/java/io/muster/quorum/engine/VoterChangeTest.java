@@ -184,6 +184,29 @@ class VoterChangeTest {
         }
     }
 
+    /** The stopped voter keeps the change from being committed, and the leader stays for its election timeout. */
+    @Test
+    void bothSidesReportAVoterThatAChangeInProgressAdds() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 2, settings -> settings.withElectionTimeoutMs(8000, 16_000))) {
+            quorum.startAll();
+            Node leader = quorum.awaitLeader();
+            QuorumHarness.appendMany(leader, 1);
+            Node added = quorum.startNewcomer(3);
+            assertThat(leader.log.joiningRaftIds()).isEmpty();
+            quorum.stop(3 - leader.storage.identity().nodeId());
+
+            var change = leader.log
+                    .changeVoters(leader.log.seats(), with(leader, quorum.seat(3)))
+                    .toCompletableFuture();
+
+            await().atMost(PATIENCE).until(added.log::isMember);
+            assertThat(change).isNotDone();
+            assertThat(leader.log.settledSeats()).hasSize(2);
+            assertThat(leader.log.joiningRaftIds()).containsExactly(added.log.raftId());
+            await().untilAsserted(() -> assertThat(added.log.joiningRaftIds()).containsExactly(added.log.raftId()));
+        }
+    }
+
     @Test
     void aChangeThatRestsOnOldKnowledgeIsRefused() throws Exception {
         try (QuorumHarness quorum = new QuorumHarness(dir, 3, PATIENT)) {
