@@ -66,8 +66,8 @@ final class LocalReplica {
         boolean ready = state.isReady(me);
         durable = state.resource().stateKind() == StateKind.STATE_DURABLE;
         leaderEpoch = state.leaderEpoch();
-        stale |= durable && !ready && (inReadySet || leaderEpoch != preparedAtEpoch);
         assigned = state.hasReplica(me);
+        stale |= durable && !ready && (!assigned || inReadySet || leaderEpoch != preparedAtEpoch);
         // The batch that removes the replica may also grant the partition, which confirms nothing about this copy.
         unconfirmed = assignment.unconfirmed() || (unconfirmed && !assigned);
         inReadySet = ready;
@@ -89,6 +89,7 @@ final class LocalReplica {
 
     /** The image has no such replica any more. */
     void unassign() {
+        stale |= durable;
         assigned = false;
         inReadySet = false;
         releasingEpoch = NONE;

@@ -158,6 +158,19 @@ class AgentDataTest {
     }
 
     @Test
+    void aPrepareIsRepeatedIfItsReplicaWasRemovedAndAddedAgainMeanwhile() {
+        create(2, 2, 3);
+        change(edit -> edit.addReplica(ME));
+        change(edit -> edit.dropReplica(ME));
+        change(edit -> edit.addReplica(ME));
+
+        rig.returnAll();
+
+        assertThat(rig.callKinds()).containsExactly(PREPARE);
+        assertThat(reportedEpochs()).isEmpty();
+    }
+
+    @Test
     void aFencedBrokerPreparesOnceWhenItIsUnfenced() {
         create(2, 2, ME);
         rig.returnAll();
