@@ -61,7 +61,7 @@ public final class LeaderChoice {
      * none any broker that may get a replica and lead it, if the adopter has room. {@link PartitionState#NONE} for durable state.
      */
     public int unready(PartitionState state, int except) {
-        return isDurable(state) ? PartitionState.NONE : anybody(state, except, adopter);
+        return isDurable(state) ? PartitionState.NONE : anybody(state, except);
     }
 
     /** The replica of a durable partition that may lead though it is not ready, if its resource allows that. */
@@ -69,22 +69,26 @@ public final class LeaderChoice {
         return state.resource().policy().failures().getUncleanElection() ? fullest(state, except) : PartitionState.NONE;
     }
 
-    /** A replica that is being added has no data or only a part, so it is the last choice. */
+    /** A replica that is being added has no data or only a part, so it is the last choice. Data counts for more than a cordon or a drain. */
     private int fullest(PartitionState state, int except) {
-        int settled = best(state, allOf(state) & ~state.addingMask(), except, Question.LEAD);
-        return settled != PartitionState.NONE ? settled : best(state, state.addingMask(), except, Question.LEAD);
+        int settled = evenInNeed(state, allOf(state) & ~state.addingMask(), except);
+        return settled != PartitionState.NONE ? settled : evenInNeed(state, state.addingMask(), except);
+    }
+
+    private int evenInNeed(PartitionState state, int mask, int except) {
+        int free = best(state, mask, except, Question.LEAD);
+        return free != PartitionState.NONE ? free : best(state, mask, except, Question.LEAD_IN_NEED);
     }
 
     /** Who can lead a durable partition whose data is given up: any replica that may lead, else any broker that may get one. */
     public int withoutData(PartitionState state) {
         int replica = fullest(state, PartitionState.NONE);
-        return replica != PartitionState.NONE ? replica : anybody(state, PartitionState.NONE, () -> true);
+        return replica != PartitionState.NONE ? replica : elsewhere(state, PartitionState.NONE);
     }
 
-    /** @param adopters whether a broker without a replica may lead it, asked only if no other can */
-    private int anybody(PartitionState state, int except, Adopter adopters) {
+    private int anybody(PartitionState state, int except) {
         int replica = best(state, allOf(state), except, Question.LEAD);
-        int next = replica != PartitionState.NONE || !adopters.hasRoom() ? replica : elsewhere(state, except);
+        int next = replica != PartitionState.NONE || !adopter.hasRoom() ? replica : elsewhere(state, except);
         return next != PartitionState.NONE ? next : best(state, allOf(state), except, Question.LEAD_IN_NEED);
     }
 

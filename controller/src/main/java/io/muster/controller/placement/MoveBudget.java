@@ -103,7 +103,7 @@ public final class MoveBudget {
     }
 
     /** True if the broker, by its index, cannot prepare so many replicas that it gets no further one. */
-    boolean isStalled(int broker) {
+    public boolean isStalled(int broker) {
         return stalled[broker] >= Math.min(all, perBroker);
     }
 

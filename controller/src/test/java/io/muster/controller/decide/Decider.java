@@ -13,6 +13,7 @@ import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.ChangeOperation;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
@@ -32,6 +33,7 @@ import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.Released;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -249,6 +251,11 @@ public final class Decider {
 
     /** Every unfenced or stopping broker gets its replicas ready and releases what was revoked. True if anything changed. */
     public boolean agentsWork() {
+        return agentsWork(Set.of());
+    }
+
+    /** As {@link #agentsWork()}, but these replicas do not become ready. */
+    public boolean agentsWork(Set<FailingReplica> failing) {
         boolean changed = false;
         List<Integer> ids = new ArrayList<>();
         image.brokers().forEach(b -> ids.add(b.id()));
@@ -256,7 +263,10 @@ public final class Decider {
             List<PartitionRefs> ready = new ArrayList<>();
             List<Released> released = new ArrayList<>();
             for (PartitionState s : partitions()) {
-                if (s.hasReplica(id) && !s.isReady(id) && broker(id).isUnfenced()) {
+                if (s.hasReplica(id)
+                        && !s.isReady(id)
+                        && broker(id).isUnfenced()
+                        && !failing.contains(new FailingReplica(s.slot(), id))) {
                     ready.add(PartitionRefs.newBuilder()
                             .setResourceId(s.resource().id())
                             .addPartitions(s.partition())

@@ -103,6 +103,9 @@ final class ColocationRound {
                 return;
             }
         }
+        if (coming.stream().map(brokers::indexOf).anyMatch(budget::isStalled)) {
+            return;
+        }
         budget.take();
         followed++;
         coming.forEach(id -> brokers.addReplica(brokers.indexOf(id), 1));

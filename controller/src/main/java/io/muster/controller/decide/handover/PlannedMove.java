@@ -44,4 +44,24 @@ public final class PlannedMove {
         coming.forEach(edit::addReplica);
         return edit.build();
     }
+
+    /**
+     * The partition as it was before its move, if none of the new replicas is ready and an old one is left. Otherwise the move cannot be
+     * cancelled, and {@code state} is returned.
+     */
+    static PartitionState cancelled(PartitionState state) {
+        int[] adding = state.brokersIn(state.addingMask());
+        boolean waitsForAll = adding.length > 0 && (state.addingMask() & state.readyMask()) == 0;
+        if (!waitsForAll || adding.length == state.replicaCount() || state.isHandingOver()) {
+            return state;
+        }
+        PartitionEdit edit = state.edit();
+        for (int id : state.brokersIn(state.removingMask())) {
+            edit.removing(id, false);
+        }
+        for (int id : adding) {
+            edit.dropReplica(id);
+        }
+        return edit.build();
+    }
 }

@@ -25,7 +25,7 @@ import java.util.Map;
 
 /**
  * Places one partition on the brokers that an operator names and pins it there, or lets it move again. New replicas are made ready before
- * old ones go. After a restore or a recovery, and until the partition has a leader, the operator instead says where its data is: the
+ * old ones go. A move whose new replicas are not ready yet is replaced. After a restore or a recovery, and until the partition has a leader, the operator instead says where its data is: the
  * replicas are replaced at once.
  *
  * @param request what is wanted
@@ -55,7 +55,8 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
             return OperatorDecision.nothing(what + " is pinned to these brokers already");
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
-        check(image, transitions, state, blocker);
+        PartitionState from = blocker == Blocker.NONE ? PlannedMove.cancelled(state) : state;
+        check(image, transitions, from, blocker);
         String sentence = what + " is placed on " + Sentences.brokers(wanted) + " and pinned there";
         if (blocker == Blocker.UNCONFIRMED) {
             sentence += relocate(transitions, state, wanted);
@@ -63,7 +64,7 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
             sentence = what + " is pinned to " + Sentences.brokers(wanted) + " and moves when it has a leader again: "
                     + blocker.explain(state);
         } else {
-            transitions.settle(PlannedMove.to(state, wanted));
+            transitions.settle(PlannedMove.to(from, wanted));
         }
         List<Record> records = new ArrayList<>(transitions.records());
         records.add(pin(state, wanted));
@@ -121,7 +122,9 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
         for (int id : wanted) {
             KnownBrokers.named(image, id);
             int index = transitions.brokers().indexOf(id);
-            if (!state.hasReplica(id) && !transitions.brokers().mayGetReplica(index, tags)) {
+            // After a restore the operator states where the data is, and a cordon or a drain does not change that.
+            boolean holds = state.hasReplica(id) || (blocker == Blocker.UNCONFIRMED && id == wanted.get(0));
+            if (!holds && !transitions.brokers().mayGetReplica(index, tags)) {
                 throw refused(
                         ErrorCode.FAILED_PRECONDITION,
                         what,

@@ -13,6 +13,7 @@ import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.DeleteResource;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.decide.suspicion.ReportLeads;
+import io.muster.controller.placement.FailingReplica;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
@@ -30,7 +31,10 @@ import io.muster.rpc.v1.StartOperationRequest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +68,42 @@ class ColocationTest {
                     .isEqualTo(Arrays.copyOf(anchor.replicas(), index.replicationFactor()));
             assertThat(state.leader()).as("%s beside %s", state, anchor).isEqualTo(anchor.leader());
         }
+    }
+
+    @Test
+    void aBrokerThatCannotPrepareThemGetsOnlyAFewOfThem() {
+        decider.create("orders", 30, 2);
+        create(r -> r);
+        decider.settle();
+        decider.join(Decider.record(7));
+        decider.balance(); // all anchors begin to move, and their partitions follow
+        Set<FailingReplica> failing = failingOn(7);
+        assertThat(failing).hasSizeGreaterThan(2);
+        decider.agentsWork(failing);
+        int anchor = IntStream.range(0, 30)
+                .filter(p -> !decider.partition("orders", p).hasReplica(7))
+                .findFirst()
+                .orElseThrow();
+
+        decider.run(new ReassignPartition(ReassignPartitionRequest.newBuilder()
+                .setResource("orders")
+                .setPartition(anchor)
+                .addReplicas(decider.partition("orders", anchor).leader())
+                .addReplicas(7)
+                .build()));
+        decider.agentsWork(failing);
+        decider.agentsWork(failing);
+        decider.run(new Balance(2, Decider.DELAY_MS).withFailing(failing));
+
+        assertThat(decider.partition("orders", anchor).replicas()).contains(7);
+        assertThat(failingOn(7)).isEqualTo(failing);
+    }
+
+    private Set<FailingReplica> failingOn(int broker) {
+        return decider.partitions().stream()
+                .filter(state -> state.resource().name().equals("index") && state.isAdding(broker))
+                .map(state -> new FailingReplica(state.slot(), broker))
+                .collect(Collectors.toSet());
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.muster.controller.decide.Refusals.assertRefused;
 import static io.muster.controller.decide.handover.DurableCluster.unclean;
 import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
@@ -11,6 +12,7 @@ import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.OperationProgress;
+import io.muster.controller.decide.operation.SetCordon;
 import io.muster.controller.explain.BlockedPartitions;
 import io.muster.controller.liveness.FailingPrepares;
 import io.muster.controller.placement.FailingReplica;
@@ -22,9 +24,11 @@ import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.SetBrokerCordonRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -178,6 +182,63 @@ class LastCopyTest {
         byPolicy.decider.balance();
         assertThat(byPolicy.at(0).leader()).isIn(2, 3);
         assertThat(byPolicy.decider.sentence()).contains("unclean election of d/0");
+    }
+
+    @Test
+    void anUncleanElectionPrefersAStaleCopyOnACordonedBrokerToAnEmptyBroker() {
+        List<Consumer<DurableCluster>> elections = List.of(
+                c -> c.elect(unclean(0)),
+                c -> c.start(OperationKind.REMOVE, 1, true),
+                DurableCluster::allowUncleanElections);
+        for (Consumer<DurableCluster> election : elections) {
+            DurableCluster c = placedOn(1, 2);
+            c.decider.run(new SetCordon(SetBrokerCordonRequest.newBuilder()
+                    .setId(2)
+                    .setCordoned(true)
+                    .build()));
+            c.kill(2, 1);
+            c.restart(2);
+
+            election.accept(c);
+            c.decider.run(new AdvanceOperations(100));
+            c.decider.balance();
+
+            assertThat(c.at(0).leader()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void anOperatorReplacesAMoveWhoseTargetIsNotReady() {
+        DurableCluster c = placedOn(1, 2);
+        c.reassign(0, 1, 3);
+        c.kill(2);
+
+        c.reassign(0, 1, 4);
+
+        assertThat(c.at(0).replicas()).containsExactly(1, 2, 4);
+        c.ready(4, 0, c.at(0).leaderEpoch());
+        assertThat(c.at(0).replicas()).containsExactly(1, 4);
+    }
+
+    @Test
+    void aMoveIsNotReplacedOnceANewReplicaIsReady() {
+        DurableCluster c = placedOn(1, 2);
+        c.reassign(0, 3, 4);
+        c.ready(3, 0, c.at(0).leaderEpoch());
+
+        assertThatThrownBy(() -> c.reassign(0, 1, 2)).hasMessageContaining("it is on the way");
+    }
+
+    @Test
+    void afterARestoreAReassignmentMayNameABrokerThatIsBeingDrained() {
+        DurableCluster c = placedOn(1);
+        c.start(OperationKind.DRAIN, 3, false);
+        c.restore(c.decider.image());
+        c.unfence(3);
+
+        c.reassign(0, 3);
+
+        assertThat(c.at(0).readyBrokers()).containsExactly(3);
     }
 
     @Test
