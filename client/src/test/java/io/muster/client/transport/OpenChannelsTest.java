@@ -18,7 +18,12 @@ import io.muster.rpc.v1.NodeServiceGrpc;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -63,6 +68,34 @@ class OpenChannelsTest {
             assertThat(nodeId(channels, port, PATIENT_MS)).isEqualTo(1);
         } finally {
             node.shutdownNow().awaitTermination();
+        }
+    }
+
+    @Test
+    void shortTimeoutsDoNotKeepReplacingAConnectionWhoseHandshakeIsInProgress() throws Exception {
+        try (var silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
+                var channels = new OpenChannels(Channels.plain())) {
+            for (int call = 0; call < 20; call++) {
+                assertThatThrownBy(() -> nodeId(channels, silent.getLocalPort(), 30))
+                        .hasMessageContaining("DEADLINE_EXCEEDED");
+            }
+
+            assertThat(acceptAll(silent)).isBetween(1, 5);
+        }
+    }
+
+    private static int acceptAll(ServerSocket listener) throws IOException {
+        listener.setSoTimeout(500);
+        List<Socket> accepted = new ArrayList<>();
+        try {
+            while (true) {
+                accepted.add(listener.accept());
+            }
+        } catch (SocketTimeoutException e) {
+            for (Socket socket : accepted) {
+                socket.close();
+            }
+            return accepted.size();
         }
     }
 
