@@ -40,6 +40,7 @@ public final class PeerConnections {
     private final RaftServerRpc rpc;
     private final CommitTeller teller;
     private final long timeoutMs;
+    private final long probeTimeoutMs;
     private final Map<RaftPeerId, FollowerSilence> silences = new HashMap<>();
     private final Map<RaftPeerId, Timestamp> lastReplies = new HashMap<>();
     private final Map<RaftPeerId, CompletableFuture<?>> probes = new HashMap<>();
@@ -53,6 +54,7 @@ public final class PeerConnections {
         this.teller = teller;
         // Well above the silence after which PeerTraffic no longer takes a closed connection for a sign of death.
         this.timeoutMs = Math.max(TIMEOUT_MS_MIN, 2L * settings.electionTimeoutMaxMs());
+        this.probeTimeoutMs = Math.max(TIMEOUT_MS_MIN, settings.electionTimeoutMaxMs());
     }
 
     /** Checks the connections that this voter's role needs. Does not block. */
@@ -114,7 +116,7 @@ public final class PeerConnections {
                     .readIndexAsync(ReadIndexRequestProto.newBuilder()
                             .setServerRequest(RaftHeader.from(division.getMemberId(), peer))
                             .build())
-                    .orTimeout(TIMEOUT_MS_MIN, TimeUnit.MILLISECONDS);
+                    .orTimeout(probeTimeoutMs, TimeUnit.MILLISECONDS);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
