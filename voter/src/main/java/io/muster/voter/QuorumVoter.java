@@ -27,6 +27,7 @@ import io.muster.metadata.storage.StorageDirectory;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.voter.VoterPlace;
 import io.muster.node.voter.VoterRole;
+import io.muster.quorum.NewestVoters;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.admission.PeerLog;
 import io.muster.quorum.admission.VoterAdmission;
@@ -196,7 +197,9 @@ final class QuorumVoter implements VoterRole {
                 .setQuorumEndpoint(quorumEndpoint);
         if (started) {
             log.settledSeats().forEach(seat -> reply.addRaftVoters(seat.raftId() + "@" + seat.endpoint()));
-            reply.setRaftVotersSince(log.settledSince()).addAllJoiningRaftIds(log.joiningRaftIds());
+            reply.setRaftVotersSince(log.settledSince());
+            NewestVoters newest = log.newestVoters();
+            reply.addAllNewestRaftIds(newest.raftIds()).setNewestRaftIdsSince(newest.since());
         }
         boolean isOfThisQuorum = request.getGeneration() == storage.generation();
         if (request.hasVoter()

@@ -1,6 +1,7 @@
 package io.muster.voter;
 
 import io.muster.metadata.log.VoterSeat;
+import io.muster.quorum.NewestVoters;
 import io.muster.quorum.VoterPosition;
 import io.muster.quorum.admission.PeerLog;
 import io.muster.quorum.wire.RatisIds;
@@ -33,7 +34,7 @@ final class VoterClaims {
                 reply.getRaftVotersList().stream().map(VoterClaims::seat).toList(),
                 reply.getRaftVotersSince(),
                 reply.getGeneration(),
-                reply.getJoiningRaftIdsList());
+                new NewestVoters(reply.getNewestRaftIdsSince(), reply.getNewestRaftIdsList()));
     }
 
     /** Reads {@code raftId@host:port}. */

@@ -365,8 +365,7 @@ class TlsClusterTest {
             // Ratis rejects the missing group id, so the request has passed the guard.
             await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThatThrownBy(() -> askForPreVote(firstOf(lost), three, "3-abc"))
-                            .hasMessageNotContaining("PERMISSION_DENIED")
-                            .hasMessageNotContaining("UNAVAILABLE"));
+                            .hasMessageContaining("INTERNAL: bytes.size()"));
             assertThatThrownBy(() -> askForPreVote(firstOf(lost), broker, "8-abc"))
                     .hasMessageContaining("as far as this voter and its bootstrap servers know");
         }

@@ -2,6 +2,7 @@ package io.muster.quorum.admission;
 
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.log.VoterSeat;
+import io.muster.quorum.NewestVoters;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import java.util.Optional;
  * @param voters the voters that are certain, as its log names them; empty if it has not read that yet
  * @param votersSince index of the log entry that names them
  * @param generation the {@link io.muster.metadata.image.Generation} of the quorum that it belongs to
- * @param joining the Raft ids that a later configuration in its log adds to {@code voters}; that change may not be committed
+ * @param newest the newest configuration in its log
  */
 public record PeerLog(
         int nodeId,
@@ -34,9 +35,8 @@ public record PeerLog(
         List<VoterSeat> voters,
         long votersSince,
         long generation,
-        List<String> joining) {
+        NewestVoters newest) {
     public PeerLog {
-        joining = List.copyOf(joining);
         knownDirectories = Map.copyOf(knownDirectories);
         voters = List.copyOf(voters);
     }
@@ -46,7 +46,7 @@ public record PeerLog(
         return voters.stream().anyMatch(seat -> seat.raftId().equals(raftId));
     }
 
-    /** The reply of a voter that knows of no change in progress. */
+    /** The reply of a voter that reports only committed voters. */
     public PeerLog(
             int nodeId,
             String clusterId,
@@ -69,7 +69,7 @@ public record PeerLog(
                 voters,
                 votersSince,
                 generation,
-                List.of());
+                NewestVoters.UNKNOWN);
     }
 
     /** The reply of a voter that does not say who votes. */

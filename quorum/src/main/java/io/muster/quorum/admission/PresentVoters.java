@@ -1,8 +1,8 @@
 package io.muster.quorum.admission;
 
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -23,11 +23,11 @@ public final class PresentVoters {
     private final Semaphore asking = new Semaphore(1);
     private volatile long askedNs;
 
-    /** Index of the entry that names the newest committed voters of any reply. */
-    private long since = -1;
+    /** Index of the newest committed configuration in any reply. */
+    private long committedSince = -1;
 
-    private final Set<String> voters = new HashSet<>();
-    private final Set<String> joining = new HashSet<>();
+    /** For each Raft id, the index of the newest configuration that names it; never below {@link #committedSince}. */
+    private final Map<String, Long> namedAt = new HashMap<>();
 
     /**
      * @param question asks the bootstrap servers, and returns the replies from this quorum
@@ -42,15 +42,12 @@ public final class PresentVoters {
 
     /** Keeps the voters of a reply, unless newer ones are known. */
     synchronized void note(PeerLog reply) {
-        if (reply.votersSince() > since) {
-            since = reply.votersSince();
-            voters.clear();
-            joining.clear();
-            reply.voters().forEach(seat -> voters.add(seat.raftId()));
+        reply.voters().forEach(seat -> namedAt.merge(seat.raftId(), reply.votersSince(), Math::max));
+        reply.newest().raftIds().forEach(id -> namedAt.merge(id, reply.newest().since(), Math::max));
+        if (!reply.voters().isEmpty()) {
+            committedSince = Math.max(committedSince, reply.votersSince());
         }
-        if (reply.votersSince() == since) {
-            joining.addAll(reply.joining());
-        }
+        namedAt.values().removeIf(index -> index < committedSince);
     }
 
     /** Blocks one caller at a time, for a second or two at most; the others get what is known. */
@@ -69,7 +66,7 @@ public final class PresentVoters {
     private boolean isNamed(String raftId) {
         long own = ownSince.getAsLong();
         synchronized (this) {
-            return (since > own && voters.contains(raftId)) || (since >= own && joining.contains(raftId));
+            return namedAt.getOrDefault(raftId, -1L) > own;
         }
     }
 }

@@ -73,7 +73,7 @@ public final class VoterAdmission {
         this.present = () -> this.voters;
         this.probe = probe;
         this.presentVoters = new PresentVoters(
-                () -> withVoters(probe.everybody()), () -> StartChecks.votersSince(storage), System::nanoTime);
+                () -> ofThisQuorum(probe.everybody()), () -> StartChecks.votersSince(storage), System::nanoTime);
         this.questions = new Questions(
                 () -> present.get().stream()
                         .filter(voter -> voter.id() != nodeId)
@@ -254,7 +254,7 @@ public final class VoterAdmission {
      */
     public void checkCanBeAdded() {
         List<PeerLog> everybody = probe.everybody();
-        withVoters(everybody).forEach(presentVoters::note);
+        ofThisQuorum(everybody).forEach(presentVoters::note);
         removal(everybody).ifPresent(sentence -> {
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, sentence);
         });
@@ -271,11 +271,8 @@ public final class VoterAdmission {
                 .toList();
     }
 
-    /** The replies of this quorum that say who votes. */
-    private List<PeerLog> withVoters(List<PeerLog> answers) {
-        return answers.stream()
-                .filter(answer -> isOfThisQuorum(answer) && !answer.voters().isEmpty())
-                .toList();
+    private List<PeerLog> ofThisQuorum(List<PeerLog> answers) {
+        return answers.stream().filter(this::isOfThisQuorum).toList();
     }
 
     /** Who knows a newer configuration than this disk, the newest of all. */
@@ -285,8 +282,8 @@ public final class VoterAdmission {
 
     /** Who knows the configuration at this index of the log or a later one, the newest of all. */
     private Optional<PeerLog> knowing(List<PeerLog> answers, long since) {
-        return withVoters(answers).stream()
-                .filter(answer -> answer.votersSince() >= since)
+        return ofThisQuorum(answers).stream()
+                .filter(answer -> !answer.voters().isEmpty() && answer.votersSince() >= since)
                 .max(Comparator.comparingLong(PeerLog::votersSince));
     }
 

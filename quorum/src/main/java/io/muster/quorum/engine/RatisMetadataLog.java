@@ -16,6 +16,7 @@ import io.muster.metadata.log.MetadataLog;
 import io.muster.metadata.log.ReplicationStatus;
 import io.muster.metadata.log.VoterSeat;
 import io.muster.metadata.storage.StorageDirectory;
+import io.muster.quorum.NewestVoters;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.VoterPosition;
 import io.muster.quorum.durability.OwnProgress;
@@ -182,13 +183,9 @@ public final class RatisMetadataLog implements MetadataLog {
         return members.settled().sinceIndex();
     }
 
-    /** The Raft ids that a change in progress adds to the {@link #settledSeats}. */
-    public List<String> joiningRaftIds() {
-        List<String> settled = settledSeats().stream().map(VoterSeat::raftId).toList();
-        return seats().stream()
-                .map(VoterSeat::raftId)
-                .filter(id -> !settled.contains(id))
-                .toList();
+    /** The newest configuration in this log, which may not be committed. */
+    public NewestVoters newestVoters() {
+        return members.newest();
     }
 
     @Override

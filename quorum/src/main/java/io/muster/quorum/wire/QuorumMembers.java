@@ -2,6 +2,7 @@ package io.muster.quorum.wire;
 
 import io.muster.config.Voter;
 import io.muster.net.HostPort;
+import io.muster.quorum.NewestVoters;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -55,6 +56,20 @@ public final class QuorumMembers {
     /** The voters that are certain. */
     public Settled settled() {
         return settled;
+    }
+
+    /** The newest configuration in the log, which may not be committed. */
+    public NewestVoters newest() {
+        RaftServer.Division running = division;
+        if (running == null) {
+            return NewestVoters.UNKNOWN;
+        }
+        RaftConfiguration now = running.getRaftConf();
+        return new NewestVoters(
+                now.getLogEntryIndex(),
+                now.getCurrentPeers().stream()
+                        .map(peer -> peer.getId().toString())
+                        .toList());
     }
 
     /** Follows the configuration of this division from now on. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.log.VoterSeat;
+import io.muster.quorum.NewestVoters;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,25 +45,43 @@ class PresentVotersTest {
     @Test
     void aVoterThatAChangeInProgressAddsCountsUntilALaterChangeIsCommitted() {
         ownSince = 20;
-        voters.note(reply(20, List.of()));
+        voters.note(reply(20, 20, "1"));
         assertThat(voters.include("5-cc")).isFalse();
 
-        voters.note(reply(20, List.of("5-cc")));
-        voters.note(reply(20, List.of())); // a voter that has not received the change
-        voters.note(reply(10, List.of("6-dd")));
+        voters.note(reply(20, 25, "5-cc"));
+        voters.note(reply(20, 20, "1")); // has not received the change
+        voters.note(reply(20, 28, "7-ee")); // has another change, which is never committed
+        voters.note(reply(10, 15, "6-dd"));
 
         assertThat(voters.include("5-cc")).isTrue();
         assertThat(voters.include("6-dd")).as("of an earlier change").isFalse();
-        ownSince = 30;
-        assertThat(voters.include("5-cc")).as("this log has a later change").isFalse();
-        voters.note(reply(30, List.of()));
+        voters.note(reply(30, 30, "1"));
         assertThat(voters.include("5-cc")).isFalse();
     }
 
-    private static PeerLog reply(long since, List<String> joining) {
-        List<VoterSeat> seats = List.of(new VoterSeat("1", 1, "host:9093"));
+    @Test
+    void aServerThatRestartedDuringAChangeKnowsNoCommittedVotersAndStillConfirmsTheNewOne() {
+        ownSince = 20;
+
+        voters.note(reply(-1, 25, "5-cc"));
+
+        assertThat(voters.include("5-cc")).isTrue();
+    }
+
+    private static PeerLog reply(long committedSince, long newestSince, String newest) {
+        List<VoterSeat> seats = committedSince < 0 ? List.of() : List.of(new VoterSeat("1", 1, "host:9093"));
         return new PeerLog(
-                1, "cluster", "disk", false, Map.of(), true, Optional.empty(), seats, since, Generation.FIRST, joining);
+                1,
+                "cluster",
+                "disk",
+                false,
+                Map.of(),
+                true,
+                Optional.empty(),
+                seats,
+                committedSince,
+                Generation.FIRST,
+                new NewestVoters(newestSince, List.of("1", newest)));
     }
 
     @Test

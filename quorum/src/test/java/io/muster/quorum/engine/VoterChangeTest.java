@@ -43,7 +43,7 @@ class VoterChangeTest {
     }
 
     /** Asks again, as a client does: a leader that has just resigned, or needs every running voter for its majority, may lead no longer. */
-    private static void changeAtTheLeader(QuorumHarness quorum, Function<Node, List<VoterSeat>> next) {
+    static void changeAtTheLeader(QuorumHarness quorum, Function<Node, List<VoterSeat>> next) {
         await().atMost(PATIENCE)
                 .pollInSameThread()
                 .ignoreException(ExecutionException.class)
@@ -192,18 +192,25 @@ class VoterChangeTest {
             Node leader = quorum.awaitLeader();
             QuorumHarness.appendMany(leader, 1);
             Node added = quorum.startNewcomer(3);
-            assertThat(leader.log.joiningRaftIds()).isEmpty();
+            assertThat(leader.log.newestVoters().raftIds()).containsExactlyInAnyOrder("1", "2");
             quorum.stop(3 - leader.storage.identity().nodeId());
 
             var change = leader.log
                     .changeVoters(leader.log.seats(), with(leader, quorum.seat(3)))
                     .toCompletableFuture();
 
-            await().atMost(PATIENCE).until(added.log::isMember);
+            await().atMost(PATIENCE)
+                    .until(() -> added.log.isMember()
+                            && added.log.reached().lastIndex()
+                                    >= added.log.newestVoters().since());
             assertThat(change).isNotDone();
             assertThat(leader.log.settledSeats()).hasSize(2);
-            assertThat(leader.log.joiningRaftIds()).containsExactly(added.log.raftId());
-            await().untilAsserted(() -> assertThat(added.log.joiningRaftIds()).containsExactly(added.log.raftId()));
+            quorum.stop(3);
+            Node restarted = quorum.startNewcomer(3);
+            for (Node node : List.of(leader, restarted)) {
+                assertThat(node.log.newestVoters().raftIds()).containsExactlyInAnyOrder("1", "2", added.log.raftId());
+                assertThat(node.log.newestVoters().since()).isGreaterThan(leader.log.settledSince());
+            }
         }
     }
 
