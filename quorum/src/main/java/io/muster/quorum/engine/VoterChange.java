@@ -94,7 +94,7 @@ final class VoterChange {
             return new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "The new voter did not catch up, so nothing was changed. Check that the voters can reach its"
-                            + " quorum.listener, and look at its log.",
+                            + " quorum.listener, look at its log and the controller's, and retry.",
                     cause);
         }
         if (cause instanceof SetConfigurationException) {

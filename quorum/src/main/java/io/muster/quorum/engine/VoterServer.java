@@ -3,6 +3,7 @@ package io.muster.quorum.engine;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.quorum.QuorumSettings;
+import io.muster.quorum.durability.NewVoterTimer;
 import io.muster.quorum.durability.OwnProgress;
 import io.muster.quorum.durability.QuorumGuard;
 import io.muster.quorum.durability.UnknownCandidates;
@@ -74,7 +75,8 @@ final class VoterServer implements AutoCloseable {
                         // the interceptor added last is called first
                         VoterTls.accept(
                                 security,
-                                builder.intercept(candidates)
+                                builder.intercept(new NewVoterTimer(members))
+                                        .intercept(candidates)
                                         .intercept(traffic)
                                         .intercept(guard)
                                         .addTransportFilter(traffic)));

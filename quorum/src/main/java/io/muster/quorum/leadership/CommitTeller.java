@@ -1,8 +1,12 @@
 package io.muster.quorum.leadership;
 
+import io.muster.logging.SafeLogger;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -94,12 +98,38 @@ public final class CommitTeller {
      * time.
      */
     private static final class Appender extends GrpcLogAppender {
+        private static final SafeLogger LOG = SafeLogger.of(CommitTeller.class);
+
         private final long intervalMs;
         private volatile long told = -1;
 
         Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower, long intervalMs) {
             super(division, leader, follower);
             this.intervalMs = intervalMs;
+        }
+
+        /**
+         * Ratis replaces an appender that has failed, but only for a voter of the configuration. For one that is still catching up to be
+         * added, it drops the appender, finds no lagging follower, and adds the voter without its log. So such an appender stays, and sends
+         * nothing more, until Ratis gives the change up.
+         */
+        @Override
+        public void run() throws IOException {
+            try {
+                super.run();
+            } catch (IOException | RuntimeException e) {
+                if (isAddingItsFollower()) {
+                    LOG.warn("Could not send the log to the new voter {}: {}", getFollowerId(), e.toString());
+                }
+                while (isAddingItsFollower()) {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(intervalMs));
+                }
+                throw e;
+            }
+        }
+
+        private boolean isAddingItsFollower() {
+            return isRunning() && getServer().getRaftConf().getPeer(getFollowerId()) == null;
         }
 
         @Override
