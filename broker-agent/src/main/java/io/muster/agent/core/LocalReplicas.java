@@ -120,7 +120,7 @@ final class LocalReplicas {
         }
     }
 
-    /** This broker was fenced since the last image; called before the replicas follow the new one. */
+    /** This broker was fenced since the last image, or has missed batches; called before the replicas follow the new one. */
     void brokerWasAway() {
         replicas.values().forEach(LocalReplica::brokerWasAway);
     }
@@ -136,6 +136,7 @@ final class LocalReplicas {
             replicas.values().forEach(LocalReplica::distrustImage);
         }
         logWentBack = false;
+        brokerWasAway(); // the batches in between may have removed a replica and added it again
         generation = Generation.of(image.nextOffset());
         Set<LocalReplica> missing = new LinkedHashSet<>(replicas.values());
         List<LocalReplica> touched = followAll(assignments.all(image));

@@ -171,6 +171,19 @@ class AgentDataTest {
     }
 
     @Test
+    void aPrepareIsRepeatedIfTheBrokerHasMissedBatchesMeanwhile() {
+        create(2, 2, 3);
+        change(edit -> edit.addReplica(ME));
+        rig.log.change("d", edit -> edit.dropReplica(ME));
+        rig.log.change("d", edit -> edit.addReplica(ME));
+        rig.feedAll();
+
+        rig.returnAll();
+
+        assertThat(rig.callKinds()).containsExactly(PREPARE);
+    }
+
+    @Test
     void aFencedBrokerPreparesOnceWhenItIsUnfenced() {
         create(2, 2, ME);
         rig.returnAll();
