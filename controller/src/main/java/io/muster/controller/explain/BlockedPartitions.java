@@ -23,14 +23,10 @@ public final class BlockedPartitions {
         failing.stream()
                 .filter(replica -> image.isUsed(replica.slot()))
                 .min(Comparator.comparingInt(FailingReplica::slot))
-                .ifPresent(
-                        first -> sentences.add(
-                                Sentences.some(
-                                                List.of(image.partitionAt(first.slot())
-                                                        .name()),
-                                                failing.size())
-                                        + ": prepare keeps failing on broker " + first.broker()
-                                        + "; its log has the error. Fence it, or choose another broker with 'muster partitions reassign'."));
+                .ifPresent(first -> sentences.add(
+                        Sentences.some(List.of(image.partitionAt(first.slot()).name()), failing.size())
+                                + ": prepare keeps failing on broker " + first.broker()
+                                + "; its log has the error, and fencing it ends the move."));
         return sentences;
     }
 
