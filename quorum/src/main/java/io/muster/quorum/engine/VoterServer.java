@@ -75,7 +75,7 @@ final class VoterServer implements AutoCloseable {
                         // the interceptor added last is called first
                         VoterTls.accept(
                                 security,
-                                builder.intercept(new NewVoterTimer(members))
+                                builder.intercept(new NewVoterTimer(members, own))
                                         .intercept(candidates)
                                         .intercept(traffic)
                                         .intercept(guard)

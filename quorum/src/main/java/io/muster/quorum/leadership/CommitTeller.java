@@ -123,6 +123,8 @@ public final class CommitTeller {
                 }
                 while (isAddingItsFollower()) {
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(intervalMs));
+                    // A busy leader checks the progress of a new voter only after this event.
+                    getLeaderState().onFollowerSuccessAppendEntries(getFollower());
                 }
                 throw e;
             }

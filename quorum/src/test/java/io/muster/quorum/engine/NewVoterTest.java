@@ -13,9 +13,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -48,12 +52,18 @@ class NewVoterTest {
 
             var change = leader.log.changeVoters(before, next).toCompletableFuture();
 
-            assertThatThrownBy(() -> change.get(30, TimeUnit.SECONDS)).hasMessageContaining("did not catch up");
+            await().atMost(Duration.ofSeconds(30))
+                    .pollInterval(Duration.ofMillis(10))
+                    .until(() -> {
+                        QuorumHarness.appendMany(leader, 1); // a leader with brokers is never idle
+                        return change.isDone();
+                    });
+            assertThatThrownBy(change::join).hasMessageContaining("did not catch up");
             assertThat(leader.log.seats()).isEqualTo(before);
             Files.move(aside, evicted);
             VoterChangeTest.changeAtTheLeader(quorum, now -> next);
-            quorum.awaitOffset(3000);
-            assertThat(added.log.isMember()).isTrue();
+            quorum.awaitOffset(leader.log.image().nextOffset());
+            await().until(added.log::isMember);
         }
     }
 
@@ -70,7 +80,11 @@ class NewVoterTest {
         try (var quorum = new QuorumHarness(dir, 1, settings -> settings)) {
             Node added = quorum.startNewcomer(2);
 
-            sendHeartbeatAsToAMember(added, quorum.seat(2));
+            assertThat(send(quorum, AppendEntriesRequestProto.newBuilder())).isEqualTo(AppendResult.SUCCESS);
+            var afterAGap = AppendEntriesRequestProto.newBuilder()
+                    .setPreviousLog(TermIndexProto.newBuilder().setTerm(1).setIndex(6))
+                    .addEntries(adding(quorum, 7));
+            assertThat(send(quorum, afterAGap)).isEqualTo(AppendResult.INCONSISTENCY);
 
             await().during(Duration.ofSeconds(2)).until(added.listener.failures::isEmpty);
             quorum.start(1);
@@ -80,7 +94,37 @@ class NewVoterTest {
         }
     }
 
-    private static void sendHeartbeatAsToAMember(Node node, VoterSeat seat) throws Exception {
+    @Test
+    void aVoterWhoseLogNamesItCampaignsAlthoughTheLeaderStillCallsItInitializing() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 1, settings -> settings)) {
+            Relay oldLeader = quorum.relayTo(1);
+            quorum.startNewcomer(2);
+
+            var append =
+                    AppendEntriesRequestProto.newBuilder().setInitializing(true).addEntries(adding(quorum, 0));
+            assertThat(send(quorum, append)).isEqualTo(AppendResult.SUCCESS);
+
+            await().until(() -> quorum.node(2).log.leadership().leaderId() < 0 && oldLeader.accepted() > 0);
+        }
+    }
+
+    /** A configuration of voter 1 and the new voter 2. */
+    private static LogEntryProto.Builder adding(QuorumHarness quorum, long index) {
+        VoterSeat added = quorum.seat(2);
+        return LogEntryProto.newBuilder()
+                .setTerm(1)
+                .setIndex(index)
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                        .addPeers(RatisIds.peers(quorum.settings(1).voters())
+                                .get(0)
+                                .getRaftPeerProto())
+                        .addPeers(
+                                RatisIds.peer(added.raftId(), added.endpoint()).getRaftPeerProto()));
+    }
+
+    /** Sends an append to node 2 in the name of voter 1. */
+    private static AppendResult send(QuorumHarness quorum, AppendEntriesRequestProto.Builder append) throws Exception {
+        VoterSeat seat = quorum.seat(2);
         ManagedChannel channel =
                 NettyChannelBuilder.forTarget(seat.endpoint()).usePlaintext().build();
         try {
@@ -88,17 +132,16 @@ class NewVoterTest {
                     .setRequestorId(ByteString.copyFromUtf8("1"))
                     .setReplyId(ByteString.copyFromUtf8(seat.raftId()))
                     .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                            .setId(RatisIds.groupId(node.storage).toByteString()));
+                            .setId(RatisIds.groupId(quorum.node(2).storage).toByteString()));
             var call = ClientCalls.blockingBidiStreamingCall(
                     channel,
                     RaftServerProtocolServiceGrpc.getAppendEntriesMethod(),
                     CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS));
-            call.write(AppendEntriesRequestProto.newBuilder()
-                    .setLeaderTerm(1)
+            call.write(append.setLeaderTerm(1)
                     .setLeaderCommit(-1)
                     .setServerRequest(header)
                     .build());
-            assertThat(call.read().getServerReply().getSuccess()).isTrue();
+            return call.read().getResult();
         } finally {
             channel.shutdownNow();
         }
