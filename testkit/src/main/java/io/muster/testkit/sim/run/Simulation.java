@@ -222,6 +222,9 @@ public final class Simulation {
                 return Optional.of("broker " + node.id() + " is still leaving, to come back");
             }
             if (plan.shape().isBroker(node.id())) {
+                if (!isRegistered(node)) {
+                    return Optional.of("the running process of broker " + node.id() + " has not registered");
+                }
                 brokers.add(node.id());
             }
         }
@@ -234,6 +237,15 @@ public final class Simulation {
             }
         }
         return cluster.invariants().notConverged(brokers).or(operator.runbook()::pending);
+    }
+
+    /** Just after a restart the image still shows the previous process, with all its work. */
+    private boolean isRegistered(SimNode node) {
+        return cluster.invariants()
+                .image()
+                .broker(node.id())
+                .filter(broker -> broker.incarnation().equals(node.machine().incarnation()))
+                .isPresent();
     }
 
     /** Invariant 9: balancing ends, and then nothing more is written. */
