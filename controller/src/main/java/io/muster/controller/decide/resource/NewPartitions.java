@@ -121,7 +121,7 @@ final class NewPartitions {
         return plan.getReplicasCount() - (resource.planned() - partition) * resource.replicationFactor();
     }
 
-    /** Creates the partitions {@code from} to {@code to} as planned. Who may no longer lead does not lead. */
+    /** Creates the partitions {@code from} to {@code to} as planned. Who may no longer lead does not lead, and nobody does if a restore has paused the resource. */
     static ResourceSizeRecord step(Resource resource, int from, int to, ResourceSizeRecord plan, BrokerIndex brokers) {
         int width = resource.replicationFactor();
         ResourceSizeRecord.Builder step =
@@ -130,7 +130,7 @@ final class NewPartitions {
         for (int p = from; p < to; p++) {
             int list = indexOf(resource, p, plan);
             int leader = PartitionState.NONE;
-            for (int i = width - 1; i >= 0; i--) {
+            for (int i = width - 1; i >= 0 && !resource.isPaused(); i--) {
                 int id = plan.getReplicas(list + i);
                 leader = brokers.mayLead(brokers.indexOf(id), resource.requiredTags()) ? id : leader;
             }

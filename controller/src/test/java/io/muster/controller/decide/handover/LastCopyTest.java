@@ -13,8 +13,11 @@ import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.decide.operation.SetCordon;
+import io.muster.controller.decide.resource.AlterResource;
+import io.muster.controller.decide.resource.GrowResource;
 import io.muster.controller.explain.BlockedPartitions;
 import io.muster.controller.liveness.FailingPrepares;
+import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.error.ErrorCode;
@@ -460,6 +463,30 @@ class LastCopyTest {
         c.alter(AlterResourceRequest.newBuilder().setPartitions(3));
 
         assertThat(c.decider.partitions()).hasSize(3).allMatch(state -> state.leader() != NONE);
+    }
+
+    @Test
+    void partitionsWhoseCreationEndedAfterTheBackupWaitForTheOperatorToo() {
+        DurableCluster c = placedOn(1, 2);
+        c.decider.pieceBytes(64);
+        assertThat(c.decider.runOnePiece(AlterResource.of(AlterResourceRequest.newBuilder()
+                        .setName("d")
+                        .setPartitions(100)
+                        .build())))
+                .isNotNull();
+        c.restore(c.decider.image());
+        IntStream.of(1, 2, 3, 4).forEach(c::unfence);
+
+        c.decider.run(new GrowResource(c.at(0).resource().id()));
+
+        assertThat(c.decider.partitions())
+                .hasSize(100)
+                .allMatch(state -> Blocker.of(c.decider.image(), state) == Blocker.UNCONFIRMED);
+        c.elect(unclean(99).setTo(3));
+        c.pause(false);
+        c.decider.balance();
+        assertThat(c.at(99).leader()).isEqualTo(3);
+        assertThat(c.decider.partitions()).allMatch(state -> state.leader() != NONE);
     }
 
     @Test
