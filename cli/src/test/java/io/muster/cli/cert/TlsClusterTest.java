@@ -358,7 +358,7 @@ class TlsClusterTest {
         try (TestCluster lost = secured(3);
                 Identity three = Identity.open(new SecurityFiles(
                         dir.resolve("node-3.key"), dir.resolve("node-3.pem"), dir.resolve("ca.pem")));
-                Identity broker = certificates.user(Principal.Kind.NODE, "8")) {
+                Identity broker = certificates.user(Principal.Kind.NODE, "18")) {
             lost.kill(2);
             lost.kill(3);
 
@@ -366,7 +366,7 @@ class TlsClusterTest {
             await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThatThrownBy(() -> askForPreVote(firstOf(lost), three, "3-abc"))
                             .hasMessageContaining("INTERNAL: bytes.size()"));
-            assertThatThrownBy(() -> askForPreVote(firstOf(lost), broker, "8-abc"))
+            assertThatThrownBy(() -> askForPreVote(firstOf(lost), broker, "18-abc"))
                     .hasMessageContaining("as far as this voter and its bootstrap servers know");
         }
     }
