@@ -60,15 +60,17 @@ class TlsIT {
             cluster.create("orders", 6, 2);
             cluster.awaitAllLedBy(1, 2, 3);
 
-            assertThat(refused(cluster, "brokers", "list")).contains("TLS");
-            assertThat(refused(
-                            cluster,
-                            "resources",
-                            "delete",
-                            "orders",
-                            "--config",
-                            certificates.config(Certificates.BOB)))
-                    .contains("viewer/bob may not call");
+            assertThat(refusedWithoutTls(cluster)).contains("TLS");
+            Distribution.Result byViewer = Distribution.run(
+                    "resources",
+                    "delete",
+                    "orders",
+                    "--bootstrap",
+                    cluster.bootstrap(),
+                    "--config",
+                    certificates.config(Certificates.BOB));
+            assertThat(byViewer.exitCode()).as(byViewer.all()).isNotZero();
+            assertThat(byViewer.err()).contains("viewer/bob may not call");
             assertThat(muster(
                             "history",
                             "--bootstrap",
@@ -163,6 +165,7 @@ class TlsIT {
             replace(used.file("ca.pem"), nextAuthority);
             cluster.awaitThat("every node has dropped the old authority", () -> hasReloaded(cluster, 3));
 
+            assertThat(hasReloaded(cluster, 4)).as("each step is one reload").isFalse();
             assertThat(cluster.tryController(stub -> stub.describeQuorum(DescribeQuorumRequest.getDefaultInstance())))
                     .as("an answer on the open connections")
                     .isEmpty();
@@ -234,7 +237,7 @@ class TlsIT {
             restartEach(cluster, "security.mode=required");
             cluster.awaitAllLedBy(1, 2, 3);
             witness.seesAllServedByOneOwner(cluster);
-            assertThat(refused(cluster, "brokers", "list")).contains("TLS");
+            assertThat(refusedWithoutTls(cluster)).contains("TLS");
         }
     }
 
@@ -271,10 +274,10 @@ class TlsIT {
     }
 
     /** The error of a command that must fail. */
-    private static String refused(ProcessCluster cluster, String... command) {
-        List<String> words = new java.util.ArrayList<>(List.of(command));
-        words.addAll(List.of("--bootstrap", cluster.bootstrap(), "--timeout", "5s"));
-        Distribution.Result result = Distribution.run(words.toArray(new String[0]));
+    /** A client without TLS retries until its timeout, so that is short. */
+    private static String refusedWithoutTls(ProcessCluster cluster) {
+        Distribution.Result result =
+                Distribution.run("brokers", "list", "--bootstrap", cluster.bootstrap(), "--timeout", "5s");
         assertThat(result.exitCode()).as(result.all()).isNotZero();
         return result.err();
     }

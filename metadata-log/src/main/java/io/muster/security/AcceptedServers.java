@@ -33,9 +33,10 @@ final class AcceptedServers {
         }
     }
 
-    /** Replaces all connections. May block for seconds. */
-    void renew() {
+    /** Replaces all connections. May block for seconds. Returns false if nothing holds connections. */
+    boolean renew() {
         endMs.set(Long.MAX_VALUE); // the next handshakes say it anew
         renewals.forEach(Runnable::run);
+        return !renewals.isEmpty();
     }
 }

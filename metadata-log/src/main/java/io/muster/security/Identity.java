@@ -83,8 +83,9 @@ public final class Identity implements AutoCloseable {
     private void renewConnections() {
         if (!reloading.isShutdown()) {
             reloading.execute(() -> {
-                servers.renew();
-                LOG.info("TLS connections were reset after a certificate change");
+                if (servers.renew()) {
+                    LOG.info("TLS connections were reset after a certificate change");
+                }
             });
         }
     }
