@@ -28,20 +28,21 @@ VARIABLES
     quiet,     \* the leading controller's roster (Roster, BrokerTrack): units since the heartbeat that it answered last, or since
                \* its clocks started; this is lastContactNs and leaseEndNs in one. Off when the broker is not watched
     owed,      \*   ... the offset that the broker's image must reach before it gets a lease (requiredOffset); 0 when reached
-    withheld,  \*   ... brokers that get no further lease, because they did not release in time
+    withheld,  \*   ... brokers that get no further lease until what they have to release is granted to others
     up,        \* the broker's process runs
     start,     \* the number of its process: its incarnation
     applied,   \* the offset of the broker's own image; 0 while it is down
     lease,     \* real units for which its lease holds at the most; 0 when it is over (Lease)
     from,      \* offset from which leadership under this lease may be acted on (usableFromOffset); 0 when reached
     closing,   \* its guard was closed by the image, and an action that began before is still running (OwnershipHandle)
+    overdue,   \* units left of the last lease that covers such an action, once the release timeout has passed; else 0
     message,   \* the broker's newest heartbeat on its way or waiting at a controller, or the answer on its way back; or Nothing
     acks,      \* <<broker, leader epoch>>: "released", on its way or delivered; may be heard any number of times
     session,   \* what the leading controller saw of the registered process's session: "none" yet, "open", "ended" by the peer
     forger     \* whose signs are forged and how, all the time; or Nothing
 
 roster == <<quiet, owed, withheld>>
-process == <<up, start, applied, lease, from, closing>>
+process == <<up, start, applied, lease, from, closing, overdue>>
 vars == <<log, term, flight, stray, usurped, roster, process, message, acks, session, forger>>
 
 (* One model value, which is equal to nothing else, stands for all that is absent. *)
@@ -83,6 +84,7 @@ Init ==
     /\ lease = [b \in Brokers |-> 0]
     /\ from = [b \in Brokers |-> 0]
     /\ closing = [b \in Brokers |-> FALSE]
+    /\ overdue = [b \in Brokers |-> 0]
     /\ message = [b \in Brokers |-> Nothing]
     /\ acks = {}
     /\ session = [b \in Brokers |-> "none"]
@@ -107,7 +109,7 @@ Take(image) ==
               ELSE IF quiet[b] # Off THEN quiet[b]
               ELSE IF Bug = "UnfencedWithoutClock" THEN Off ELSE 0]
        /\ owed' = [b \in Brokers |->
-              IF up[b] /\ (anew(b) \/ fencedNow(b) \/ settled(b)) THEN next ELSE owed[b]]
+              IF up[b] /\ (anew(b) \/ fencedNow(b)) THEN next ELSE owed[b]]
        /\ withheld' = {b \in withheld : ~settled(b) /\ ~anew(b)}
        (* What can match nothing any more is forgotten: a stray batch for this offset, acks of an older leader epoch. *)
        /\ stray' = NoBatch
@@ -137,14 +139,17 @@ Fenced(image, b) == [image EXCEPT !.live = @ \ {b}]
 IsGone(b) == ~up[b] \/ start[b] # Image.number[b]
 
 (* What one device between two hosts, or one wrong setting, makes of a living process: connections to its listener are refused
-   ("refusal"); its session is reset ("reset"); it is registered under an address where nobody listens, and its session is reset
-   ("elsewhere"); of a voter, all that concerns its listener ("listener"). Its Raft port and its Raft connections as well: nobody. *)
+   ("refusal"); its session is ended ("reset"); it is registered under an address where nobody listens, and its session is ended
+   ("elsewhere"); of a voter, all that concerns its listener ("listener"). In these three a proxy may end connections with a FIN.
+   A "firewall" answers every packet on every port with a reset, and sends no FIN. *)
 Forges(b, kinds) == forger # Nothing /\ forger.who = b /\ forger.what \in kinds
 
 (* Signs of death (Suspicion, LeaderWatch): none that a living process gives by itself. *)
 HasEnded(b) == session[b] = "ended"
-HasHungUp(b) == b \in Voters /\ ~up[b]
-IsRefused(b) == ~up[b] \/ Forges(b, {"refusal", "listener"}) \/ (Bug = "AddressNotVerified" /\ Forges(b, {"elsewhere"}))
+HasHungUp(b) == b \in Voters /\ (~up[b] \/ Forges(b, {"firewall"}))
+HasSentFin(b) == IsGone(b) \/ Forges(b, {"reset", "elsewhere", "listener"})
+IsRefused(b) == ~up[b] \/ Forges(b, {"refusal", "listener", "firewall"})
+                \/ (Bug = "AddressNotVerified" /\ Forges(b, {"elsewhere"}))
 
 (* All must agree. Of a voter, its Raft connections stand in for the session that a new controller does not have yet. A later
    process of the broker that answers is proof by itself. *)
@@ -152,6 +157,7 @@ IsProvedGone(b) ==
     \/ up[b] /\ start[b] # Image.number[b]
     \/ /\ IsRefused(b)
        /\ HasEnded(b) \/ HasHungUp(b) \/ Bug = "RefusalIsProof"
+       /\ HasSentFin(b) \/ Bug \in {"RefusalIsProof", "ResetIsProof"}
        /\ b \in Voters => HasHungUp(b) \/ Bug = "RaftNotAsked"
 
 (* A decision. A verdict takes time to be committed, and from the verdict on its broker gets no lease. Any other decision rests on
@@ -198,7 +204,7 @@ Released(b) ==
     /\ <<b, Image.epoch>> \in acks
     /\ Decide(GrantedOn(Image, b))
 
-(* Duties.endHandOvers + LeaseOver: only while the lease cannot be renewed. *)
+(* ReleaseDeadlines + LeaseOver: only while the lease cannot be renewed. *)
 LeaseOver(b) ==
     /\ Image.releasing = b
     /\ b \notin Image.live \/ b \in withheld
@@ -222,7 +228,8 @@ Register(b, n) ==
     /\ (b \notin Image.live /\ Image.releasing # b) \/ Bug = "DirectoryTakesOver"
     /\ Decide(Lost([Fenced(Image, b) EXCEPT !.number[b] = n], b))
 
-(* Duties.endHandOvers: no ack in time. *)
+(* ReleaseDeadlines: no ack in time, and the broker's lease has ended, or its version does not enforce the release timeout. The
+   model allows it at any time. *)
 Withhold(b) ==
     /\ Image.releasing = b /\ b \in Image.live /\ b \notin withheld
     /\ withheld' = withheld \cup {b}
@@ -235,7 +242,7 @@ Commit ==
     /\ UNCHANGED <<term, usurped, process, message>>
 
 (* Another voter is elected, has applied everything, and is active (Liveness.activate): every clock starts now, what the
-   predecessor granted is over within a session, and whoever is behind this image gets no lease before it has caught up. The
+   predecessor granted is over within a session, and a fenced broker is not unfenced before it has caught up. The
    predecessor never notices, which is the worst case. Its batch under way was replicated to the new one, or it is lost, or it
    is still on its way. *)
 Elect(c) ==
@@ -251,7 +258,8 @@ Elect(c) ==
                  IF ~IsWatched(b, image) THEN Off
                  ELSE IF Bug = (IF b \in image.live THEN "ClocksGoOn" ELSE "PredecessorForgotten") THEN Long ELSE 0]
           /\ acks' = {a \in acks : a[2] = image.epoch}
-    /\ owed' = [b \in Brokers |-> IF up[b] /\ applied[b] < Len(log') THEN Len(log') ELSE 0]
+    /\ owed' = [b \in Brokers |-> 
+           IF up[b] /\ applied[b] < Len(log') /\ b \notin log'[Len(log')].live THEN Len(log') ELSE 0]
     /\ withheld' = {}
     /\ UNCHANGED <<usurped, process, message>>
 
@@ -291,10 +299,11 @@ Granted(b, t, left) ==
          /\ quiet' = quiet
 
 (* The lease counts from when the heartbeat was sent. It goes on, or a new one begins, which may be used only with an image as
-   new as the grantor's (AgentCore.renewed, Lease). *)
+   new as the grantor's (LeaseKeeper). That also covers a suspended ownership that resumes: its guard opens by the same rule. *)
 Extended(b, left, offset) ==
     /\ lease' = [lease EXCEPT ![b] = Max(@, IF Bug = "LeaseCountsFromAnswer" THEN LongestLease ELSE left)]
-    /\ from' = IF lease[b] > 0 THEN from ELSE [from EXCEPT ![b] = IF offset > applied[b] THEN offset ELSE 0]
+    /\ from' = IF lease[b] > 0 \/ Bug = "ResumedWithOldImage" THEN from
+               ELSE [from EXCEPT ![b] = IF offset > applied[b] THEN offset ELSE 0]
 
 (* Without transit: sent, confirmed, answered and received at once. *)
 RoundTrip(b, c) ==
@@ -302,7 +311,7 @@ RoundTrip(b, c) ==
     /\ IsRegistered(b) /\ term[c] # 0
     /\ Granted(b, term[c], LongestLease)
     /\ Extended(b, LongestLease, Offset)
-    /\ UNCHANGED <<log, term, flight, stray, usurped, owed, withheld, up, start, applied, closing, message, acks>>
+    /\ UNCHANGED <<log, term, flight, stray, usurped, owed, withheld, up, start, applied, closing, overdue, message, acks>>
 
 (* With transit: to whoever says that it leads. What was on its way before belongs to an older heartbeat and is lost. *)
 Send(b, c) ==
@@ -321,7 +330,7 @@ Receive(b) ==
     /\ message[b] # Nothing /\ message[b].at = 0
     /\ Extended(b, message[b].left, message[b].from)
     /\ message' = [message EXCEPT ![b] = Nothing]
-    /\ UNCHANGED <<log, term, flight, stray, usurped, roster, up, start, applied, closing, acks>>
+    /\ UNCHANGED <<log, term, flight, stray, usurped, roster, up, start, applied, closing, overdue, acks>>
 
 -------------------------------------------------------------------------------
 (* Brokers. *)
@@ -333,7 +342,7 @@ MayLead(b, image) ==
 HasOpenGuard(b) == up[b] /\ lease[b] > 0 /\ from[b] = 0 /\ MayLead(b, Own(b))
 
 (* Acts for the partition: something may begin under its ownership, or that has begun goes on under a lease. *)
-Owns(b) == HasOpenGuard(b) \/ (closing[b] /\ lease[b] > 0)
+Owns(b) == HasOpenGuard(b) \/ (closing[b] /\ lease[b] > 0) \/ overdue[b] > 0
 
 Apply(b) ==
     LET next == applied[b] + 1
@@ -344,19 +353,28 @@ Apply(b) ==
        /\ owed' = [owed EXCEPT ![b] = IF @ > next THEN @ ELSE 0]
        /\ \E running \in IF lost THEN BOOLEAN ELSE {closing[b]} : closing' = [closing EXCEPT ![b] = running]
        /\ log' = Trim(log, applied')
-       /\ UNCHANGED <<term, flight, stray, usurped, quiet, withheld, up, start, lease, message, acks>>
+       /\ UNCHANGED <<term, flight, stray, usurped, quiet, withheld, up, start, lease, overdue, message, acks>>
 
 (* The last guarded action ends. *)
 Drain(b) ==
     /\ closing[b]
     /\ closing' = [closing EXCEPT ![b] = FALSE]
+    /\ UNCHANGED <<log, term, flight, stray, usurped, roster, up, start, applied, lease, from, overdue, message, acks>>
+
+(* The release timeout has passed (ReleaseTimeouts): renewals no longer cover the action, which may never end. The broker's lease
+   goes on for its other partitions. *)
+TimeOut(b) ==
+    /\ closing[b]
+    /\ closing' = [closing EXCEPT ![b] = FALSE]
+    /\ overdue' = [overdue EXCEPT ![b] = lease[b]]
     /\ UNCHANGED <<log, term, flight, stray, usurped, roster, up, start, applied, lease, from, message, acks>>
 
-(* "Released", once nothing runs under the ownership any more. *)
+(* "Released", once nothing runs under the ownership any more, or no lease covers what still runs. *)
 Ack(b) ==
     /\ IsRegistered(b)
     /\ Own(b).releasing = b
     /\ ~closing[b] \/ Bug = "AckedWhileActing"
+    /\ overdue[b] = 0 \/ Bug = "AckedAtTimeout"
     /\ Own(b).epoch = Image.epoch
     /\ acks' = acks \cup {<<b, Own(b).epoch>>}
     /\ UNCHANGED <<log, term, flight, stray, usurped, roster, process, message>>
@@ -369,6 +387,7 @@ Crash(b) ==
     /\ lease' = [lease EXCEPT ![b] = 0]
     /\ from' = [from EXCEPT ![b] = 0]
     /\ closing' = [closing EXCEPT ![b] = FALSE]
+    /\ overdue' = [overdue EXCEPT ![b] = 0]
     /\ owed' = [owed EXCEPT ![b] = 0]
     /\ message' = [message EXCEPT ![b] = Nothing]
     /\ UNCHANGED <<log, term, flight, stray, usurped, quiet, withheld, start, acks>>
@@ -379,11 +398,12 @@ Restart(b) ==
     /\ up' = [up EXCEPT ![b] = TRUE]
     /\ start' = [start EXCEPT ![b] = @ + 1]
     /\ applied' = [applied EXCEPT ![b] = Offset]
-    /\ UNCHANGED <<log, term, flight, stray, usurped, roster, lease, from, closing, message, acks>>
+    /\ UNCHANGED <<log, term, flight, stray, usurped, roster, lease, from, closing, overdue, message, acks>>
 
 Tick ==
     /\ lease' = [b \in Brokers |-> Less(lease[b])]
     /\ closing' = [b \in Brokers |-> closing[b] /\ lease[b] > 1]
+    /\ overdue' = [b \in Brokers |-> Less(overdue[b])]
     /\ from' = [b \in Brokers |-> IF lease[b] > 1 THEN from[b] ELSE 0]
     /\ message' = [b \in Brokers |->
            IF message[b] = Nothing \/ message[b].left = 1 THEN Nothing ELSE [message[b] EXCEPT !.left = @ - 1]]
@@ -398,7 +418,7 @@ Open(b) ==
     /\ session' = [session EXCEPT ![b] = "open"]
 
 Reset(b) ==
-    /\ session[b] = "open" /\ Forges(b, {"reset", "elsewhere", "listener"})
+    /\ session[b] = "open" /\ Forges(b, {"reset", "elsewhere", "listener", "firewall"})
     /\ session' = [session EXCEPT ![b] = "ended"]
 
 SessionsFollow ==
@@ -416,7 +436,7 @@ Step ==
            \/ \E n \in 0..(MaxCrashes + 1) : Register(b, n)
            \/ \E c \in Controllers : RoundTrip(b, c) \/ Send(b, c)
            \/ Answer(b) \/ Receive(b)
-           \/ Apply(b) \/ Drain(b) \/ Ack(b) \/ Crash(b) \/ Restart(b)
+           \/ Apply(b) \/ Drain(b) \/ TimeOut(b) \/ Ack(b) \/ Crash(b) \/ Restart(b)
 
 Next ==
     /\ \/ Step /\ SessionsFollow
@@ -462,6 +482,9 @@ NeverHandedOver ==
     [][ ~ \E b \in Brokers : /\ Image.releasing = b /\ lease[b] > 0
                              /\ <<b, Image.epoch>> \in acks
                              /\ log'[Len(log')].lead \notin {b, NoOne} ]_log
+
+(* An action outlasts the release timeout and its last lease, while the broker's lease holds without a break. *)
+NeverOutlasted == [][ ~ \E b \in Brokers : overdue[b] = 1 /\ overdue'[b] = 0 /\ lease'[b] > 0 ]_overdue
 
 (* The second controller fences the owner and grants the partition to another. *)
 NeverGrantedBySecond ==

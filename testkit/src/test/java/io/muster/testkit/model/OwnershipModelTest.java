@@ -72,10 +72,13 @@ class OwnershipModelTest {
         "DeposedBatchCounts, Ownership.cfg, OneControllerActsPerTerm",
         "BrokenStreamIsProof, Ownership.cfg, OneValidOwner",
         "RefusalIsProof, Refusals.cfg, OneValidOwner",
+        "ResetIsProof, Refusals.cfg, OneValidOwner",
         "AddressNotVerified, Refusals.cfg, OneValidOwner",
         "RaftNotAsked, Refusals.cfg, OneValidOwner",
         "CondemnedIsRenewed, Ownership.cfg, OneValidOwner",
         "AckedWhileActing, Ownership.cfg, OneValidOwner",
+        "AckedAtTimeout, Ownership.cfg, OneValidOwner",
+        "ResumedWithOldImage, Ownership.cfg, OneValidOwner",
         "DirectoryTakesOver, Ownership.cfg, OneValidOwner",
         "LateRegistrationTakesOver, Ownership.cfg, EpochsRiseStrictly",
         "LeaseCountsFromAnswer, Transit.cfg, OneValidOwner",
@@ -97,6 +100,7 @@ class OwnershipModelTest {
     @ParameterizedTest
     @CsvSource({
         "NeverHandedOver, PROPERTY",
+        "NeverOutlasted, PROPERTY",
         "NeverGrantedBySecond, PROPERTY",
         "NeverRenewedByBoth, PROPERTY",
         "NeverOvertaken, INVARIANT",
