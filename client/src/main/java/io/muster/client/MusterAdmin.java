@@ -7,6 +7,7 @@ import io.muster.client.locate.NodeSurvey;
 import io.muster.client.transport.Channels;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceStub;
 import io.muster.rpc.v1.AlterResourceRequest;
@@ -180,7 +181,16 @@ public final class MusterAdmin implements AutoCloseable {
      * refusals, such as an invalid name or an exceeded limit, do not wait.
      */
     public CompletionStage<ResourceInfo> ensureResource(String name, ResourceSpec spec) {
-        return run(() -> new EnsureResourceCall(name, spec, by(ChangeOptions.getDefaultInstance()), call()).run());
+        return ensureResource(name, spec, FailurePolicy.getDefaultInstance());
+    }
+
+    /**
+     * Like {@link #ensureResource(String, ResourceSpec)}, and gives a new resource a failure policy: a release timeout of its own, serving
+     * without a quorum, and so on. The policy of an existing resource is not changed.
+     */
+    public CompletionStage<ResourceInfo> ensureResource(String name, ResourceSpec spec, FailurePolicy failures) {
+        return run(() ->
+                new EnsureResourceCall(name, spec, failures, by(ChangeOptions.getDefaultInstance()), call()).run());
     }
 
     /**
@@ -190,16 +200,16 @@ public final class MusterAdmin implements AutoCloseable {
     public CompletionStage<CreateResourceReply> createResource(CreateResourceRequest request) {
         return change(
                 request.getOptions(),
-                (stub, options) -> stub.createResource(
-                        request.toBuilder().setOptions(options).build()));
+                (stub, options) -> PolicyLevel.checked(stub, request.getFailures())
+                        .createResource(request.toBuilder().setOptions(options).build()));
     }
 
     /** Gives a resource more partitions. Those that exist stay as they are. */
     public CompletionStage<CreateResourceReply> alterResource(AlterResourceRequest request) {
         return change(
                 request.getOptions(),
-                (stub, options) -> stub.alterResource(
-                        request.toBuilder().setOptions(options).build()));
+                (stub, options) -> PolicyLevel.checked(stub, request.getFailures())
+                        .alterResource(request.toBuilder().setOptions(options).build()));
     }
 
     /** Deletes a resource and its partitions. */

@@ -24,6 +24,7 @@ import io.muster.rpc.v1.Register;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
+import io.muster.rpc.v1.WatchControllerRequest;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,6 +194,15 @@ public final class Rig implements AutoCloseable {
         return batches;
     }
 
+    /** The broker's watch of this voter ends in that way. */
+    public void watchEnds(int id, SessionEnd how) {
+        WatchControllerRequest request = WatchControllerRequest.newBuilder()
+                .setBrokerId(id)
+                .setIncarnation("i" + id)
+                .build();
+        controller.watchers().open(request, notice -> {}).closed(how, nowNs);
+    }
+
     /** A broker's end of a session. */
     public final class Client implements SessionPeer {
         public final int id;
@@ -203,6 +213,8 @@ public final class Rig implements AutoCloseable {
         public long sequence;
         /** Fake agent: always caught up. */
         public long applied = -1;
+        /** False for a broker of release 0.1.0. */
+        public boolean enforcesReleaseTimeout = true;
 
         public Client(int id) {
             this.id = id;
@@ -212,8 +224,10 @@ public final class Rig implements AutoCloseable {
         public Client register() {
             session.onMessage(
                     SessionUp.newBuilder()
-                            .setRegister(
-                                    Register.newBuilder().setClusterId(CLUSTER).setBroker(broker(id, "i" + id)))
+                            .setRegister(Register.newBuilder()
+                                    .setClusterId(CLUSTER)
+                                    .setEnforcesReleaseTimeout(enforcesReleaseTimeout)
+                                    .setBroker(broker(id, "i" + id)))
                             .build(),
                     nowNs);
             settle();

@@ -85,6 +85,15 @@ public final class BrokerKeys {
                     + "`broker.rpc.timeout.ms` < `broker.lease.ms`) and end before the session (`broker.lease.ms` + "
                     + "`broker.clock.drift.margin.ms` < `broker.session.timeout.ms`).");
 
+    public static final ConfigKey<Long> LEASE_GRACE_MS = withDefault(
+            "broker.lease.grace.ms",
+            KeyTypes.millis(0, HOUR_MS),
+            "0",
+            Role.BROKERS,
+            "How long this broker keeps its partitions after its lease has expired. During that time they are suspended: "
+                    + "guards refuse, but `release` is not called. If the lease returns, each partition that has no other "
+                    + "owner resumes without a new `lead`. `0` releases them at once.");
+
     public static final ConfigKey<Long> SESSION_TIMEOUT_MS = withDefault(
             "broker.session.timeout.ms",
             KeyTypes.millis(50, HOUR_MS),
@@ -107,7 +116,8 @@ public final class BrokerKeys {
             KeyTypes.millis(1, HOUR_MS),
             "1000",
             Role.ALL,
-            "How long the application may take to release a partition in a planned hand-over.");
+            "How long the application may take to release a partition in a planned hand-over. A resource "
+                    + "can have a timeout of its own (`muster resources create --release-timeout`).");
 
     public static final ConfigKey<Long> SHUTDOWN_TIMEOUT_MS = withDefault(
             "shutdown.timeout.ms",
@@ -123,8 +133,8 @@ public final class BrokerKeys {
             "true",
             Role.VOTERS,
             "Whether the controller fences a broker at once when several signs together prove that its process is "
-                    + "gone: its host ended its session, and connections to its verified address are refused. Turn "
-                    + "this off if a device between the hosts may answer all connections with resets; then every "
+                    + "gone: its host closed its connections, and new ones to its verified address are refused. Turn "
+                    + "this off if a proxy between the hosts terminates connections; then every "
                     + "failover takes the session timeout. To turn it off for a single resource, use `muster "
                     + "resources create --proof-of-death never`.");
 
@@ -143,6 +153,7 @@ public final class BrokerKeys {
             HEARTBEAT_INTERVAL_MS,
             RPC_TIMEOUT_MS,
             LEASE_MS,
+            LEASE_GRACE_MS,
             SESSION_TIMEOUT_MS,
             DRIFT_MARGIN_MS,
             RELEASE_TIMEOUT_MS,

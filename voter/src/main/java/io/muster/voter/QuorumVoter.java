@@ -44,7 +44,9 @@ import io.muster.voter.peers.LeaderWatch;
 import io.muster.voter.peers.PeerDirectory;
 import io.muster.voter.rpc.ConnectionEnds;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -140,6 +142,7 @@ final class QuorumVoter implements VoterRole {
                 this::leaderId,
                 this::image);
         controller.runtime().findEndpointsBy(peers::endpointOf);
+        controller.runtime().describeVotersBy(nodeId, this::voterEndpoints);
         signs.findEndpointsBy(peers::endpointOf);
         this.watch = config.get(BrokerKeys.PROOF_OF_DEATH)
                 ? new LeaderWatch(channels, config.nodeId(), clusterId, signs)
@@ -294,6 +297,12 @@ final class QuorumVoter implements VoterRole {
         } catch (RuntimeException e) {
             LOG.warn("Could not tell the other voters the position of this voter's log, will retry: {}", e.toString());
         }
+    }
+
+    private Map<Integer, String> voterEndpoints() {
+        Map<Integer, String> endpoints = new HashMap<>();
+        log.voters().forEach(voter -> peers.endpointOf(voter.id()).ifPresent(at -> endpoints.put(voter.id(), at)));
+        return endpoints;
     }
 
     /** Node id of the leader as this voter knows it; -1 for none. */

@@ -38,7 +38,10 @@ final class AccessTable {
 
     private static Map<String, Set<Principal.Kind>> allowed() {
         Map<String, Set<Principal.Kind>> table = new HashMap<>();
-        allow(table, MEMBER, List.of(SessionServiceGrpc.getSessionMethod()));
+        allow(
+                table,
+                MEMBER,
+                List.of(SessionServiceGrpc.getSessionMethod(), SessionServiceGrpc.getWatchControllerMethod()));
         allow(
                 table,
                 ABOUT_ITSELF,

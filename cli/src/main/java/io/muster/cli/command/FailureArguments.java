@@ -35,7 +35,7 @@ final class FailureArguments {
                             + " durable resource all but one, at most 2; of others 0.")
     private @Nullable Integer minReady;
 
-    /** Whether data may be given up. */
+    /** The value of an option that is on or off. */
     enum Switch {
         on,
         off
@@ -48,6 +48,23 @@ final class FailureArguments {
                     "on: when no ready replica of a durable partition is left, another replica leads it without the"
                             + " newest data. off: the partition waits.")
     private @Nullable Switch unclean;
+
+    @Option(
+            names = "--release-timeout",
+            paramLabel = "TIME|cluster",
+            converter = Delay.class,
+            description =
+                    "How long the next owner waits for the last one to release a partition: 30s, 5m; at most 1h. cluster:"
+                            + " follow broker.release.timeout.ms.")
+    private @Nullable Long releaseTimeoutMs;
+
+    @Option(
+            names = "--serve-without-quorum",
+            paramLabel = "on|off",
+            description =
+                    "on: an owner keeps serving when its lease expires, until it learns of a revoke or a fence. Only for"
+                            + " ownership 'fenced'; reads may then be stale.")
+    private @Nullable Switch withoutQuorum;
 
     private static final class Delay implements ITypeConverter<Long> {
         @Override
@@ -85,6 +102,12 @@ final class FailureArguments {
         if (unclean != null) {
             policy.setUncleanElection(unclean == Switch.on);
         }
+        if (releaseTimeoutMs != null) {
+            policy.setReleaseTimeoutMs(releaseTimeoutMs);
+        }
+        if (withoutQuorum != null) {
+            policy.setServeWithoutQuorum(withoutQuorum == Switch.on);
+        }
         FailurePolicy asked = policy.build();
         return asked.equals(FailurePolicy.getDefaultInstance()) ? Optional.empty() : Optional.of(asked);
     }
@@ -98,6 +121,12 @@ final class FailureArguments {
                                 ? Lengths.words(Duration.ofMillis(policy.getReplacementDelayMs()))
                                 : "as the cluster (replacement.delay.ms)")
                 .add("MinReady", policy.hasMinReady() ? policy.getMinReady() : "default")
-                .add("UncleanElection", policy.getUncleanElection() ? "on" : "off");
+                .add("UncleanElection", policy.getUncleanElection() ? "on" : "off")
+                .add(
+                        "ReleaseTimeout",
+                        policy.hasReleaseTimeoutMs()
+                                ? Lengths.words(Duration.ofMillis(policy.getReleaseTimeoutMs()))
+                                : "as the cluster (broker.release.timeout.ms)")
+                .add("ServeWithoutQuorum", policy.getServeWithoutQuorum() ? "on" : "off");
     }
 }

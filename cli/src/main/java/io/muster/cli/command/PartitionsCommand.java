@@ -15,10 +15,12 @@ import io.muster.rpc.v1.ListPartitionsReply;
 import io.muster.rpc.v1.ListPartitionsRequest;
 import io.muster.rpc.v1.MovePartitionRequest;
 import io.muster.rpc.v1.PartitionInfo;
+import io.muster.rpc.v1.PrepareProgress;
 import io.muster.rpc.v1.ReleasePartitionRequest;
 import java.io.PrintWriter;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -106,14 +108,21 @@ public final class PartitionsCommand extends GroupCommand {
         @Override
         void print(DescribePartitionReply reply, PrintWriter out) {
             PartitionInfo p = reply.getPartition();
-            new Facts()
+            Facts facts = new Facts()
                     .add("Partition", p.getResource() + "/" + p.getPartition())
                     .add("Leader", leader(reply))
                     .add("LeaderEpoch", p.getLeaderEpoch())
                     .add("Phase", PartitionTable.phase(p))
                     .add("Replicas", PartitionTable.nodes(p.getReplicasList()))
-                    .add("Ready", PartitionTable.nodes(p.getReadyList()))
-                    .add("Ownership", Labels.show(reply.getOwnership()))
+                    .add("Ready", PartitionTable.nodes(p.getReadyList()));
+            if (reply.getPreparingCount() > 0) {
+                facts.add(
+                        "Preparing",
+                        reply.getPreparingList().stream()
+                                .map(Describe::progress)
+                                .collect(Collectors.joining(", ")));
+            }
+            facts.add("Ownership", Labels.show(reply.getOwnership()))
                     .add("State", Labels.show(reply.getStateKind()))
                     .print(out);
             out.println();
@@ -124,6 +133,12 @@ public final class PartitionsCommand extends GroupCommand {
             if (reply.getChangesCount() < CHANGES && reply.getFirstOffset() > 0) {
                 out.println("Changes before offset " + reply.getFirstOffset() + " are no longer kept in the log.");
             }
+        }
+
+        private static String progress(PrepareProgress progress) {
+            int percent = (int) (100.0 * progress.getDone() / progress.getTotal());
+            return "broker " + progress.getBrokerId() + " at " + percent + " % (" + progress.getDone() + " of "
+                    + progress.getTotal() + ")";
         }
 
         private static String leader(DescribePartitionReply reply) {

@@ -56,9 +56,17 @@ final class Findings {
         if (failure != null && REFUSALS.contains(failure.code())) {
             findings.add(WARNING, String.valueOf(failure.getMessage()), "muster brokers list", "");
         } else if (failure != null) {
+            long served = report.getNodesList().stream()
+                    .mapToLong(NodeStatus::getPartitionsWithoutQuorum)
+                    .sum();
+            String consequence = served == 0
+                    ? "Without one, all work stops."
+                    : "Brokers still serve " + served
+                            + " token-fenced partitions without a quorum; all other work stops.";
             findings.add(
                     CRITICAL,
-                    "No controller answers. Without one, all work stops. Start a majority of the voters, and check that they reach each other.",
+                    "No controller answers. " + consequence
+                            + " Start a majority of the voters, and check that they reach each other.",
                     "muster nodes",
                     "MusterNoController");
         } else {
@@ -183,6 +191,16 @@ final class Findings {
                 node -> node.getCallbacksHung() > 0,
                 "reported calls into the application that hang.",
                 "MusterCallbacksHung");
+        warn(
+                nodes,
+                node -> node.getCallbacksDelayed() > 0,
+                "reported calls into the application that wait for a thread.",
+                "MusterCallbacksHung");
+        warn(
+                nodes,
+                node -> node.getPartitionsWithoutQuorum() > 0,
+                "lost contact with the quorum; token-fenced partitions are still served there.",
+                "");
         warn(
                 nodes,
                 node -> node.getPartitionsFailing() > 0,

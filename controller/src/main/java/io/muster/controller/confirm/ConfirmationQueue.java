@@ -15,6 +15,9 @@ public final class ConfirmationQueue<T extends ConfirmationQueue.Arrival> {
     /** Barriers under way; when so many are stuck, more do not help. */
     private static final int MAX_BARRIERS_IN_FLIGHT = 8;
 
+    /** The gap between two barriers after {@link #hurry}. */
+    private static final long SHORT_GAP_NS = 20_000_000;
+
     private final Appends appends;
     private final long epoch;
     private final LongSupplier gapNs;
@@ -23,6 +26,7 @@ public final class ConfirmationQueue<T extends ConfirmationQueue.Arrival> {
 
     private volatile long newestNs;
     private volatile long lastBarrierNs;
+    private volatile boolean hurried;
 
     /** Something that arrived. */
     public interface Arrival {
@@ -52,6 +56,11 @@ public final class ConfirmationQueue<T extends ConfirmationQueue.Arrival> {
         return isFirst;
     }
 
+    /** What was added last must not wait for the usual gap between two barriers. */
+    public void hurry() {
+        hurried = true;
+    }
+
     public boolean isEmpty() {
         return waiting.isEmpty();
     }
@@ -65,11 +74,16 @@ public final class ConfirmationQueue<T extends ConfirmationQueue.Arrival> {
     /** One barrier serves all that wait; any entry of the decision loop does as well. */
     public void barrierIfNeeded(long nowNs) {
         if (needsBarrier(nowNs)
-                && nowNs - lastBarrierNs >= gapNs.getAsLong()
+                && nowNs - lastBarrierNs >= barrierGapNs()
                 && appends.barriersInFlight() < MAX_BARRIERS_IN_FLIGHT) {
+            hurried = false;
             lastBarrierNs = nowNs;
             appends.barrier(epoch, nowNs);
         }
+    }
+
+    private long barrierGapNs() {
+        return hurried ? Math.min(SHORT_GAP_NS, gapNs.getAsLong()) : gapNs.getAsLong();
     }
 
     private boolean needsBarrier(long nowNs) {
@@ -87,7 +101,7 @@ public final class ConfirmationQueue<T extends ConfirmationQueue.Arrival> {
             return Long.MAX_VALUE;
         }
         long gap = gapNs.getAsLong();
-        long dueNs = lastBarrierNs + gap;
+        long dueNs = lastBarrierNs + barrierGapNs();
         return needsBarrier(nowNs) ? dueNs : Math.max(dueNs, appends.lastAppendNs() + gap);
     }
 }

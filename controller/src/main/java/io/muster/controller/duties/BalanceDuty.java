@@ -1,6 +1,7 @@
 package io.muster.controller.duties;
 
 import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.decide.balance.Throttle;
 import io.muster.controller.decide.cluster.TickClock;
 import io.muster.controller.liveness.FailingPrepares;
 import io.muster.controller.placement.FailingReplica;
@@ -23,6 +24,7 @@ final class BalanceDuty {
     private final DutyCommands commands;
     private final Supplier<DutySettings> settings;
     private final FailingPrepares failingPrepares;
+    private final BalancePace pace;
     private final MovesInProgress moves = new MovesInProgress();
     private boolean underWay;
     /** A resource has a new policy, which its partitions follow by balance; whoever ordered it is waiting. */
@@ -37,8 +39,15 @@ final class BalanceDuty {
 
     private long balancedUntilMs;
     private Set<FailingReplica> balancedWithFailing = Set.of();
+    private Throttle balancedWithThrottle = Throttle.NONE;
 
-    BalanceDuty(DutyCommands commands, Supplier<DutySettings> settings, FailingPrepares failingPrepares, long nowNs) {
+    BalanceDuty(
+            DutyCommands commands,
+            Supplier<DutySettings> settings,
+            FailingPrepares failingPrepares,
+            BalancePace pace,
+            long nowNs) {
+        this.pace = pace;
         this.failingPrepares = failingPrepares;
         this.commands = commands;
         this.settings = settings;
@@ -87,15 +96,17 @@ final class BalanceDuty {
         return SHORTEST_PAUSE_NS + committed.partitionCount() * PAUSE_NS_PER_PARTITION;
     }
 
-    private void balance(Balance command, MetadataImage committed, long nowNs, long clockMs) {
+    private void balance(Balance unthrottled, MetadataImage committed, long nowNs, long clockMs) {
         long offset = committed.nextOffset();
         if (underWay) {
             return;
         }
         isAwaited = false;
+        Balance command = unthrottled.throttled(pace.nextRound(nowNs));
         if (offset == balancedOffset
                 && clockMs < balancedUntilMs
-                && command.failing().equals(balancedWithFailing)) {
+                && command.failing().equals(balancedWithFailing)
+                && (balancedWithThrottle.equals(Throttle.NONE) || balancedWithThrottle.equals(command.throttle()))) {
             return;
         }
         underWay = true;
@@ -110,6 +121,7 @@ final class BalanceDuty {
                         // It reads every partition: not again until something changes or falls due.
                         balancedOffset = offset;
                         balancedWithFailing = command.failing();
+                        balancedWithThrottle = command.throttle();
                         balancedUntilMs = command.nextDueMs(committed, clockMs);
                     }
                 },

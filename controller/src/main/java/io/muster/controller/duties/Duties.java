@@ -26,6 +26,7 @@ public final class Duties {
     private final ReleaseDeadlines releases;
     private final LeaderlessDuty leaderless;
     private final ResourceDuty resources;
+    private final BalancePace pace;
     private final BalanceDuty balance;
     private final OperationsDuty operations;
     private final ParkingLog parking;
@@ -56,11 +57,12 @@ public final class Duties {
         this.commands = new DutyCommands(queue);
         this.failures = failures;
         this.fencing = new FencingDuty(commands, failures, settings, events);
+        this.pace = new BalancePace(nowNs);
         this.releases =
-                new ReleaseDeadlines(commands, failures, () -> settings.get().releaseTimeoutMs(), events);
+                new ReleaseDeadlines(commands, failures, () -> settings.get().releaseTimeoutMs(), pace, events);
         this.leaderless = new LeaderlessDuty(commands, nowNs);
         this.resources = new ResourceDuty(commands, nowNs);
-        this.balance = new BalanceDuty(commands, settings, failingPrepares, nowNs);
+        this.balance = new BalanceDuty(commands, settings, failingPrepares, pace, nowNs);
         this.operations = new OperationsDuty(commands, settings, failingPrepares, nowNs);
         this.parking = new ParkingLog(settings);
         this.settingsOffset = image.settings().changedOffset();
@@ -116,6 +118,7 @@ public final class Duties {
         fencing.follow(applied.delta());
         releases.follow(applied, nowNs);
         balance.follow(applied.delta());
+        pace.follow(applied.delta(), nowNs);
     }
 
     /** Does what is due. */
@@ -129,6 +132,7 @@ public final class Duties {
         leaderless.run(committed, nowNs);
         resources.run(committed, nowNs);
         operations.run(committed, nowNs);
+        failures.lateRenewalNs().ifPresent(pace::strained);
         balance.run(committed, nowNs, clockMs);
     }
 

@@ -5,42 +5,49 @@ import io.muster.controller.decide.handover.GrantOverdue;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.liveness.FailureDetector;
 import io.muster.controller.submit.Errors;
+import io.muster.log.v1.OwnershipMode;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
 import java.util.HashSet;
-import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
  * Ends hand-overs whose old owner does not acknowledge them.
  *
- * <p>After the release timeout the old owner gets no further lease. When its last one is over, what it has still to release is granted
- * to others; then it gets leases again, once its image holds those grants. Where the application's storage fences by epoch, nothing is
- * waited for after the timeout. An acknowledgement in the meantime ends this at once, mostly before any lease lapsed. A broker that
- * misses the deadline again and again is fenced as a gray failure. Not thread-safe.
+ * <p>Where the application's storage fences by epoch, the next owner is granted at the release timeout. Otherwise a broker that has
+ * applied the revoke acknowledges by itself, and keeps its lease. One that has not gets no lease until it has; if its lease ends
+ * first, what it has still to release is granted to others. Not thread-safe.
  */
 final class ReleaseDeadlines {
     private static final SafeLogger LOG = SafeLogger.of(ReleaseDeadlines.class);
 
     private final DutyCommands commands;
     private final FailureDetector failures;
-    private final LongSupplier timeoutMs;
+    private final BalancePace pace;
     private final DutyEvents events;
-    private final Releases releases = new Releases();
-    private final OverdueReleases overdue = new OverdueReleases();
+    private final Releases releases;
+    /** Brokers that the failure detector knows to be late. */
+    private final Set<Integer> late = new HashSet<>();
     /** Brokers whose work is being granted to others because their lease is over. */
     private final Set<Integer> endingLeases = new HashSet<>();
 
     private final BackOff<Integer> backOff = new BackOff<>();
 
     /** @param timeoutMs how long an old owner may take, as of now */
-    ReleaseDeadlines(DutyCommands commands, FailureDetector failures, LongSupplier timeoutMs, DutyEvents events) {
+    ReleaseDeadlines(
+            DutyCommands commands,
+            FailureDetector failures,
+            LongSupplier timeoutMs,
+            BalancePace pace,
+            DutyEvents events) {
         this.commands = commands;
         this.failures = failures;
-        this.timeoutMs = timeoutMs;
+        this.releases = new Releases(timeoutMs);
+        this.pace = pace;
         this.events = events;
     }
 
@@ -54,55 +61,54 @@ final class ReleaseDeadlines {
     }
 
     void run(MetadataImage committed, long nowNs) {
+        for (int broker : List.copyOf(late)) {
+            // While the end of its lease is being decided on, no renewal may come in between.
+            if (!releases.isLate(broker) && !endingLeases.contains(broker)) {
+                late.remove(broker);
+                backOff.succeeded(broker);
+                failures.releasesDone(broker);
+            }
+        }
         for (int broker : releases.brokers()) {
             if (!endingLeases.contains(broker) && nowNs - backOff.untilNs(broker, nowNs) >= 0) {
-                check(broker, nowNs);
-            }
-        }
-        for (int broker : failures.withheld()) {
-            // While the end of its lease is being decided on, no renewal may come in between.
-            if (!releases.isReleasing(broker) && !endingLeases.contains(broker)) {
-                backOff.succeeded(broker);
-                failures.resumeLeases(broker, committed.nextOffset());
+                check(committed, broker, nowNs);
             }
         }
     }
 
-    private void check(int broker, long nowNs) {
-        Optional<ExpiredLease> lease = failures.expiredLease(broker, nowNs);
-        if (lease.isPresent()) {
-            endLease(lease.get(), nowNs);
-        } else if (failures.leaseOverNs(broker, nowNs).isEmpty() && nowNs - dueNs(broker) >= 0) {
-            miss(broker, nowNs);
+    private void check(MetadataImage committed, int broker, long nowNs) {
+        List<Releases.Owed> missed = releases.takeMissed(broker, nowNs);
+        if (!missed.isEmpty()) {
+            miss(committed, broker, missed, nowNs);
         }
+        failures.expiredLease(broker, nowNs).ifPresent(lease -> endLease(lease, nowNs));
     }
 
-    private long dueNs(int broker) {
-        return releases.oldestNs(broker) + timeoutMs.getAsLong() * 1_000_000;
-    }
-
-    private void miss(int broker, long nowNs) {
-        long missedMs = timeoutMs.getAsLong();
+    private void miss(MetadataImage committed, int broker, List<Releases.Owed> missed, long nowNs) {
+        List<PartitionState> states =
+                missed.stream().map(owed -> committed.partitionAt(owed.slot())).toList();
         LOG.warn(
-                "Broker {} missed the release deadline of {} ms for {} partitions; it gets no further lease until it has"
-                        + " released them or its lease has expired.",
+                "Broker {} missed the release deadline of {}{}",
                 broker,
-                missedMs,
-                releases.count(broker));
-        failures.withholdLeases(broker);
-        commands.urgent(
-                new GrantOverdue(broker, missedMs),
-                nowNs,
-                done -> {},
-                error -> LOG.warn(
-                        "Could not reassign the token-fenced partitions that broker {} is late to release; they wait for its"
-                                + " lease to expire: {}",
-                        broker,
-                        error.getMessage()));
-        // One that has not applied the log so far does not know what it owes; whether it should have is LogLag's
-        // question.
-        if (failures.hasApplied(broker, releases.oldestOffset(broker)) && overdue.isTooMuch(broker, nowNs)) {
-            failures.reportGrayFailure(broker, "It heartbeats, but does not finish hand-overs: " + overdue.sentence());
+                states.get(0).name(),
+                missed.size() > 1 ? " and " + (missed.size() - 1) + " more" : "");
+        late.add(broker);
+        pace.strained(nowNs);
+        failures.missedRelease(
+                broker, missed.stream().mapToLong(Releases.Owed::offset).max().orElseThrow());
+        List<PartitionState> tokenFenced = states.stream()
+                .filter(state -> state.resource().ownership() == OwnershipMode.TOKEN_FENCED)
+                .toList();
+        if (!tokenFenced.isEmpty()) {
+            commands.urgent(
+                    GrantOverdue.of(broker, tokenFenced),
+                    nowNs,
+                    done -> {},
+                    error -> LOG.warn(
+                            "Could not reassign the token-fenced partitions that broker {} is late to release; they wait"
+                                    + " for its acknowledgement or the end of its lease: {}",
+                            broker,
+                            error.getMessage()));
         }
     }
 
@@ -127,8 +133,8 @@ final class ReleaseDeadlines {
         long next = Long.MAX_VALUE;
         for (int broker : releases.brokers()) {
             if (!endingLeases.contains(broker)) {
-                OptionalLong overNs = failures.leaseOverNs(broker, nowNs);
-                long due = overNs.orElseGet(() -> dueNs(broker));
+                long overNs = failures.leaseOverNs(broker, nowNs).orElse(Long.MAX_VALUE);
+                long due = Math.min(overNs, releases.nextDueNs(broker));
                 next = Math.min(next, Math.max(due, backOff.untilNs(broker, due)));
             }
         }

@@ -5,33 +5,50 @@ import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.PrimitiveIterator;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Which brokers have still to release what, and since when, as the committed image says. Not thread-safe. */
+/** Which brokers still have to release which partitions, and by when, as the committed image says. Not thread-safe. */
 final class Releases {
+    private static final Comparator<Owed> BY_DEADLINE =
+            Comparator.comparingLong(Owed::dueNs).thenComparingInt(Owed::slot);
+
     /**
      * A release that a broker owes.
      *
      * @param sinceNs when it was seen
      * @param offset a broker that has applied the log up to here knows of it
      */
-    private record Owed(long sinceNs, long offset) {}
+    record Owed(int slot, long sinceNs, long dueNs, long offset) {}
 
-    /** Broker to slots, oldest first. */
-    private final Map<Integer, LinkedHashMap<Integer, Owed>> byBroker = new HashMap<>();
+    /** What one broker owes. */
+    private static final class Debts {
+        final Map<Integer, Owed> bySlot = new HashMap<>();
+        /** Those whose deadline has not passed. */
+        final NavigableSet<Owed> inTime = new TreeSet<>(BY_DEADLINE);
+    }
+
+    private final LongSupplier clusterTimeoutMs;
+    private final Map<Integer, Debts> byBroker = new HashMap<>();
+
+    /** @param clusterTimeoutMs the release timeout of resources without one of their own, as of now */
+    Releases(LongSupplier clusterTimeoutMs) {
+        this.clusterTimeoutMs = clusterTimeoutMs;
+    }
 
     void start(MetadataImage image, long nowNs) {
         byBroker.clear();
         PrimitiveIterator.OfInt unsettled = image.sets().unsettled();
         while (unsettled.hasNext()) {
-            PartitionState state = image.partitionAt(unsettled.nextInt());
-            add(state, new Owed(nowNs, image.nextOffset()));
+            add(image.partitionAt(unsettled.nextInt()), image.nextOffset(), nowNs);
         }
     }
 
@@ -45,7 +62,7 @@ final class Releases {
                     remove(before, ended);
                 }
                 if (after != null) {
-                    add(after, new Owed(nowNs, applied.after().nextOffset()));
+                    add(after, applied.after().nextOffset(), nowNs);
                 }
             }
         }
@@ -55,28 +72,26 @@ final class Releases {
         return state == null ? PartitionState.NONE : state.releasing();
     }
 
-    private void add(PartitionState state, Owed owed) {
+    private void add(PartitionState state, long offset, long nowNs) {
         if (state.isHandingOver()) {
-            byBroker.computeIfAbsent(state.releasing(), b -> new LinkedHashMap<>())
-                    .put(state.slot(), owed);
+            long timeoutNs = state.resource().releaseTimeoutMs(clusterTimeoutMs.getAsLong()) * 1_000_000;
+            Owed owed = new Owed(state.slot(), nowNs, nowNs + timeoutNs, offset);
+            Debts debts = byBroker.computeIfAbsent(state.releasing(), broker -> new Debts());
+            debts.bySlot.put(state.slot(), owed);
+            debts.inTime.add(owed);
         }
     }
 
     private void remove(PartitionState state, LongConsumer ended) {
-        LinkedHashMap<Integer, Owed> slots = byBroker.get(state.releasing());
-        if (slots != null) {
-            Owed owed = slots.remove(state.slot());
-            if (owed != null) {
-                ended.accept(owed.sinceNs());
-            }
-            if (slots.isEmpty()) {
+        Debts debts = byBroker.get(state.releasing());
+        Owed owed = debts == null ? null : debts.bySlot.remove(state.slot());
+        if (debts != null && owed != null) {
+            debts.inTime.remove(owed);
+            ended.accept(owed.sinceNs());
+            if (debts.bySlot.isEmpty()) {
                 byBroker.remove(state.releasing());
             }
         }
-    }
-
-    boolean isEmpty() {
-        return byBroker.isEmpty();
     }
 
     /** Brokers that have something to release. */
@@ -84,28 +99,27 @@ final class Releases {
         return byBroker.isEmpty() ? List.of() : new ArrayList<>(byBroker.keySet());
     }
 
-    boolean isReleasing(int broker) {
-        return byBroker.containsKey(broker);
+    /** The releases of the broker whose deadline has passed since the last call. */
+    List<Owed> takeMissed(int broker, long nowNs) {
+        Debts debts = byBroker.get(broker);
+        List<Owed> missed = new ArrayList<>();
+        while (debts != null && nextDueNs(broker) <= nowNs) {
+            missed.add(debts.inTime.pollFirst());
+        }
+        return missed;
     }
 
-    int count(int broker) {
-        LinkedHashMap<Integer, Owed> slots = byBroker.get(broker);
-        return slots == null ? 0 : slots.size();
+    /** True while the broker owes a release that {@link #takeMissed} has returned. */
+    boolean isLate(int broker) {
+        Debts debts = byBroker.get(broker);
+        return debts != null && debts.inTime.size() < debts.bySlot.size();
     }
 
-    /** Since when the broker owes its oldest release. */
-    long oldestNs(int broker) {
-        LinkedHashMap<Integer, Owed> slots = byBroker.get(broker);
-        return slots == null || slots.isEmpty()
+    /** The broker's next deadline; {@link Long#MAX_VALUE} if it has none. */
+    long nextDueNs(int broker) {
+        Debts debts = byBroker.get(broker);
+        return debts == null || debts.inTime.isEmpty()
                 ? Long.MAX_VALUE
-                : slots.values().iterator().next().sinceNs();
-    }
-
-    /** A broker that has applied the log up to here knows of its oldest release. */
-    long oldestOffset(int broker) {
-        LinkedHashMap<Integer, Owed> slots = byBroker.get(broker);
-        return slots == null || slots.isEmpty()
-                ? 0
-                : slots.values().iterator().next().offset();
+                : debts.inTime.first().dueNs();
     }
 }

@@ -21,6 +21,11 @@ final class BrokerTrack {
     /** True once this controller has heard the broker itself. */
     volatile boolean heard;
 
+    /** It was heard again after a long silence; the last time at {@link #lateArrivalNs}. */
+    boolean wasLate;
+
+    long lateArrivalNs;
+
     volatile BrokerState state;
     /** The end of the newest lease, on this controller's clock, without drift margin. Never moves back. */
     long leaseEndNs;
@@ -31,6 +36,9 @@ final class BrokerTrack {
     long leaseOverNs;
     /** A lease is granted only to a broker whose image holds every batch below this offset. */
     long requiredOffset;
+    /** This controller has renewed its lease since the broker was last unfenced. */
+    boolean renewed;
+
     /** Newest confirmed heartbeat. */
     long confirmedSequence;
 
@@ -50,8 +58,8 @@ final class BrokerTrack {
     /** What its application says is wrong with it; empty when healthy. */
     String unhealthyReason = "";
 
-    /** What it fails to do though it heartbeats; empty for nothing. */
-    String grayFailure = "";
+    /** It has missed the deadline of a release that it still owes. */
+    boolean lateToRelease;
 
     @Nullable
     RenewalSink sink;
@@ -110,8 +118,14 @@ final class BrokerTrack {
 
     /** A lease is about to be granted for a heartbeat that arrived then. */
     void grant(long arrivalNs, LivenessSettings settings) {
+        renewed = true;
         leaseEndNs = BrokerTracks.later(leaseEndNs, arrivalNs + settings.leaseNs());
         leaseOverNs = BrokerTracks.later(leaseOverNs, arrivalNs + settings.leaseNs() + settings.driftMarginNs());
+    }
+
+    /** A broker of an earlier version acts for a late release until its whole lease has ended, so that is not renewed. */
+    boolean mustLoseLease() {
+        return lateToRelease && (sink == null || !sink.enforcesReleaseTimeout());
     }
 
     /** Nobody can connect to where it says that it listens, and people are told so. */
@@ -120,7 +134,11 @@ final class BrokerTrack {
     }
 
     /** Moves the last contact forward, never back. */
-    void contact(long arrivalNs) {
+    void contact(long arrivalNs, LivenessSettings settings) {
+        if (heard && isLive() && arrivalNs - lastContactNs > settings.lateRenewalNs()) {
+            wasLate = true;
+            lateArrivalNs = arrivalNs;
+        }
         if (!heard || arrivalNs - lastContactNs > 0) {
             lastContactNs = arrivalNs;
             heard = true;

@@ -6,7 +6,7 @@ import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.ImageDelta.BrokerChange;
 import io.muster.metadata.image.MetadataImage;
 import java.util.Arrays;
-import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -24,7 +24,7 @@ final class BrokerTracks {
 
     /** Live brokers whose session ended, or who have not come to this controller yet. */
     final ConcurrentHashMap<Integer, BrokerTrack> withoutSession = new ConcurrentHashMap<>();
-    /** Who did not release in time, by id: no lease until what it holds up is granted to others. Changed with the track locked. */
+    /** Whose lease ended while it was late with a release, by id: no lease until what it holds up is granted to others. Changed with the track locked. */
     private final ConcurrentHashMap<Integer, BrokerTrack> withheld = new ConcurrentHashMap<>();
 
     /** Something must be looked at before the next scan is due. */
@@ -39,6 +39,9 @@ final class BrokerTracks {
     volatile long nextCheckNs;
 
     volatile MetadataImage image;
+    /** When a lease was last renewed so late that it had nearly or entirely run out; empty if none was in this term. */
+    volatile OptionalLong lateRenewalNs = OptionalLong.empty();
+
     /** Next look at the clocks; used by the decision loop only. */
     long nextScanNs;
 
@@ -56,9 +59,11 @@ final class BrokerTracks {
         long inheritedLeasesOverNs = nowNs + longestNs;
         for (Broker broker : image.brokers()) {
             // What a predecessor granted is not known, only that it is over within the longest session timeout that one
-            // gave leases under, which the log shows; this controller's own may be shorter. And whatever it took away
-            // without an acknowledgement is in this image.
-            BrokerTrack track = new BrokerTrack(broker, nowNs, inheritedLeasesOverNs, image.nextOffset());
+            // gave leases under, which the log shows; this controller's own may be shorter. A live broker need not
+            // catch up first: nothing was taken from it
+            // under an unbroken lease, and it uses a new lease only with a current image.
+            boolean isLive = !broker.isFenced() && !broker.isFencing();
+            BrokerTrack track = new BrokerTrack(broker, nowNs, inheritedLeasesOverNs, isLive ? 0 : image.nextOffset());
             byId.put(broker.id(), track);
             if (track.isLive()) {
                 track.lacksSession = true;
@@ -120,7 +125,7 @@ final class BrokerTracks {
             }
             if (wasLive && !track.isLive()) {
                 track.fencingDecided = false;
-                track.grayFailure = "";
+                track.renewed = false;
                 track.lacksSession = false;
                 track.proof = null;
                 withoutSession.remove(track.id);
@@ -169,10 +174,6 @@ final class BrokerTracks {
 
     boolean isWithheld(BrokerTrack track) {
         return withheld.get(track.id) == track;
-    }
-
-    List<Integer> withheld() {
-        return withheld.isEmpty() ? List.of() : List.copyOf(withheld.keySet());
     }
 
     static long earlier(long a, long b) {

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * gives; whoever lacks one waits for the session timeout:
  *
  * <ol>
- *   <li>the session that it had with this controller was ended by the other side ({@link SessionEnd#BY_PEER});
+ *   <li>the session that it had with this controller was ended by the other side, with a FIN or a reset;
+ *   <li>that connection or its idle one to this voter ended with a FIN ({@link ReceivedFins}), which no firewall sends;
  *   <li>every address that its name means now refuses connections, and so does each at which this very process answered
  *       before ({@link ListenerAddress}); there is at least one of those. Whoever else answers there proves nothing;
  *   <li>nothing contradicts: no session, no heartbeat, no later registration;
@@ -44,13 +45,20 @@ final class DeathProver {
 
     private final Supplier<LivenessSettings> settings;
     private final DeathSigns signs;
+    private final ReceivedFins fins;
     private final Runnable wake;
     private final Runnable wakeLoop;
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    DeathProver(Supplier<LivenessSettings> settings, DeathSigns signs, Runnable wake, Runnable wakeLoop) {
+    DeathProver(
+            Supplier<LivenessSettings> settings,
+            DeathSigns signs,
+            ReceivedFins fins,
+            Runnable wake,
+            Runnable wakeLoop) {
         this.settings = settings;
         this.signs = signs;
+        this.fins = fins;
         this.wake = wake;
         this.wakeLoop = wakeLoop;
     }
@@ -70,7 +78,7 @@ final class DeathProver {
                     continue;
                 }
                 standsIn = !track.heard;
-                if (!standsIn && !hasSigns(track)) {
+                if (!standsIn && !hasSigns(track, nowNs)) {
                     continue;
                 }
                 track.probing = !standsIn;
@@ -78,7 +86,7 @@ final class DeathProver {
                 verified = List.copyOf(track.address.verified());
             }
             if (standsIn) {
-                lookAtVoter(tracks, track);
+                lookAtVoter(tracks, track, nowNs);
             } else {
                 knock(tracks, track, verified, nowNs);
             }
@@ -91,12 +99,14 @@ final class DeathProver {
     }
 
     /** Whether a refusal would be proof. */
-    private static boolean hasSigns(BrokerTrack track) {
-        return track.sessionEnd.isSignOfDeath() && !track.address.verified().isEmpty();
+    private boolean hasSigns(BrokerTrack track, long nowNs) {
+        return track.sessionEnd.isSignOfDeath()
+                && (track.sessionEnd == SessionEnd.BY_PEER || fins.has(track.id, track.incarnation, nowNs))
+                && !track.address.verified().isEmpty();
     }
 
-    private void lookAtVoter(BrokerTracks tracks, BrokerTrack track) {
-        if (!signs.voters().isGone(track.id, track.incarnation)) {
+    private void lookAtVoter(BrokerTracks tracks, BrokerTrack track, long nowNs) {
+        if (!fins.has(track.id, track.incarnation, nowNs) || !signs.voters().isGone(track.id, track.incarnation)) {
             return;
         }
         synchronized (track) {
@@ -139,7 +149,7 @@ final class DeathProver {
         synchronized (track) {
             track.probing = false;
             // A session that came back in between outweighs what was met.
-            boolean current = mayBeDead(track) && track.sessionLostNs == sessionLostNs && hasSigns(track);
+            boolean current = mayBeDead(track) && track.sessionLostNs == sessionLostNs && hasSigns(track, startedNs);
             if (met == null || !current || !track.address.provesDeath(met)) {
                 return;
             }
@@ -170,12 +180,13 @@ final class DeathProver {
         return track.lacksSession && track.sink == null && track.isLive() && track.proof == null;
     }
 
-    long nextNs(BrokerTracks tracks, long latestNs) {
+    long nextNs(BrokerTracks tracks, long latestNs, long nowNs) {
         long next = latestNs;
         if (settings.get().proofOfDeath()) {
             for (BrokerTrack track : tracks.withoutSession.values()) {
-                boolean due = !track.heard ? signs.voters().isVoter(track.id) : hasSignsNow(track);
+                boolean isVoter = !track.heard && signs.voters().isVoter(track.id);
                 synchronized (track) {
+                    boolean due = track.heard ? hasSigns(track, nowNs) : isVoter;
                     if (due && mayBeDead(track) && !track.probing) {
                         next = Math.min(next, track.nextProbeNs);
                     }
@@ -183,11 +194,5 @@ final class DeathProver {
             }
         }
         return next;
-    }
-
-    private static boolean hasSignsNow(BrokerTrack track) {
-        synchronized (track) {
-            return hasSigns(track);
-        }
     }
 }

@@ -4,7 +4,6 @@ import io.muster.controller.decide.handover.ExpiredLease;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -67,9 +66,9 @@ public final class FailureDetector {
         tracks.attention.set(true);
     }
 
-    /** The broker heartbeats and does not do its part: it counts as failed, until {@link #resumeLeases}. */
-    public void reportGrayFailure(int broker, String sentence) {
-        change(broker, (tracks, track) -> track.grayFailure = sentence);
+    /** When a lease was last renewed late; empty if none was in this term. */
+    public OptionalLong lateRenewalNs() {
+        return term.tracks().lateRenewalNs;
     }
 
     /** At least half of the live brokers with a session say that they have applied every batch below this; the largest number without any. */
@@ -93,49 +92,35 @@ public final class FailureDetector {
         return late > Math.max(1, live / LATE_SHARE);
     }
 
-    /** Whether the broker says that it has applied every batch below {@code offset}. */
-    public boolean hasApplied(int broker, long offset) {
-        BrokerTrack track = term.tracks().byId.get(broker);
-        return track != null && track.appliedOffset() >= offset;
-    }
-
-    /** Grants the broker no further lease, so that its lease runs out. */
-    public void withholdLeases(int broker) {
-        change(broker, BrokerTracks::withhold);
-    }
-
-    /** Brokers that {@link #withholdLeases} keeps from further leases. */
-    public List<Integer> withheld() {
-        return term.tracks().withheld();
-    }
-
     /**
-     * Ends {@link #withholdLeases} and {@link #reportGrayFailure}.
+     * The broker has missed the deadline of a release. Its lease is renewed only once it has applied the revoke, which closes that
+     * guard. Until {@link #releasesDone}, {@link #expiredLease} can prove the end of its lease.
      *
-     * @param requiredOffset the broker gets no lease before its image holds every batch below this
+     * @param revokeOffset an image that holds every batch below this shows the revoke
      */
-    public void resumeLeases(int broker, long requiredOffset) {
-        change(broker, (tracks, track) -> {
-            track.requiredOffset = Math.max(track.requiredOffset, requiredOffset);
-            track.grayFailure = "";
-        });
-        // Last, and also of a broker that is gone: from here on leases are granted.
-        term.tracks().resume(broker);
+    public void missedRelease(int broker, long revokeOffset) {
+        BrokerTrack track = term.tracks().byId.get(broker);
+        if (track != null) {
+            synchronized (track) {
+                track.requiredOffset = Math.max(track.requiredOffset, revokeOffset);
+                track.lateToRelease = true;
+            }
+        }
     }
 
-    /** Changes what is known of a broker, if it is known, and has it looked at again. */
-    private void change(int broker, BiConsumer<BrokerTracks, BrokerTrack> change) {
+    /** The broker owes no late release any more, and no decision about the end of its lease is in progress. */
+    public void releasesDone(int broker) {
         BrokerTracks tracks = term.tracks();
         BrokerTrack track = tracks.byId.get(broker);
         if (track != null) {
             synchronized (track) {
-                change.accept(tracks, track);
+                track.lateToRelease = false;
             }
-            tracks.attention.set(true);
         }
+        tracks.resume(broker);
     }
 
-    /** When the last lease of the broker is over for certain; empty while it may be renewed. */
+    /** When the newest lease of a broker that is fenced or late with a release is over for certain; empty for other brokers. */
     public OptionalLong leaseOverNs(int broker, long nowNs) {
         BrokerTracks tracks = term.tracks();
         if (!tracks.isLeading()) {
@@ -146,13 +131,14 @@ public final class FailureDetector {
             return OptionalLong.of(nowNs);
         }
         synchronized (track) {
-            // A decision to fence can fail while something is under way; fencing and withholding cannot.
-            boolean mayBeRenewed = track.isLive() && !tracks.isWithheld(track);
-            return mayBeRenewed ? OptionalLong.empty() : OptionalLong.of(track.leaseOverNs);
+            return track.isLive() && !track.lateToRelease ? OptionalLong.empty() : OptionalLong.of(track.leaseOverNs);
         }
     }
 
-    /** Proof that the last lease of the broker is over; empty while it runs or may be renewed. */
+    /**
+     * Proof that the last lease of a broker that is fenced or late with a release is over; empty otherwise. A late broker then gets no
+     * lease until {@link #releasesDone}, so that the proof holds while a decision rests on it.
+     */
     public Optional<ExpiredLease> expiredLease(int broker, long nowNs) {
         BrokerTracks tracks = term.tracks();
         if (!tracks.isLeading()) {
@@ -163,9 +149,13 @@ public final class FailureDetector {
             return Optional.of(new ExpiredLease(broker, -1, false));
         }
         synchronized (track) {
-            boolean isWithheld = tracks.isWithheld(track);
-            boolean isOver = nowNs - track.leaseOverNs >= 0 && (isWithheld || !track.isLive());
-            return isOver ? Optional.of(new ExpiredLease(broker, track.epoch, isWithheld)) : Optional.empty();
+            if (nowNs - track.leaseOverNs < 0 || (track.isLive() && !track.lateToRelease)) {
+                return Optional.empty();
+            }
+            if (track.lateToRelease) {
+                tracks.withhold(track);
+            }
+            return Optional.of(new ExpiredLease(broker, track.epoch, track.lateToRelease));
         }
     }
 

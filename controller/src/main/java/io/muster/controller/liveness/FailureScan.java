@@ -1,6 +1,7 @@
 package io.muster.controller.liveness;
 
 import io.muster.log.v1.CauseKind;
+import io.muster.logging.SafeLogger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -9,10 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks at every live broker's clocks and finds those that must be fenced: whoever is proved dead, and whoever is silent, does not
- * apply the log, does not finish hand-overs, or says that it is unhealthy, unless {@link BlastGuard} holds that. Used by the
+ * apply the log, or says that it is unhealthy, unless {@link BlastGuard} holds that. Used by the
  * decision loop, but for {@link #hold} and {@link #heldBrokers}.
  */
 final class FailureScan {
+    private static final SafeLogger LOG = SafeLogger.of(FailureScan.class);
+
     /**
      * How many session timeouts a broker may stand still while most others apply the log: longer than it takes to find another voter
      * to follow, since it is alive and a busy machine looks the same.
@@ -26,6 +29,8 @@ final class FailureScan {
     /** As of the newest scan. */
     private LivenessSettings settings;
 
+    private boolean isOverloaded;
+
     /** Why a broker looks dead; {@code dueNs} is since when. */
     private record Finding(CauseKind kind, String reason, long dueNs) {}
 
@@ -33,7 +38,7 @@ final class FailureScan {
         this.inForce = inForce;
         this.settings = inForce.get();
         this.guard = new BlastGuard(lossLimits, () -> settings.sessionTimeoutNs());
-        this.lag = new LogLag(() -> LAG_TIMEOUTS * settings.sessionTimeoutNs());
+        this.lag = new LogLag(() -> LAG_TIMEOUTS * allowedSilenceNs());
     }
 
     List<FencingDecision> run(BrokerTracks tracks, boolean holdLifted, long nowNs) {
@@ -50,11 +55,12 @@ final class FailureScan {
             return List.of();
         }
         settings = inForce.get();
+        noteOverload(Overload.isPresent(tracks, settings, nowNs));
         lag.compare(tracks, nowNs);
         List<FencingDecision> decisions = new ArrayList<>();
         List<BrokerTrack> live = new ArrayList<>();
         List<BrokerTrack> due = new ArrayList<>();
-        long next = nowNs + settings.sessionTimeoutNs();
+        long next = nowNs + (isOverloaded ? settings.heartbeatIntervalNs() : settings.sessionTimeoutNs());
         for (BrokerTrack track : tracks.byId.values()) {
             if (!track.isLive()) {
                 continue;
@@ -90,6 +96,20 @@ final class FailureScan {
         }
         tracks.nextScanNs = next;
         return decisions;
+    }
+
+    private void noteOverload(boolean isPresent) {
+        if (isPresent && !isOverloaded) {
+            LOG.warn(
+                    "The heartbeats of several brokers arrive late, so they, the network or this controller are overloaded."
+                            + " Until that ends, a silent broker is fenced only after {} session timeouts.",
+                    Overload.PATIENCE_FACTOR);
+        }
+        isOverloaded = isPresent;
+    }
+
+    private long allowedSilenceNs() {
+        return (isOverloaded ? Overload.PATIENCE_FACTOR : 1) * settings.sessionTimeoutNs();
     }
 
     /** Who will look dead within a heartbeat interval counts already: what falls silent together is due one after another. */
@@ -161,9 +181,6 @@ final class FailureScan {
             if (!track.unhealthyReason.isEmpty()) {
                 return new Finding(CauseKind.GRAY_FAILURE, "Its application reports: " + track.unhealthyReason, nowNs);
             }
-            if (!track.grayFailure.isEmpty()) {
-                return new Finding(CauseKind.GRAY_FAILURE, track.grayFailure, nowNs);
-            }
             String problem = lag.problem(tracks, track, nowNs);
             return problem.isEmpty() ? null : new Finding(CauseKind.GRAY_FAILURE, problem, nowNs);
         }
@@ -175,7 +192,7 @@ final class FailureScan {
      */
     private long silentNs(BrokerTracks tracks, BrokerTrack track) {
         synchronized (track) {
-            return BrokerTracks.later(heardNs(tracks, track) + settings.sessionTimeoutNs(), track.leaseOverNs);
+            return BrokerTracks.later(heardNs(tracks, track) + allowedSilenceNs(), track.leaseOverNs);
         }
     }
 

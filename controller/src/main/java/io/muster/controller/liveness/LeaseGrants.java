@@ -3,6 +3,7 @@ package io.muster.controller.liveness;
 import io.muster.log.v1.BrokerState;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.AddressState;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,17 +18,17 @@ final class LeaseGrants {
     }
 
     /** Answers every heartbeat that is confirmed. */
-    void send(BrokerTracks tracks) {
+    void send(BrokerTracks tracks, long nowNs) {
         PendingHeartbeat heartbeat;
         while ((heartbeat = tracks.waiting.pollConfirmed()) != null) {
-            Renewal renewal = confirm(tracks, heartbeat);
+            Renewal renewal = confirm(tracks, heartbeat, nowNs);
             if (renewal != null) {
                 heartbeat.sink().renewed(renewal);
             }
         }
     }
 
-    private @Nullable Renewal confirm(BrokerTracks tracks, PendingHeartbeat heartbeat) {
+    private @Nullable Renewal confirm(BrokerTracks tracks, PendingHeartbeat heartbeat, long nowNs) {
         // Read after the heartbeat arrived: one that arrives after a change gets no lease of the length before it.
         LivenessSettings settings = inForce.get();
         MetadataImage image = tracks.image;
@@ -52,9 +53,13 @@ final class LeaseGrants {
             if (track.isLive()
                     && !track.fencingDecided
                     && !tracks.isWithheld(track)
+                    && !track.mustLoseLease()
                     && knowsItsLosses
                     && isNoted(image, settings)) {
                 leaseMs = settings.leaseMs();
+                if (track.renewed && nowNs - (track.leaseEndNs - settings.leaseNs()) > settings.lateRenewalNs()) {
+                    tracks.lateRenewalNs = OptionalLong.of(nowNs);
+                }
                 // Known to the controller before the broker can hear of it.
                 track.grant(heartbeat.arrivalNs(), settings);
             }

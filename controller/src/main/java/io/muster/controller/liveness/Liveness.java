@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  *
  * <p>A lease is granted for a heartbeat when (1) an entry handed in after its arrival was applied in this controller's own
  * term, (2) the broker is live, is not to be fenced, and no lease is withheld from it, (3) its image holds every batch that took work
- * from it without its acknowledgement, and (4) the log says that leases rest on a session timeout as long as this controller's. All
+ * from it while it was fenced or late with a release, and (4) the log says that leases rest on a session timeout as long as this controller's. All
  * time is the caller's monotonic clock. Thread-safe.
  */
 public final class Liveness {
@@ -34,6 +34,7 @@ public final class Liveness {
     private final CurrentTerm term;
     private final SessionRegistry sessions;
     private final FailureDetector failures;
+    private final ReceivedFins fins;
     private final DeathProver prover;
     private final AddressChecks addresses;
     private final LeaseGrants leases;
@@ -55,7 +56,8 @@ public final class Liveness {
         this.appends = appends;
         this.wake = wake;
         this.term = new CurrentTerm(BrokerTracks.none(settings, appends));
-        this.prover = new DeathProver(settings, signs, wake, wakeLoop);
+        this.fins = new ReceivedFins(() -> settings.get().sessionTimeoutNs(), wake);
+        this.prover = new DeathProver(settings, signs, fins, wake, wakeLoop);
         this.addresses = new AddressChecks(signs.dialer(), wake);
         this.leases = new LeaseGrants(settings);
         this.failures = new FailureDetector(term, settings, lossLimits);
@@ -65,6 +67,11 @@ public final class Liveness {
     /** For RPC threads. */
     public SessionRegistry sessions() {
         return sessions;
+    }
+
+    /** For RPC threads, also while this voter does not lead. */
+    public ReceivedFins fins() {
+        return fins;
     }
 
     /** For the decision loop. */
@@ -139,7 +146,7 @@ public final class Liveness {
         }
         tracks.longestGapNs = settings.get().sessionTimeoutNs() / 2;
         tracks.lastTickNs = nowNs;
-        leases.send(tracks);
+        leases.send(tracks, nowNs);
         tracks.waiting.barrierIfNeeded(nowNs);
         prover.probe(tracks, nowNs);
         addresses.check(tracks, nowNs);
@@ -154,7 +161,7 @@ public final class Liveness {
         }
         long next = Math.min(pauseCheckNs, tracks.waiting.nextNs(nowNs));
         next = Math.min(next, addresses.nextNs(tracks, nowNs));
-        return Math.max(nowNs, Math.min(next, prover.nextNs(tracks, pauseCheckNs)));
+        return Math.max(nowNs, Math.min(next, prover.nextNs(tracks, pauseCheckNs, nowNs)));
     }
 
     // ---- people and meters, any thread

@@ -27,6 +27,11 @@ public record LivenessSettings(
                 settings.get(BrokerKeys.PROOF_OF_DEATH));
     }
 
+    /** A renewal is late if it comes this long after the heartbeat of the previous one: half the lease is gone, and a heartbeat was missed. */
+    long lateRenewalNs() {
+        return Math.max(leaseNs() / 2, heartbeatIntervalNs * 5 / 2);
+    }
+
     public long leaseNs() {
         return leaseMs * NS_PER_MS;
     }

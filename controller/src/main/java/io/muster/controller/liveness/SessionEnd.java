@@ -3,10 +3,12 @@ package io.muster.controller.liveness;
 /** How the stream of a broker's session ended, as the controller's end saw it. */
 public enum SessionEnd {
     /**
-     * The connection was ended or reset by the other side while the stream was open, without a word: the kernel does so for a
-     * process that is gone. A process that lives and gives up a session ends the stream first.
+     * The other side closed the connection with a FIN while the stream was open: the kernel does so for a process that is gone. A
+     * process that lives and gives up a session ends the stream first.
      */
     BY_PEER,
+    /** The connection was reset while the stream was open: by the kernel for a dead process that had unread data, or by a firewall. */
+    RESET,
     /** The broker completed or cancelled the stream, or said that it goes away: the act of a living process. */
     GOODBYE,
     /** This node ended it. */
@@ -16,6 +18,6 @@ public enum SessionEnd {
 
     /** Whether a living process never gives this sign, unless something between the hosts forges it. */
     boolean isSignOfDeath() {
-        return this == BY_PEER;
+        return this == BY_PEER || this == RESET;
     }
 }

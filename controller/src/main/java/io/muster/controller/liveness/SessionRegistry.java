@@ -69,7 +69,7 @@ public final class SessionRegistry {
             track.proof = null;
             track.sessionEnd = SessionEnd.UNKNOWN;
             addresses.opened(tracks, track, arrivalNs);
-            track.contact(arrivalNs);
+            track.contact(arrivalNs, settings.get());
             track.progressNs = BrokerTracks.later(track.progressNs, arrivalNs);
             tracks.withoutSession.remove(broker);
         }
@@ -136,11 +136,12 @@ public final class SessionRegistry {
             return false;
         }
         heartbeats.increment();
+        boolean isUrgent;
         synchronized (track) {
             if (track.sink != sink) {
                 return false;
             }
-            track.contact(arrivalNs);
+            track.contact(arrivalNs, settings.get());
             track.address.heard();
             if (appliedOffset > track.appliedOffset || appliedOffset >= tracks.image.nextOffset()) {
                 track.progressNs = BrokerTracks.later(track.progressNs, arrivalNs);
@@ -149,9 +150,15 @@ public final class SessionRegistry {
             if (track.waiting >= MAX_WAITING) {
                 return true;
             }
+            // The first heartbeat of a live broker's session: it has lost its last one, and its lease is running out.
+            isUrgent = track.isLive() && !track.hasConfirmed && track.waiting == 0;
             track.waiting++;
         }
-        if (tracks.waiting.add(new PendingHeartbeat(track, sink, sequence, appliedOffset, arrivalNs))) {
+        boolean isFirst = tracks.waiting.add(new PendingHeartbeat(track, sink, sequence, appliedOffset, arrivalNs));
+        if (isUrgent) {
+            tracks.waiting.hurry();
+        }
+        if (isFirst || isUrgent) {
             wake.run();
         }
         return true;

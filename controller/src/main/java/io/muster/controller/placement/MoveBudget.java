@@ -5,6 +5,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.PrimitiveIterator;
 import java.util.Set;
+import java.util.function.IntUnaryOperator;
 
 /**
  * How many more moves may begin now, in the cluster and for each broker. A move that cannot progress must not keep others from
@@ -13,6 +14,8 @@ import java.util.Set;
  * for one decision.
  */
 public final class MoveBudget {
+    private static final IntUnaryOperator NO_LIMIT = broker -> Integer.MAX_VALUE;
+
     private final MetadataImage image;
     private final BrokerIndex brokers;
     private final int perBroker;
@@ -25,6 +28,7 @@ public final class MoveBudget {
 
     private int room;
     private int roomWithoutLeader;
+    private IntUnaryOperator tighter = NO_LIMIT;
 
     /**
      * @param all most moves and planned hand-overs under way at once
@@ -107,6 +111,25 @@ public final class MoveBudget {
         return stalled[broker] >= Math.min(all, perBroker);
     }
 
+    /**
+     * Runs {@code planning} under tighter limits.
+     *
+     * @param most how many moves and hand-overs it may begin
+     * @param ofBroker by broker id, the most moves that the broker may take part in at once
+     */
+    public void within(int most, IntUnaryOperator ofBroker, Runnable planning) {
+        int setAside = room > most ? room - most : 0;
+        room -= setAside;
+        tighter = ofBroker;
+        planning.run();
+        tighter = NO_LIMIT;
+        room += setAside;
+    }
+
+    private boolean isBusy(int broker) {
+        return busy[broker] >= Math.min(perBroker, tighter.applyAsInt(brokers.id(broker)));
+    }
+
     /** False when nothing more may begin. */
     public boolean hasRoom() {
         return room > 0;
@@ -128,7 +151,7 @@ public final class MoveBudget {
      * @param from index of the broker that gives a replica; {@link ReplicaMoves#NOBODY} if one is added
      */
     boolean take(int from, int to) {
-        if (isStalled(to) || busy[to] >= perBroker || (from >= 0 && busy[from] >= perBroker)) {
+        if (isStalled(to) || isBusy(to) || (from >= 0 && isBusy(from))) {
             return false;
         }
         busy[to]++;

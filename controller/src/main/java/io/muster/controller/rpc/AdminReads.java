@@ -7,7 +7,6 @@ import io.grpc.stub.StreamObserver;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.cluster.ClusterSoftware;
-import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.resource.ResourceChecks;
 import io.muster.controller.duties.DutySettings;
@@ -223,6 +222,7 @@ final class AdminReads {
             PartitionState state = image.partitionAt(resource.slotOf(request.getPartition()));
             DescribePartitionReply.Builder described = DescribePartitionReply.newBuilder()
                     .setPartition(View.partition(image, state))
+                    .addAllPreparing(controller.preparing(image, state))
                     .setOwnership(resource.ownership())
                     .setStateKind(resource.stateKind())
                     .setOffset(image.nextOffset());
@@ -283,7 +283,7 @@ final class AdminReads {
             ListOperationsReply.Builder list = ListOperationsReply.newBuilder().setOffset(image.nextOffset());
             for (OperationRecord operation : image.operations().all()) {
                 if (!request.hasId() || request.getId() == operation.getOperationId()) {
-                    list.addOperations(OperationProgress.of(image, operation, clockMs));
+                    list.addOperations(controller.describe(image, operation, clockMs));
                 }
             }
             if (request.hasId() && list.getOperationsCount() == 0) {

@@ -7,17 +7,26 @@ import io.muster.client.transport.ErrorStatus;
 import io.muster.controller.liveness.SessionEnd;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.controller.session.BrokerSession;
+import io.muster.controller.session.ControllerWatchers;
 import io.muster.controller.session.SessionPeer;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionServiceGrpc;
 import io.muster.rpc.v1.SessionUp;
+import io.muster.rpc.v1.WatchControllerRequest;
 import io.muster.security.Caller;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Carries broker sessions over gRPC; the rules are {@link BrokerSession}'s. */
 public final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
+    /** Enough for a cluster id and an incarnation, which are kept while the watch is open. */
+    private static final int WATCH_BYTES_MAX = 1_000;
+
     private final ControllerRuntime controller;
     private final LongSupplier nanoClock;
 
@@ -57,6 +66,27 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
                 peer.end();
             }
         };
+    }
+
+    @Override
+    public void watchController(WatchControllerRequest request, StreamObserver<ControllerNotice> notices) {
+        if (!Caller.maySpeakFor(request.getBrokerId())) {
+            notices.onError(notOwn(request.getBrokerId()));
+            return;
+        }
+        if (!request.getClusterId().equals(controller.clusterId()) || request.getSerializedSize() > WATCH_BYTES_MAX) {
+            String problem = "This voter accepts watches only from brokers of cluster " + controller.clusterId() + ".";
+            notices.onError(ErrorStatus.of(new MusterException(ErrorCode.FAILED_PRECONDITION, problem), ""));
+            return;
+        }
+        SessionStream stream = SessionStream.CURRENT.get();
+        ServerCallStreamObserver<ControllerNotice> call = (ServerCallStreamObserver<ControllerNotice>) notices;
+        AtomicReference<ControllerWatchers.@Nullable Watcher> watcher = new AtomicReference<>();
+        // Set first: without a handler, sending on a cancelled call throws. It runs only after this method has
+        // returned.
+        call.setOnCancelHandler(
+                () -> Objects.requireNonNull(watcher.get()).closed(stream.end(), nanoClock.getAsLong()));
+        watcher.set(controller.watchers().open(request, call::onNext));
     }
 
     /** A certificate is good for the session of its own node only; otherwise any node could take the place of another. */

@@ -3,6 +3,7 @@ package io.muster.controller.runtime;
 import io.muster.controller.confirm.Appends;
 import io.muster.controller.confirm.StrictReads;
 import io.muster.controller.decide.Command;
+import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.duties.Duties;
 import io.muster.controller.liveness.DeathSigns;
 import io.muster.controller.liveness.FailingPrepares;
@@ -12,22 +13,32 @@ import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.session.BrokerSession;
 import io.muster.controller.session.ControllerStatus;
+import io.muster.controller.session.ControllerWatchers;
+import io.muster.controller.session.PreparingReplicas;
 import io.muster.controller.session.ReportBudget;
 import io.muster.controller.session.SessionContext;
 import io.muster.controller.session.SessionPeer;
 import io.muster.controller.submit.Submitter;
+import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.MetadataLog;
+import io.muster.rpc.v1.ControllerNotice;
+import io.muster.rpc.v1.OperationInfo;
+import io.muster.rpc.v1.PrepareProgress;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,10 +58,13 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     private final StrictReads strictReads;
     private final DecisionLoop loop;
     private final SessionContext sessions;
+    private final ControllerWatchers watchers;
+    private final PreparingReplicas preparing = new PreparingReplicas();
     private final FailingPrepares failingPrepares = new FailingPrepares();
     private volatile Leadership leadership = Leadership.NONE;
     private volatile IntFunction<Optional<String>> endpointOf =
             id -> image().broker(id).map(Broker::endpoint);
+    private volatile Supplier<ControllerNotice.Builder> voters = ControllerNotice::newBuilder;
     private volatile long epoch;
 
     /**
@@ -100,7 +114,10 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 this,
                 this,
                 new ReportBudget(),
-                failingPrepares);
+                failingPrepares,
+                preparing);
+        this.watchers = new ControllerWatchers(
+                () -> voters.get().setControllerEpoch(epoch).build(), liveness.fins());
     }
 
     /** For tests that break decisions on purpose. */
@@ -190,6 +207,32 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         return new BrokerSession(sessions, peer);
     }
 
+    /** The brokers that watch this voter for a change of controller. */
+    public ControllerWatchers watchers() {
+        return watchers;
+    }
+
+    /** Says which voter this is and where the voters listen, for the notices to watchers. */
+    public void describeVotersBy(int selfId, Supplier<Map<Integer, String>> endpoints) {
+        voters = () -> ControllerNotice.newBuilder().setVoterId(selfId).putAllVoters(endpoints.get());
+    }
+
+    /** The id of this cluster. */
+    public String clusterId() {
+        return sessions.clusterId();
+    }
+
+    /** The replicas of a partition that are being prepared and report their progress. */
+    public List<PrepareProgress> preparing(MetadataImage image, PartitionState partition) {
+        return preparing.of(image, partition, environment.nanoClock().getAsLong());
+    }
+
+    /** An operation as it stands, with the progress of the replicas that it waits for. */
+    public OperationInfo describe(MetadataImage image, OperationRecord operation, long clockMs) {
+        OperationInfo info = OperationProgress.of(image, operation, clockMs);
+        return preparing.addTo(info, image, operation, environment.nanoClock().getAsLong());
+    }
+
     // ---- for those who have threads and clocks
 
     /** Does what the decision loop has to do now. On the loop's thread. */
@@ -249,6 +292,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         strictReads.start(newEpoch, nowNs);
         epoch = newEpoch;
         environment.loop().execute(() -> loop.onLeading(newEpoch, image, nowNs));
+        watchers.announce();
     }
 
     @Override
@@ -262,6 +306,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     @Override
     public void onLeaderKnown(Leadership newLeadership) {
         leadership = newLeadership;
+        environment.loop().execute(watchers::announce); // a broker may not watch that voter yet
     }
 
     @Override

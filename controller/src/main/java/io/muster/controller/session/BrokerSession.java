@@ -27,6 +27,9 @@ import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionRefused;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.text.OneLine;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
@@ -54,6 +57,7 @@ public final class BrokerSession implements RenewalSink {
     private int broker = -1;
     private String incarnation = "";
     private volatile String version = "";
+    private volatile boolean enforcesReleaseTimeout;
     private volatile long epoch = -1;
     private volatile @Nullable ReportQueue reports;
     /** A change of state that is refused for no passing reason is asked for ever more rarely. */
@@ -113,6 +117,7 @@ public final class BrokerSession implements RenewalSink {
         broker = record.getBrokerId();
         incarnation = record.getIncarnation();
         version = OneLine.of(record.getVersion(), VERSION_CHARS_MAX);
+        enforcesReleaseTimeout = register.getEnforcesReleaseTimeout();
         if (!context.controller().isActive()) {
             refuse(RefusalCode.NOT_CONTROLLER, "This node does not lead the quorum.");
         } else if (!register.getClusterId().equals(context.clusterId())) {
@@ -127,22 +132,33 @@ public final class BrokerSession implements RenewalSink {
                             + " knows, and this controller belongs to generation " + generation()
                             + ". Stop the voters of the old one.");
         } else {
-            boolean oldHasSession = context.registry().has(broker, nowNs);
-            context.registry().successorAsks(record);
-            context.submitter()
-                    .submit(new RegisterBroker(
-                            record,
-                            oldHasSession,
-                            register.getDiedLeadingList(),
-                            context.settings().parking()))
-                    .whenComplete((newEpoch, error) -> {
-                        if (error != null) {
-                            refuseRegistration(record, Errors.of(error));
-                        } else {
-                            registered(newEpoch, nowNs);
-                        }
-                    });
+            admit(register, nowNs).whenComplete((newEpoch, error) -> {
+                if (error != null) {
+                    refuseRegistration(record, Errors.of(error));
+                } else {
+                    registered(newEpoch, nowNs);
+                }
+            });
         }
+    }
+
+    /** Completes with the broker epoch. A process that is registered needs no decision, so its lease does not wait behind others. */
+    private CompletionStage<Long> admit(Register register, long nowNs) {
+        RegisterBroker command = new RegisterBroker(
+                register.getBroker(),
+                context.registry().has(broker, nowNs),
+                register.getDiedLeadingList(),
+                context.settings().parking());
+        try {
+            OptionalLong known = command.knownEpoch(context.controller().image());
+            if (known.isPresent()) {
+                return CompletableFuture.completedStage(known.getAsLong());
+            }
+        } catch (MusterException refusal) {
+            return CompletableFuture.failedStage(refusal);
+        }
+        context.registry().successorAsks(register.getBroker());
+        return context.submitter().submit(command);
     }
 
     /** A final refusal ends the broker's node. Removing a broker must not end a voter, of whatever version, so that one may retry. */
@@ -236,6 +252,7 @@ public final class BrokerSession implements RenewalSink {
             return;
         }
         context.failingPrepares().report(context.controller().image(), broker, heartbeat.getBecameUnreadyList(), nowNs);
+        context.progress().report(broker, heartbeat.getPreparingList(), nowNs);
         boolean room = r.ready(heartbeat.getBecameReadyList(), heartbeat.getBecameUnreadyList())
                 && r.released(heartbeat.getReleasedList())
                 && r.leads(heartbeat.getFailedLeadsList(), heartbeat.getLedList())
@@ -329,6 +346,11 @@ public final class BrokerSession implements RenewalSink {
     @Override
     public String version() {
         return version;
+    }
+
+    @Override
+    public boolean enforcesReleaseTimeout() {
+        return enforcesReleaseTimeout;
     }
 
     @Override

@@ -17,7 +17,8 @@ public record SessionContext(
         Submitter submitter,
         ControllerStatus controller,
         ReportBudget reportBudget,
-        FailingPrepares failingPrepares) {
+        FailingPrepares failingPrepares,
+        PreparingReplicas progress) {
     SessionSettings settings() {
         return inForce.get();
     }

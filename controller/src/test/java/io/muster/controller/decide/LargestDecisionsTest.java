@@ -127,7 +127,12 @@ class LargestDecisionsTest {
                 d -> d.fence(one, CauseKind.PROOF_OF_DEATH),
                 d -> {
                     d.fence(one, CauseKind.GRAY_FAILURE);
-                    d.run(new GrantOverdue(one, 1000));
+                    List<PartitionState> late = new ArrayList<>();
+                    d.image()
+                            .work(one)
+                            .releasing()
+                            .forEachRemaining((int slot) -> late.add(d.image().partitionAt(slot)));
+                    d.run(GrantOverdue.of(one, late));
                     d.run(new LeaseOver(d.expiredLease(one), "it is over"));
                 },
                 d -> {

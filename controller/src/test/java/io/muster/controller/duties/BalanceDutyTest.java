@@ -21,7 +21,8 @@ class BalanceDutyTest {
 
     private DutySettings settings = SETTINGS;
     private final CountingQueue queue = new CountingQueue(Balance.class);
-    private final BalanceDuty duty = new BalanceDuty(new DutyCommands(queue), () -> settings, new FailingPrepares(), 0);
+    private final BalanceDuty duty =
+            new BalanceDuty(new DutyCommands(queue), () -> settings, new FailingPrepares(), new BalancePace(0), 0);
 
     private int roundsWithin(MetadataImage image, long ms) {
         for (long now = 0; now <= ms; now += 5) {

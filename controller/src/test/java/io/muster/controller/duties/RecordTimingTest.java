@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.Rig;
+import io.muster.controller.liveness.SessionEnd;
 import io.muster.controller.runtime.ControllerEvents;
 import io.muster.controller.runtime.ControllerSettings;
 import io.muster.metadata.log.memory.InMemoryQuorum;
@@ -69,6 +70,7 @@ class RecordTimingTest {
         aLeaseOfTheFirst();
         second.addresses.voters.add(5);
         second.addresses.gone.add("i5");
+        second.watchEnds(5, SessionEnd.BY_PEER);
         leads(2, second);
         second.pass(50);
         assertThat(second.brokerState(5).isFenced()).isTrue();

@@ -6,6 +6,7 @@ import io.muster.controller.Rig;
 import io.muster.controller.decide.handover.MoveLeader;
 import io.muster.controller.decide.membership.SetFence;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Resource;
@@ -187,35 +188,83 @@ class ReleaseDeadlinesTest {
     }
 
     @Test
-    void aBrokerThatKeepsMissingTheDeadlineIsFencedAsAGrayFailure() {
-        Rig.Client hanging = old;
-        for (int i = 1; i <= 3; i++) {
-            assertThat(rig.brokerState(hanging.id).isUnfenced())
-                    .as("before miss %d", i)
-                    .isTrue();
-            move();
-            passWithHeartbeats(1200);
-            if (i < 3) {
-                passWithHeartbeats(3000);
-                assertThat(partition().leader()).isEqualTo(next.id);
-                Rig.Client back = next;
-                rig.ask(new MoveLeader(MovePartitionRequest.newBuilder()
-                        .setResource("orders")
-                        .setPartition(0)
-                        .setTo(hanging.id)
-                        .build()));
-                back.beat(Heartbeat.newBuilder()
-                        .setWantsUnfenced(true)
-                        .addReleased(Released.newBuilder()
-                                .setResourceId(resource().id())
-                                .setLeaderEpoch(partition().leaderEpoch())));
-                passWithHeartbeats(300);
-                assertThat(partition().leader()).isEqualTo(hanging.id);
-            }
+    void aBrokerThatHasAppliedTheRevokeKeepsItsLeaseHoweverLateItIs() {
+        move();
+
+        for (int second = 0; second < 20; second++) {
+            long leases = old.renewals();
+            passWithHeartbeats(1000);
+            assertThat(old.renewals()).isGreaterThan(leases);
         }
-        assertThat(rig.log.image().broker(hanging.id).orElseThrow().losses().count())
-                .as("fenced, whether or not it is back already")
-                .isEqualTo(1);
-        assertThat(rig.quorum.committed().toString()).contains("does not finish hand-overs");
+
+        assertThat(partition().releasing()).isEqualTo(old.id);
+        assertThat(rig.brokerState(old.id).losses().count()).isZero();
+    }
+
+    @Test
+    void aBrokerThatAppliesTheRevokeLateGetsItsLeaseBackAtOnce() {
+        old.applied = rig.log.image().nextOffset();
+        move();
+        passWithHeartbeats(1500);
+        long leases = old.renewals();
+
+        old.applied = -1;
+        passWithHeartbeats(4000);
+
+        assertThat(old.renewals()).isGreaterThan(leases + 10);
+        assertThat(partition().releasing()).isEqualTo(old.id);
+    }
+
+    @Test
+    void aBrokerOfTheEarlierReleaseLosesItsLeaseBeforeTheNextOwnerIsGranted() {
+        Rig.Client earlier = rig.new Client(old.id);
+        earlier.enforcesReleaseTimeout = false;
+        old = earlier.register();
+        passWithHeartbeats(500);
+        move();
+        passWithHeartbeats(1100);
+        long leases = old.renewals();
+
+        passWithHeartbeats(1400);
+        assertThat(old.renewals()).isEqualTo(leases);
+        assertThat(partition().releasing()).isEqualTo(old.id);
+
+        passWithHeartbeats(1200);
+        assertThat(partition().leader()).isEqualTo(next.id);
+        assertThat(old.renewals()).isGreaterThan(leases);
+    }
+
+    @Test
+    void eachResourceHasItsOwnDeadline() {
+        for (int timeoutMs : new int[] {5_000, 500}) {
+            String name = "within-" + timeoutMs;
+            rig.ask(new CreateResource(CreateResourceRequest.newBuilder()
+                    .setName(name)
+                    .setPartitions(2)
+                    .setReplicas(2)
+                    .setOwnership(OwnershipMode.TOKEN_FENCED)
+                    .setFailures(FailurePolicy.newBuilder().setReleaseTimeoutMs(timeoutMs))
+                    .build()));
+            Resource made = rig.log.image().resource(name).orElseThrow();
+            int led = rig.log.image().partitionAt(made.slotOf(0)).leader() == old.id ? 0 : 1;
+            next.beat(Heartbeat.newBuilder()
+                    .setWantsUnfenced(true)
+                    .addBecameReady(
+                            PartitionRefs.newBuilder().setResourceId(made.id()).addPartitions(led)));
+            rig.settle();
+            rig.ask(new MoveLeader(MovePartitionRequest.newBuilder()
+                    .setResource(name)
+                    .setPartition(led)
+                    .setTo(next.id)
+                    .build()));
+        }
+        assertThat(rig.log.image().work(old.id).releasingCount()).isEqualTo(2);
+
+        passWithHeartbeats(600);
+        assertThat(rig.log.image().work(old.id).releasingCount()).isEqualTo(1);
+        passWithHeartbeats(4200);
+        assertThat(rig.log.image().work(old.id).releasingCount()).isEqualTo(1);
+        passWithHeartbeats(300);
+        assertThat(rig.log.image().work(old.id).releasingCount()).isZero();
     }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Death is proved by signs that agree; each of them alone, and all without one, waits for the lease. */
 class DeathProofTest {
@@ -206,10 +207,57 @@ class DeathProofTest {
         addresses.refuse(2);
         addresses.voters.add(2);
         addresses.gone.add("i2");
+        rig.watchEnds(2, SessionEnd.BY_PEER);
         anotherController();
         rig.pass(50);
 
         assertThat(rig.brokerState(2).isFenced()).isTrue();
+    }
+
+    @Test
+    void aFirewallThatResetsEverythingProvesNothing() {
+        addresses.refuse(2);
+        ends(SessionEnd.RESET);
+        rig.watchEnds(2, SessionEnd.RESET);
+
+        assertThat(isFencedSoon()).isFalse();
+    }
+
+    @Test
+    void aFirewallOnTheLastControllerProvesNothingToTheNext() {
+        addresses.refuse(2);
+        addresses.voters.add(2);
+        addresses.gone.add("i2");
+        rig.watchEnds(2, SessionEnd.RESET);
+        anotherController();
+
+        assertThat(isFencedSoon()).isFalse();
+    }
+
+    @Test
+    void aProcessThatDiesWithUnreadDataIsProvedDeadByTheFinOfItsIdleConnection() {
+        addresses.refuse(2);
+        ends(SessionEnd.RESET);
+        rig.pass(20);
+        rig.watchEnds(2, SessionEnd.BY_PEER);
+        rig.pass(20);
+
+        assertThat(rig.brokerState(2).isFenced()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFinThatTheProcessHasSurvivedProvesNothing(boolean reopens) {
+        rig.watchEnds(2, SessionEnd.BY_PEER);
+        if (reopens) {
+            rig.watchEnds(2, SessionEnd.RESET);
+        } else {
+            rig.pass(3000, client::beat);
+        }
+        addresses.refuse(2);
+        ends(SessionEnd.RESET);
+
+        assertThat(isFencedSoon()).isFalse();
     }
 
     @Test

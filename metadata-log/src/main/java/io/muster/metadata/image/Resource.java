@@ -52,6 +52,16 @@ public record Resource(
         return policy.proofOfDeath() == ProofOfDeath.PROOF_OF_DEATH_NEVER;
     }
 
+    /** How long an owner may take to release one of its partitions, given the cluster's {@code broker.release.timeout.ms}. */
+    public long releaseTimeoutMs(long clusterMs) {
+        return policy.failures().hasReleaseTimeoutMs() ? policy.failures().getReleaseTimeoutMs() : clusterMs;
+    }
+
+    /** Whether an owner keeps serving after its lease has expired. */
+    public boolean servesWithoutQuorum() {
+        return ownership() == OwnershipMode.TOKEN_FENCED && policy.failures().getServeWithoutQuorum();
+    }
+
     public int slotOf(int partition) {
         return slots.slotOf(partition);
     }

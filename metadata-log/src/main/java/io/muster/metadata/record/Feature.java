@@ -2,6 +2,7 @@ package io.muster.metadata.record;
 
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.log.v1.FailurePolicy;
 
 /**
  * What a cluster can do only from a format level of the log on, because versions before it cannot read what that writes.
@@ -10,7 +11,11 @@ import io.muster.error.MusterException;
 public enum Feature {
     VOTERS(2, "voters can be added, removed and replaced while the cluster runs ('muster quorum add-voter')"),
     ENDPOINTS(2, "programs can announce other endpoints while they run (Muster.announce)"),
-    REVOCATION(2, "certificates can be revoked for the whole cluster ('muster access revoke')");
+    REVOCATION(2, "certificates can be revoked for the whole cluster ('muster access revoke')"),
+    RELEASE_TIMEOUT(3, "a resource can have its own release timeout ('muster resources alter --release-timeout')"),
+    SERVE_WITHOUT_QUORUM(
+            3,
+            "token-fenced resources can be served without a quorum ('muster resources alter --serve-without-quorum')");
 
     private final int level;
     private final String meaning;
@@ -28,6 +33,16 @@ public enum Feature {
     /** What it brings, one clause for operators. */
     public String meaning() {
         return meaning;
+    }
+
+    /** Checks that a log of this format level can hold {@code policy}; throws like {@link #require}. */
+    public static void requireFor(FailurePolicy policy, int formatLevel) {
+        if (policy.hasReleaseTimeoutMs()) {
+            RELEASE_TIMEOUT.require(formatLevel);
+        }
+        if (policy.hasServeWithoutQuorum()) {
+            SERVE_WITHOUT_QUORUM.require(formatLevel);
+        }
     }
 
     /**

@@ -100,7 +100,7 @@ final class PeerWatch extends ChannelDuplexHandler {
         }
     }
 
-    /** The other side has closed the connection, unless another sign came first. */
+    /** The other side has sent a FIN, unless another sign came first. */
     @Override
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
         ended(SessionEnd.BY_PEER);
@@ -139,7 +139,7 @@ final class PeerWatch extends ChannelDuplexHandler {
 
     /** Only a reset comes from the peer. A timeout or a missing route proves nothing, and neither does a fault of this node. */
     private static SessionEnd ofFailure(Throwable cause) {
-        return cause instanceof IOException e && isReset(e) ? SessionEnd.BY_PEER : SessionEnd.UNKNOWN;
+        return cause instanceof IOException e && isReset(e) ? SessionEnd.RESET : SessionEnd.UNKNOWN;
     }
 
     private static boolean isReset(IOException failure) {

@@ -147,10 +147,10 @@ class SessionEndTest {
     }
 
     @Test
-    void aResetIsAPeersEnd() throws Exception {
+    void aResetIsNotTakenForAFin() throws Exception {
         sockets.get(0).setSoLinger(true, 0);
         sockets.get(0).close();
-        assertThat(seen()).isEqualTo(SessionEnd.BY_PEER);
+        assertThat(seen()).isEqualTo(SessionEnd.RESET);
     }
 
     @Test

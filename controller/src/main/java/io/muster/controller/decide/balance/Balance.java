@@ -24,21 +24,23 @@ import java.util.Set;
  * @param replacementDelayMs how long a broker may be away before its replicas are replaced, milliseconds; see {@link ReplacementDelay}
  * @param parking when a suspicion against a partition is dropped
  * @param failing the targets of moves that cannot prepare their replica; such a move holds no budget
+ * @param throttle further limits while the cluster is strained
  */
 public record Balance(
         int movesInFlightMax,
         int movesPerBrokerMax,
         long replacementDelayMs,
         Parking parking,
-        Set<FailingReplica> failing)
+        Set<FailingReplica> failing,
+        Throttle throttle)
         implements Command<Integer> {
     public Balance {
         failing = Set.copyOf(failing);
     }
 
-    /** While no {@code prepare} fails. */
+    /** While no {@code prepare} fails, and nothing is throttled. */
     public Balance(int movesInFlightMax, int movesPerBrokerMax, long replacementDelayMs, Parking parking) {
-        this(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, Set.of());
+        this(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, Set.of(), Throttle.NONE);
     }
 
     /** With the default rules for suspicions, and brokers that take part in any number of moves. */
@@ -48,7 +50,12 @@ public record Balance(
 
     /** The same limits, while these replicas cannot be prepared. */
     public Balance withFailing(Set<FailingReplica> replicas) {
-        return new Balance(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, replicas);
+        return new Balance(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, replicas, throttle);
+    }
+
+    /** The same limits, and those of {@code limits} as well. */
+    public Balance throttled(Throttle limits) {
+        return new Balance(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, failing, limits);
     }
 
     @Override

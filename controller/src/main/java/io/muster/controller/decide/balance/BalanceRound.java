@@ -50,7 +50,7 @@ final class BalanceRound {
         this.transitions = new PartitionTransitions(image, context);
         this.policies = new PolicyRound(image, transitions);
         transitions.brokers().setAbsences(this::isAway);
-        this.returns = new LeaderReturns(image, transitions);
+        this.returns = new LeaderReturns(image, transitions, limits.throttle());
         this.clockMs = context.clockMs();
         this.budget =
                 new MoveBudget(image, transitions.brokers(), limits.movesInFlightMax(), limits.movesPerBrokerMax());
@@ -68,9 +68,13 @@ final class BalanceRound {
         policies.add(plan);
         leaveSuspects(plan);
         if (clockMs >= image.balancePausedUntilMs()) {
-            returnLeaders(plan);
-            keepPinned(plan);
-            plan.even();
+            budget.within(limits.throttle().changesMax(), limits.throttle()::of, () -> {
+                returnLeaders(plan);
+                keepPinned(plan);
+                if (limits.throttle().changesMax() > 0) {
+                    plan.even();
+                }
+            });
         }
         emptyLeaving(plan);
         if (!apply(plan, replacements)) {

@@ -9,12 +9,14 @@ import io.muster.metadata.image.PartitionState;
 final class LeaderReturns {
     private final MetadataImage image;
     private final PartitionTransitions transitions;
+    private final Throttle throttle;
     /** Hand-overs of this round that each broker takes part in. */
     private final int[] ofBroker;
 
     private int count;
 
-    LeaderReturns(MetadataImage image, PartitionTransitions transitions) {
+    LeaderReturns(MetadataImage image, PartitionTransitions transitions, Throttle throttle) {
+        this.throttle = throttle;
         this.image = image;
         this.transitions = transitions;
         this.ofBroker = new int[transitions.brokers().size()];
@@ -35,6 +37,7 @@ final class LeaderReturns {
     private boolean hasTime(int broker) {
         int index = transitions.brokers().indexOf(broker);
         return index >= 0
+                && ofBroker[index] < throttle.of(broker)
                 && ofBroker[index]
                         < Departure.handOversAtOnce(transitions.brokers().replicas(index));
     }

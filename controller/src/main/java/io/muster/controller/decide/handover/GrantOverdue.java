@@ -8,16 +8,34 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import java.util.PrimitiveIterator;
+import io.muster.rpc.v1.Released;
+import java.util.List;
 
 /**
- * A broker is late with a release: grants on all that it still holds up where the application's storage refuses the old owner's
- * epoch; it may act on, and nothing comes of it. Everything else waits for the end of its lease. True if something was granted on.
+ * A broker has missed the release deadline of token-fenced partitions: grants them to their next owners. It may still act, but its
+ * storage refuses its epoch. True if something was granted.
  *
  * @param id the broker
- * @param timeoutMs how long it had
+ * @param missed the partitions, with the leader epochs that it was to release; those that have been released since are skipped
  */
-public record GrantOverdue(int id, long timeoutMs) implements Command<Boolean> {
+public record GrantOverdue(int id, List<Released> missed) implements Command<Boolean> {
+    public GrantOverdue {
+        missed = List.copyOf(missed);
+    }
+
+    /** For these partitions as they are at their deadline. */
+    public static GrantOverdue of(int id, List<PartitionState> states) {
+        return new GrantOverdue(
+                id,
+                states.stream()
+                        .map(state -> Released.newBuilder()
+                                .setResourceId(state.resource().id())
+                                .setPartition(state.partition())
+                                .setLeaderEpoch(state.leaderEpoch())
+                                .build())
+                        .toList());
+    }
+
     @Override
     public String name() {
         return "grant-overdue";
@@ -26,23 +44,23 @@ public record GrantOverdue(int id, long timeoutMs) implements Command<Boolean> {
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         PartitionTransitions transitions = new PartitionTransitions(image, context);
-        PrimitiveIterator.OfInt slots = image.work(id).releasing();
-        while (slots.hasNext() && !transitions.isFull()) {
-            PartitionState state = image.partitionAt(slots.nextInt());
-            if (state.resource().ownership() == OwnershipMode.TOKEN_FENCED) {
-                transitions.released(state);
-            }
+        int done = 0;
+        for (; done < missed.size() && !transitions.isFull(); done++) {
+            Released late = missed.get(done);
+            image.partition(late.getResourceId(), late.getPartition())
+                    .filter(now -> now.releasing() == id && now.leaderEpoch() == late.getLeaderEpoch())
+                    .filter(now -> now.resource().ownership() == OwnershipMode.TOKEN_FENCED)
+                    .ifPresent(transitions::released);
         }
         if (transitions.isEmpty()) {
             return Decision.nothing(false);
         }
         String sentence = Sentences.join(
-                "Broker " + id + " missed the release deadline of " + timeoutMs + " ms for token-fenced partitions",
-                transitions.summary());
+                "Broker " + id + " missed the release deadline of token-fenced partitions", transitions.summary());
         return new Decision<>(
                         Decision.cause(CauseKind.LEASE_OVER, Decision.CONTROLLER, sentence),
                         transitions.records(),
                         offset -> true)
-                .withRest(transitions.isFull(), this);
+                .withRest(done < missed.size(), new GrantOverdue(id, missed.subList(done, missed.size())));
     }
 }

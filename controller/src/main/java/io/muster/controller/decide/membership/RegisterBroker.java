@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,9 +78,28 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         return "register-broker";
     }
 
+    /**
+     * The epoch of this very process if {@code image} has registered it.
+     *
+     * @throws MusterException if the registration is refused whatever is decided meanwhile
+     */
+    public OptionalLong knownEpoch(MetadataImage image) {
+        checkFields();
+        Broker old = image.broker(broker.getBrokerId()).orElse(null);
+        if (old == null || !old.incarnation().equals(broker.getIncarnation())) {
+            return OptionalLong.empty();
+        }
+        checkLevel(image.formatLevel());
+        checkUnchanged(old);
+        return OptionalLong.of(old.epoch());
+    }
+
     @Override
     public Decision<Long> decide(MetadataImage image, DecisionContext context) {
-        checkFields();
+        OptionalLong known = knownEpoch(image);
+        if (known.isPresent()) {
+            return Decision.nothing(known.getAsLong());
+        }
         checkLevel(image.formatLevel());
         image.removedBroker(broker.getBrokerId()).ifPresent(this::checkMayFollow);
         Broker old = image.broker(broker.getBrokerId()).orElse(null);
@@ -91,10 +111,6 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
                     null,
                     Losses.NONE,
                     "Broker " + broker.getBrokerId() + " registered at " + endpoint());
-        }
-        if (old.incarnation().equals(broker.getIncarnation())) {
-            checkUnchanged(old);
-            return Decision.nothing(old.epoch());
         }
         boolean sameDirectory = old.directoryId().equals(broker.getDirectoryId());
         if (sameDirectory) {

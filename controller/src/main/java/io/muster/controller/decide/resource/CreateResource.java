@@ -21,6 +21,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Resource;
 import io.muster.metadata.image.ResourcePolicy;
 import io.muster.metadata.image.SlotRuns;
+import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ResourceInfo;
@@ -57,8 +58,13 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                 .ifPresent(problem -> check(false, problem));
         checkNameIsFree(image);
         Resource resource = resource(image);
-        FailurePolicies.problem(resource.policy().failures(), resource.replicationFactor(), resource.stateKind())
+        FailurePolicies.problem(
+                        resource.policy().failures(),
+                        resource.replicationFactor(),
+                        resource.stateKind(),
+                        resource.ownership())
                 .ifPresent(problem -> check(false, problem));
+        Feature.requireFor(resource.policy().failures(), image.formatLevel());
         AffinityChecks.problem(image, resource).ifPresent(problem -> {
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, refused(problem));
         });

@@ -4,6 +4,7 @@ import io.muster.config.ClusterKeys;
 import io.muster.config.ControllerKeys;
 import io.muster.error.MusterException;
 import io.muster.log.v1.FailurePolicy;
+import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.text.Lengths;
 import java.time.Duration;
@@ -14,6 +15,8 @@ import java.util.Optional;
 final class FailurePolicies {
     /** As a number in a request: no longer set. */
     private static final int TAKEN_BACK = -1;
+
+    private static final long RELEASE_TIMEOUT_MS_MAX = 3_600_000;
 
     private FailurePolicies() {}
 
@@ -29,11 +32,17 @@ final class FailurePolicies {
         if (!next.getUncleanElection()) {
             next.clearUncleanElection();
         }
+        if (next.getReleaseTimeoutMs() == TAKEN_BACK) {
+            next.clearReleaseTimeoutMs();
+        }
+        if (!next.getServeWithoutQuorum()) {
+            next.clearServeWithoutQuorum();
+        }
         return next.build();
     }
 
     /** What is wrong with a policy, a clause that says what to do; empty if nothing is. */
-    static Optional<String> problem(FailurePolicy policy, int replicas, StateKind state) {
+    static Optional<String> problem(FailurePolicy policy, int replicas, StateKind state, OwnershipMode ownership) {
         if (policy.hasReplacementDelayMs()) {
             try {
                 ClusterKeys.normalize(
@@ -50,6 +59,15 @@ final class FailurePolicies {
             return Optional.of(
                     "an unclean election gives up data, and only durable resources have any; any replica may lead it");
         }
+        if (policy.hasReleaseTimeoutMs()
+                && (policy.getReleaseTimeoutMs() < 1 || policy.getReleaseTimeoutMs() > RELEASE_TIMEOUT_MS_MAX)) {
+            return Optional.of("a release timeout of " + policy.getReleaseTimeoutMs()
+                    + " ms is outside 1 ms to 1 h; ask for a time in between");
+        }
+        if (policy.getServeWithoutQuorum() && ownership != OwnershipMode.TOKEN_FENCED) {
+            return Optional.of("serving without a quorum is safe only if the storage refuses a former owner's epoch;"
+                    + " create the resource with '--ownership fenced'");
+        }
         return Optional.empty();
     }
 
@@ -57,7 +75,9 @@ final class FailurePolicies {
     static void addChanges(List<String> parts, FailurePolicy old, FailurePolicy now) {
         add(parts, "replacement delay", delay(old), delay(now));
         add(parts, "minimum of ready replicas", minReady(old), minReady(now));
-        add(parts, "unclean election", unclean(old), unclean(now));
+        add(parts, "unclean election", onOff(old.getUncleanElection()), onOff(now.getUncleanElection()));
+        add(parts, "release timeout", releaseTimeout(old), releaseTimeout(now));
+        add(parts, "serving without a quorum", onOff(old.getServeWithoutQuorum()), onOff(now.getServeWithoutQuorum()));
     }
 
     private static void add(List<String> parts, String what, String old, String now) {
@@ -76,7 +96,13 @@ final class FailurePolicies {
         return policy.hasMinReady() ? Integer.toString(policy.getMinReady()) : "by default";
     }
 
-    private static String unclean(FailurePolicy policy) {
-        return policy.getUncleanElection() ? "on" : "off";
+    private static String releaseTimeout(FailurePolicy policy) {
+        return policy.hasReleaseTimeoutMs()
+                ? Lengths.words(Duration.ofMillis(policy.getReleaseTimeoutMs()))
+                : "as the cluster";
+    }
+
+    private static String onOff(boolean on) {
+        return on ? "on" : "off";
     }
 }

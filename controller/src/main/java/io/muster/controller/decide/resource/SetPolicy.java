@@ -16,6 +16,7 @@ import io.muster.metadata.image.Affinity;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Resource;
 import io.muster.metadata.image.ResourcePolicy;
+import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceReply;
 import java.util.ArrayList;
@@ -63,9 +64,11 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
             throw refused(ErrorCode.INVALID_ARGUMENT, problem);
         });
         FailurePolicy failures = FailurePolicies.changed(old.policy().failures(), request.getFailures());
-        FailurePolicies.problem(failures, replicas, old.stateKind()).ifPresent(problem -> {
-            throw refused(ErrorCode.INVALID_ARGUMENT, problem);
-        });
+        FailurePolicies.problem(failures, replicas, old.stateKind(), old.ownership())
+                .ifPresent(problem -> {
+                    throw refused(ErrorCode.INVALID_ARGUMENT, problem);
+                });
+        Feature.requireFor(failures, image.formatLevel());
         Resource altered = old.with(new ResourcePolicy(
                 replicas,
                 request.hasRequiredTags() ? request.getRequiredTags().getTagsMap() : old.requiredTags(),

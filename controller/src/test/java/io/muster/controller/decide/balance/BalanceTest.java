@@ -8,6 +8,7 @@ import io.muster.controller.decide.suspicion.Parking;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.PartitionState;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class BalanceTest {
@@ -63,6 +64,39 @@ class BalanceTest {
         decider.settle();
         assertThat(decider.leaders(1)).isEqualTo(100);
         assertThat(decider.replicas(1)).isEqualTo(200);
+    }
+
+    @Test
+    void aThrottleLimitsWhatIsDoneForEvenness() {
+        decider.create("orders", 300, 2);
+        decider.fence(1, CauseKind.PROOF_OF_DEATH);
+        decider.join(Decider.record(1, "", 100, "another"));
+        decider.agentsWork();
+        Balance balance = new Balance(1000, Decider.DELAY_MS);
+
+        assertThat(decider.run(balance.throttled(new Throttle(0, Map.of())))).isZero();
+        assertThat(decider.run(balance.throttled(new Throttle(5, Map.of())))).isEqualTo(5);
+        assertThat(decider.run(balance.throttled(new Throttle(1000, Map.of(1, 3)))))
+                .isEqualTo(3);
+    }
+
+    @Test
+    void aNewBrokerGetsNoMoreReplicasAtOnceThanItsThrottle() {
+        decider.create("orders", 300, 2);
+        decider.join(Decider.record(4));
+
+        decider.run(new Balance(1000, Decider.DELAY_MS).throttled(new Throttle(1000, Map.of(4, 4))));
+
+        assertThat(decider.replicas(4)).isEqualTo(4);
+    }
+
+    @Test
+    void aThrottleDelaysNoRepair() {
+        decider.create("orders", 30, 2);
+        decider.fence(1, CauseKind.PROOF_OF_DEATH);
+
+        assertThat(decider.run(new Balance(1000, 0).throttled(new Throttle(0, Map.of()))))
+                .isEqualTo(20);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.muster.controller.decide.balance;
 
 import static io.muster.controller.decide.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.membership.RegisterBroker;
@@ -46,6 +47,29 @@ class FailurePolicyTest {
         return decider.partitions().stream()
                 .filter(p -> p.resource().name().equals(resource) && p.hasReplica(broker))
                 .count();
+    }
+
+    @Test
+    void aReleaseTimeoutIsSetWithinItsRangeAndTakenBack() {
+        decider.create("jobs", 1, 1);
+
+        assertThat(alter("jobs", FailurePolicy.newBuilder().setReleaseTimeoutMs(300_000)))
+                .endsWith("release timeout 300 s instead of as the cluster");
+        for (long wrong : new long[] {0, -2, 3_600_001}) {
+            assertThatThrownBy(() -> alter("jobs", FailurePolicy.newBuilder().setReleaseTimeoutMs(wrong)))
+                    .hasMessageContaining("outside 1 ms to 1 h");
+        }
+        alter("jobs", FailurePolicy.newBuilder().setReleaseTimeoutMs(-1));
+        assertThat(decider.image().resource("jobs").orElseThrow().releaseTimeoutMs(1000))
+                .isEqualTo(1000);
+    }
+
+    @Test
+    void leasedWorkCannotBeServedWithoutAQuorum() {
+        decider.create("jobs", 1, 1);
+
+        assertThatThrownBy(() -> alter("jobs", FailurePolicy.newBuilder().setServeWithoutQuorum(true)))
+                .hasMessageContaining("--ownership fenced");
     }
 
     @Test

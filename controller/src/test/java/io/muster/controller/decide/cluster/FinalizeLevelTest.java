@@ -7,12 +7,18 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.resource.AlterResource;
+import io.muster.controller.decide.resource.CreateResource;
 import io.muster.error.ErrorCode;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.ClusterRecord;
+import io.muster.log.v1.FailurePolicy;
+import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.record.LogCodec;
+import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.FinalizeFeaturesRequest;
 import io.muster.rpc.v1.SetRevocationRequest;
@@ -68,11 +74,13 @@ class FinalizeLevelTest {
     @Test
     void theLevelRisesOnceEveryNodeCanReadIt() {
         assertThat(decider.image().formatLevel()).isEqualTo(1);
-        assertThat(decider.run(to(0, voter(1, 2), voter(2, 2), voter(3, 2))).getMessage())
+        assertThat(decider.run(to(2, voter(1, 2), voter(2, 2), voter(3, 2))).getMessage())
                 .startsWith("The format level is 2 (was 1): ");
         assertThat(decider.image().formatLevel()).isEqualTo(2);
         assertThat(decider.run(to(2)).getMessage()).contains("at format level 2 already");
         assertRefused(decider, to(1), ErrorCode.FAILED_PRECONDITION, "cannot go back to 1");
+        assertThat(decider.run(to(0, voter(1, 3), voter(2, 3), voter(3, 3))).getMessage())
+                .startsWith("The format level is 3 (was 2): ");
     }
 
     @Test
@@ -113,6 +121,33 @@ class FinalizeLevelTest {
         int unknown = LogCodec.NEWEST_LEVEL + 1;
         assertRefused(decider, to(unknown), ErrorCode.INVALID_ARGUMENT, "no format level " + unknown);
         assertRefused(decider, to(-1), ErrorCode.INVALID_ARGUMENT, "no format level -1");
+    }
+
+    @Test
+    void theNewFieldsOfAFailurePolicyWaitForLevelThree() {
+        decider.run(to(2, voter(1, 2), voter(2, 2), voter(3, 2)));
+        CreateResourceRequest.Builder create = CreateResourceRequest.newBuilder()
+                .setName("orders")
+                .setPartitions(1)
+                .setReplicas(1)
+                .setOwnership(OwnershipMode.TOKEN_FENCED);
+        FailurePolicy timeout =
+                FailurePolicy.newBuilder().setReleaseTimeoutMs(5000).build();
+        assertRefused(
+                decider,
+                new CreateResource(create.clone().setFailures(timeout).build()),
+                ErrorCode.FAILED_PRECONDITION,
+                "needs format level 3");
+        decider.run(new CreateResource(create.build()));
+        var alter = AlterResource.of(AlterResourceRequest.newBuilder()
+                .setName("orders")
+                .setFailures(FailurePolicy.newBuilder().setServeWithoutQuorum(true))
+                .build());
+        assertRefused(decider, alter, ErrorCode.FAILED_PRECONDITION, "needs format level 3");
+
+        decider.run(to(3, voter(1, 3), voter(2, 3), voter(3, 3)));
+
+        assertThat(decider.run(alter).getMessage()).endsWith("serving without a quorum on instead of off");
     }
 
     @Test

@@ -1,0 +1,64 @@
+package io.muster.controller.session;
+
+import io.muster.controller.liveness.ReceivedFins;
+import io.muster.controller.liveness.SessionEnd;
+import io.muster.rpc.v1.ControllerNotice;
+import io.muster.rpc.v1.WatchControllerRequest;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The brokers that watch this voter for a change of controller, whether or not it leads. Thread-safe. */
+public final class ControllerWatchers {
+    private final Supplier<ControllerNotice> current;
+    private final ReceivedFins fins;
+    private final Set<Watcher> open = new LinkedHashSet<>();
+
+    /** @param current what this voter knows now */
+    public ControllerWatchers(Supplier<ControllerNotice> current, ReceivedFins fins) {
+        this.current = current;
+        this.fins = fins;
+    }
+
+    /** One open watch. */
+    public final class Watcher {
+        private final WatchControllerRequest request;
+        private final Consumer<ControllerNotice> sink;
+
+        private Watcher(WatchControllerRequest request, Consumer<ControllerNotice> sink) {
+            this.request = request;
+            this.sink = sink;
+        }
+
+        /** Its stream has ended. */
+        public void closed(SessionEnd how, long nowNs) {
+            synchronized (ControllerWatchers.this) {
+                open.remove(this);
+            }
+            fins.closed(request.getBrokerId(), request.getIncarnation(), how, nowNs);
+        }
+    }
+
+    /**
+     * Opens a watch and sends the first notice.
+     *
+     * @param sink gets one notice at a time; must not block
+     */
+    public synchronized Watcher open(WatchControllerRequest request, Consumer<ControllerNotice> sink) {
+        fins.opened(request.getBrokerId(), request.getIncarnation());
+        Watcher watcher = new Watcher(request, sink);
+        open.add(watcher);
+        sink.accept(current.get());
+        return watcher;
+    }
+
+    /** Sends a notice to every watcher. */
+    public synchronized void announce() {
+        if (!open.isEmpty()) {
+            ControllerNotice notice = current.get();
+            List.copyOf(open).forEach(watcher -> watcher.sink.accept(notice));
+        }
+    }
+}

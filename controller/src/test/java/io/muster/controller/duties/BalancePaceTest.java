@@ -1,0 +1,88 @@
+package io.muster.controller.duties;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.controller.Rig;
+import io.muster.controller.decide.balance.Throttle;
+import io.muster.controller.decide.resource.CreateResource;
+import io.muster.log.v1.CauseKind;
+import io.muster.rpc.v1.CreateResourceRequest;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class BalancePaceTest {
+    private static final long SECOND = 1_000_000_000;
+    private final BalancePace pace = new BalancePace(0);
+
+    @Test
+    void strainPausesBalanceAndThenItSpeedsUp() {
+        assertThat(pace.nextRound(0)).isEqualTo(Throttle.NONE);
+
+        pace.strained(0);
+
+        assertThat(LongStream.range(0, 7)
+                        .mapToInt(second -> pace.nextRound(second * SECOND).changesMax()))
+                .containsExactly(0, 0, 0, 4, 8, 16, 32);
+        assertThat(pace.nextRound(BalancePace.PAUSE_NS + BalancePace.RAMP_NS)).isEqualTo(Throttle.NONE);
+    }
+
+    @Test
+    void strainWithoutEndAllowsAFewChanges() {
+        int changes = 0;
+        for (long second = 0; second <= 60; second++) {
+            pace.strained(second * SECOND);
+            changes += pace.nextRound(second * SECOND).changesMax();
+        }
+
+        assertThat(changes).isEqualTo(2 * BalancePace.FIRST_STEP);
+    }
+
+    @Test
+    void theControllerMovesNothingWhileRenewalsAreLateAndThenOnlyALittle() {
+        try (Rig rig = new Rig().lead()) {
+            Rig.Client busy = rig.client(2);
+            rig.ask(new CreateResource(CreateResourceRequest.newBuilder()
+                    .setName("orders")
+                    .setPartitions(200)
+                    .setReplicas(1)
+                    .build()));
+            rig.pass(1500);
+            busy.beat();
+            Rig.Client empty = rig.client(3);
+
+            for (int i = 0; i < 5; i++) {
+                rig.pass(1500, empty::beat);
+                busy.beat();
+            }
+            assertThat(rig.batches(CauseKind.BALANCE)).isEmpty();
+
+            for (int i = 0; i < 50 && rig.batches(CauseKind.BALANCE).isEmpty(); i++) {
+                rig.pass(100, busy::beat);
+                empty.beat();
+            }
+            assertThat(rig.log.image().work(3).replicas()).isEqualTo(BalancePace.FIRST_STEP);
+        }
+    }
+
+    @Test
+    void aBrokerThatHasJustJoinedGetsWorkGradually() {
+        try (Rig rig = new Rig().lead()) {
+            Rig.Client full = rig.client(2);
+            rig.ask(new CreateResource(CreateResourceRequest.newBuilder()
+                    .setName("orders")
+                    .setPartitions(200)
+                    .setReplicas(1)
+                    .build()));
+            Rig.Client empty = rig.client(3);
+            Runnable both = () -> {
+                full.beat();
+                empty.beat();
+            };
+
+            rig.pass(1000, both);
+            assertThat(rig.log.image().work(3).replicas()).isBetween(1, 2 * BalancePace.FIRST_STEP);
+            rig.pass(7000, both);
+            assertThat(rig.log.image().work(3).replicas()).isEqualTo(100);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.muster.controller.liveness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.controller.Rig;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Broker 9 falls silent, while four others are on time or late. */
+class OverloadTest {
+    @AutoClose
+    private final Rig rig = new Rig().lead();
+
+    private final List<Rig.Client> others = new ArrayList<>();
+    private Rig.Client silent;
+
+    @BeforeEach
+    void fiveBrokers() {
+        for (int id = 2; id <= 5; id++) {
+            others.add(rig.client(id));
+            others.forEach(Rig.Client::beat);
+        }
+        silent = rig.client(9);
+        others.forEach(Rig.Client::beat);
+        silent.beat();
+    }
+
+    /** Lets 1.5 s pass so many times; {@code late} of the others send a heartbeat only at the end. */
+    private void pass(int times, int late) {
+        for (int i = 0; i < times; i++) {
+            rig.pass(1500, () -> others.stream().skip(late).forEach(Rig.Client::beat));
+            others.forEach(Rig.Client::beat);
+        }
+    }
+
+    private boolean isFenced() {
+        rig.settle();
+        return rig.brokerState(9).isFenced();
+    }
+
+    @Test
+    void oneLateBrokerIsNoOverload() {
+        pass(2, 1);
+        assertThat(isFenced()).isTrue();
+    }
+
+    @Test
+    void whileSeveralAreLateSilenceCountsLaterButItCounts() {
+        pass(5, 2);
+        assertThat(isFenced()).isFalse();
+        pass(1, 2);
+        assertThat(isFenced()).isTrue();
+    }
+
+    @Test
+    void afterTheOverloadTheUsualTimeoutHolds() {
+        for (int i = 0; i < 6; i++) {
+            pass(1, i < 1 ? 2 : 0);
+            silent.beat();
+        }
+        pass(2, 0);
+        assertThat(isFenced()).isTrue();
+    }
+}
