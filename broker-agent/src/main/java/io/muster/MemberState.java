@@ -6,9 +6,9 @@ import io.muster.agent.core.AgentState;
 public enum MemberState {
     /** It looks for the controller, or waits to be registered. It owns nothing. */
     JOINING,
-    /** It is known to the cluster and owns nothing: it is not ready yet, the controller has fenced it, or its lease has expired. */
+    /** It is known to the cluster and serves nothing: it is not ready yet, the controller has fenced it, or its lease has expired. */
     FENCED,
-    /** It may own partitions. */
+    /** It may own partitions, or it has no lease and still serves those of resources that need no quorum. */
     ACTIVE,
     /** It hands its partitions over, because it was closed. */
     LEAVING,
@@ -21,7 +21,7 @@ public enum MemberState {
         return switch (state) {
             case JOINING, REGISTERING -> JOINING;
             case FENCED, LAPSED -> FENCED;
-            case ACTIVE -> ACTIVE;
+            case ACTIVE, NO_QUORUM -> ACTIVE;
             case STOPPING, RELEASING -> LEAVING;
             case STOPPED -> STOPPED;
             case FAILED -> FAILED;

@@ -2,13 +2,19 @@ package io.muster;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
+import io.muster.agent.Preparation;
 import io.muster.agent.Workload;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Puts workloads together. Stateless. */
@@ -25,8 +31,8 @@ public final class Workloads {
 
     /**
      * A workload whose methods are called on threads of {@code executor}, for example to give each resource threads of its own, or to keep
-     * all calls on one thread. If the executor is busy, the calls wait; a {@code release} that waits for too long costs the broker its lease,
-     * as a slow one does. {@link Workload#unhealthyReason} is still called on a thread of Muster.
+     * all calls on one thread. If the executor is busy, the calls wait; that time counts against the release timeout.
+     * {@link Workload#unhealthyReason} is still called on a thread of Muster.
      */
     public static Workload on(ExecutorService executor, Workload workload) {
         return new OnExecutor(executor, workload);
@@ -37,9 +43,18 @@ public final class Workloads {
             void run() throws Exception;
         }
 
+        /** An interrupt is passed on. The next call for the partition must not overlap this one, so it still waits for its end. */
         private void call(Call call) throws Exception {
+            AtomicBoolean claimed = new AtomicBoolean();
+            Semaphore ended = new Semaphore(0);
             Future<?> done = executor.submit(() -> {
-                call.run();
+                if (claimed.compareAndSet(false, true)) {
+                    try {
+                        call.run();
+                    } finally {
+                        ended.release();
+                    }
+                }
                 return null;
             });
             try {
@@ -53,9 +68,36 @@ public final class Workloads {
                 }
                 throw e;
             } catch (InterruptedException e) {
+                boolean hasStarted = !claimed.compareAndSet(false, true);
                 done.cancel(true);
+                if (hasStarted) {
+                    ended.acquireUninterruptibly();
+                }
                 throw e;
             }
+        }
+
+        @Override
+        public CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
+            AtomicReference<@Nullable CompletionStage<?>> stage = new AtomicReference<>();
+            try {
+                call(() -> stage.set(workload.prepareAsync(preparation)));
+            } catch (InterruptedException e) {
+                if (stage.get() == null) { // otherwise its work goes on until the stage completes
+                    throw e;
+                }
+            }
+            return Objects.requireNonNull(stage.get(), "prepareAsync returned null");
+        }
+
+        @Override
+        public void leaseSuspended() throws Exception {
+            call(workload::leaseSuspended);
+        }
+
+        @Override
+        public void leaseResumed() throws Exception {
+            call(workload::leaseResumed);
         }
 
         @Override
@@ -106,6 +148,40 @@ public final class Workloads {
         @Override
         public void prepare(Partition partition) throws Exception {
             of(partition).prepare(partition);
+        }
+
+        @Override
+        public CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
+            return of(preparation.partition()).prepareAsync(preparation);
+        }
+
+        @Override
+        public void leaseSuspended() throws Exception {
+            tellAll(Workload::leaseSuspended);
+        }
+
+        @Override
+        public void leaseResumed() throws Exception {
+            tellAll(Workload::leaseResumed);
+        }
+
+        private interface Event {
+            void tell(Workload workload) throws Exception;
+        }
+
+        /** Tells each workload once, also after another one has failed. */
+        private void tellAll(Event event) throws Exception {
+            Exception failure = null;
+            for (Workload each : workloads.values().stream().distinct().toList()) {
+                try {
+                    event.tell(each);
+                } catch (Exception e) {
+                    failure = failure == null ? e : failure;
+                }
+            }
+            if (failure != null) {
+                throw failure;
+            }
         }
 
         @Override

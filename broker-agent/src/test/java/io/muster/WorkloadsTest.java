@@ -7,11 +7,18 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.RetryLater;
 import io.muster.agent.Workload;
+import io.muster.agent.core.PreparationHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +31,7 @@ class WorkloadsTest {
 
     private final List<String> threads = new ArrayList<>();
 
-    private final class Orders implements Workload {
+    private class Orders implements Workload {
         @Override
         public void prepare(Partition partition) throws Exception {
             threads.add(Thread.currentThread().getName());
@@ -46,6 +53,53 @@ class WorkloadsTest {
         public String unhealthyReason() {
             return "no disk";
         }
+    }
+
+    @Test
+    void anInterruptedCallIsPassedOnAndAwaited() throws Exception {
+        CountDownLatch began = new CountDownLatch(1);
+        CountDownLatch interrupted = new CountDownLatch(1);
+        Semaphore cleanedUp = new Semaphore(0);
+        Workload workload = Workloads.on(executor, new Orders() {
+            @Override
+            public void prepare(Partition partition) throws InterruptedException {
+                began.countDown();
+                try {
+                    new CountDownLatch(1).await();
+                } finally {
+                    interrupted.countDown();
+                    cleanedUp.acquireUninterruptibly();
+                }
+            }
+        });
+        FutureTask<?> call =
+                new FutureTask<>(() -> workload.prepareAsync(new PreparationHandle(PARTITION, each -> {})));
+        Thread caller = new Thread(call);
+        caller.start();
+        began.await();
+
+        caller.interrupt();
+
+        interrupted.await();
+        assertThatThrownBy(() -> call.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        cleanedUp.release();
+        assertThatThrownBy(call::get).hasCauseInstanceOf(InterruptedException.class);
+    }
+
+    @Test
+    void everyWorkloadHearsOfASuspensionOnceThoughOneFails() {
+        Workload failing = new Orders() {
+            @Override
+            public void leaseSuspended() {
+                threads.add("told");
+                throw new IllegalStateException("broken");
+            }
+        };
+        Workload all = Workloads.byResource(Map.of("a", failing, "b", failing, "c", Workloads.on(executor, failing)));
+
+        assertThatThrownBy(all::leaseSuspended).hasMessage("broken");
+
+        assertThat(threads).hasSize(2);
     }
 
     @Test

@@ -1,16 +1,18 @@
 package io.muster.agent;
 
+import java.time.Duration;
 import java.util.concurrent.Callable;
 
 /**
- * The right to act as leader of one partition at one leader epoch, while the broker's lease is valid. Thread-safe; no method
- * blocks.
+ * The right to act as leader of one partition at one leader epoch, while the broker's lease is valid. Thread-safe; only
+ * {@link #awaitValid} blocks.
  *
  * <p>Leases guarantee that no two brokers have a valid ownership of one partition at the same time, if the rates of their clocks differ
  * by no more than the drift margin. But a thread that is paused between the check and its effect can still act late. Where that
  * matters, let the storage compare {@link #epoch()} and refuse a lower one.
  *
- * <p>An ownership that has become invalid stays invalid. If this broker leads the partition again, it gets a new one.
+ * <p>An ownership that has become invalid stays invalid, unless it is only {@linkplain #isSuspended suspended}. If this broker leads the
+ * partition again, it gets a new one. For a resource that is served without a quorum, the ownership stays valid when the lease expires.
  */
 public interface Ownership {
     /** The partition. */
@@ -32,8 +34,25 @@ public interface Ownership {
     boolean isValid();
 
     /**
-     * Runs {@code action} on this thread if the ownership is valid now. A hand-over waits for running guarded actions. An expired
-     * lease does not, so keep them shorter than the lease.
+     * True while the lease has expired and {@code broker.lease.grace.ms} has not passed. Guards refuse, but the ownership becomes valid
+     * again if the lease returns and no other broker has been given the partition.
+     */
+    default boolean isSuspended() {
+        return false;
+    }
+
+    /**
+     * Waits while the ownership is suspended. A timeout of zero or less checks once.
+     *
+     * @return true if it is valid; false if it has ended, or is still suspended after the timeout
+     */
+    default boolean awaitValid(Duration timeout) throws InterruptedException {
+        return isValid();
+    }
+
+    /**
+     * Runs {@code action} on this thread if the ownership is valid now. A hand-over waits for running guarded actions, up to the
+     * release timeout. An expired lease does not, so keep them shorter than the lease.
      *
      * @return what the action returns
      * @throws NotOwnerException if the ownership is not valid; the action was not started
@@ -67,7 +86,7 @@ public interface Ownership {
 
     /**
      * Gives this one partition up, because this broker cannot lead it any more: its disk for it is damaged, a device is gone. The ownership
-     * is invalid at once, {@link Workload#release} is called, and another broker leads. Does nothing if the ownership is not valid any more.
+     * is invalid at once, {@link Workload#release} is called, and another broker leads. Does nothing if the ownership has ended.
      *
      * <p>It counts as a failure to lead, as if {@link Workload#lead} had thrown several times. So a partition that all of its owners give up
      * is parked; and if no other broker can lead it now, this one is asked again after a few seconds.

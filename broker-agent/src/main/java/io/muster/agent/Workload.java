@@ -1,6 +1,8 @@
 package io.muster.agent;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Calls for one partition never overlap and come in this order: {@link #prepare}, then any number of ({@link #lead},
  * {@link #release}), then {@link #drop}. If a resource is deleted and created again, the new partition's first call on a broker follows the
  * old one's last. Calls for different partitions come from several threads at once. A method that is
- * slow or hangs delays its own partition only, except for a {@link #release} that outlasts the lease (see there). If {@code prepare} or
+ * slow or hangs delays its own partition only. If {@code prepare} or
  * {@code lead} throws anything, also an {@code Error}, the call is repeated after a growing pause (one second to one minute), and other
  * partitions are not affected. After each call Muster clears the thread's interrupt and restores its name and its context class loader.
  * Texts (a reason, a message) are cut to one line of 300 characters.
@@ -30,16 +32,32 @@ public interface Workload {
      * data, or this broker is the leader. It is called again, without {@link #drop} in between, whenever a replica outside the ready set
      * may have missed writes: it was removed from the set, the leader changed, or this broker was fenced.
      *
+     * <p>If the replica is no longer wanted meanwhile, the thread is interrupted. {@link #drop} follows when the call has ended, unless this
+     * broker only stops.
+     *
      * @throws Exception if the replica cannot be made ready; the call is repeated after a pause
      */
     default void prepare(Partition partition) throws Exception {}
 
     /**
+     * The asynchronous form of {@link #prepare}, for long copies: it holds no thread of Muster and can report progress. Override one of the
+     * two. The replica is ready when the stage completes normally; if it completes exceptionally, the call is repeated after a pause.
+     *
+     * <p>No other call for the partition is made until the stage completes, also after a {@linkplain Preparation#isCancelled cancellation}.
+     *
+     * @throws Exception the same as a stage that completes exceptionally
+     */
+    default CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
+        prepare(preparation.partition());
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
      * This broker leads the partition from now on, while {@code ownership} is valid. Start the work and return.
      *
      * <p>Put {@link Ownership#epoch()} into everything you send to storage that can check it, and run what only the
-     * owner may do in {@link Ownership#guard}. If the lease expires during a pause and nobody else becomes leader, this broker leads
-     * again, with another {@code Ownership} of the same epoch.
+     * owner may do in {@link Ownership#guard}. If the lease expires and nobody else becomes leader, this broker leads again, with
+     * another {@code Ownership} of the same epoch; within {@code broker.lease.grace.ms}, the same one goes on instead.
      *
      * <p>Throw {@link RetryLater} if the work cannot begin yet although nothing is wrong, for example because the last owner still has
      * a lock on the store. The call is repeated, and it does not count as a failure.
@@ -57,12 +75,8 @@ public interface Workload {
     /**
      * This broker no longer leads the partition, and the ownership is already invalid. Stop the work and return.
      *
-     * <p>The next leader starts when this method has returned and the last guarded action has ended. If they do not end, it starts when
-     * this broker's lease has expired.
-     *
-     * <p>The whole broker has only one lease. If a {@code release} or a guarded action takes longer than {@code
-     * broker.release.timeout.ms}, the broker gets no further lease until it ends. If the lease expires before that, the broker loses all
-     * of its partitions. So return in time, and finish slow work on a thread of your own that checks the epoch.
+     * <p>The next leader starts when this method has returned and the last guarded action has ended. It waits for that for the resource's
+     * release timeout ({@code broker.release.timeout.ms} unless set), and then for at most one lease. Other partitions are not affected.
      *
      * @param ownership the one given to {@link #lead}
      * @param timeLeft how long the cluster waits for this call; zero if the lease has already expired
@@ -78,6 +92,21 @@ public interface Workload {
      * @throws Exception is logged; the call is not repeated
      */
     default void drop(Partition partition) throws Exception {}
+
+    /**
+     * The lease has expired, and this broker's ownerships are {@linkplain Ownership#isSuspended suspended}. Called once for the broker,
+     * only if {@code broker.lease.grace.ms} is set. This method and {@link #leaseResumed} alternate on one thread, shortly after the event.
+     *
+     * @throws Exception is logged
+     */
+    default void leaseSuspended() throws Exception {}
+
+    /**
+     * This broker has a lease again. The suspended ownerships that were not released meanwhile are valid again.
+     *
+     * @throws Exception is logged
+     */
+    default void leaseResumed() throws Exception {}
 
     /**
      * The application's health, checked about as often as heartbeats are sent, on a separate thread. While it is unhealthy, this broker

@@ -72,13 +72,15 @@ final class NodeHealth {
         checks.add(new HealthCheck("storage", this::storageProblem));
         if (voter != null) {
             checks.add(new HealthCheck("log", voter::startProblem));
-            checks.add(new HealthCheck("leader", voter::leaderProblem));
+            checks.add(new HealthCheck("leader", () -> voter.leaderProblem().filter(problem -> !needsNoQuorum())));
             checks.add(new HealthCheck("caught_up", () -> voter.lagProblem(LAG_MAX)));
         }
         if (agent != null) {
             checks.add(new HealthCheck("broker_caught_up", () -> broker().flatMap(NodeHealth::feedProblem)));
             checks.add(new HealthCheck("broker_unfenced", () -> broker().flatMap(NodeHealth::ownershipProblem)));
             checks.add(HealthCheck.warning("advertised_address", () -> broker().flatMap(NodeHealth::addressProblem)));
+            checks.add(HealthCheck.warning("quorum", () -> broker().flatMap(NodeHealth::quorumNotice)));
+            checks.add(HealthCheck.warning("callbacks", () -> broker().flatMap(NodeHealth::callbacksProblem)));
         }
         if (removal != null) {
             checks.add(HealthCheck.warning("broker_not_removed", this::removalNotice));
@@ -101,6 +103,9 @@ final class NodeHealth {
                 .distinct()
                 .forEach(status::addProblems);
         broker().ifPresent(broker -> status.setCallbacksHung(broker.callbacksHung())
+                .setCallbacksDelayed(broker.callbacksDelayed())
+                .setPartitionsWithoutQuorum(
+                        broker.state() == AgentState.NO_QUORUM ? broker.partitionsNeedingNoQuorum() : 0)
                 .setPartitionsFailing(broker.partitionsFailing())
                 .setPartitionsWaiting(broker.partitionsWaiting())
                 .setUnreachable(addressProblem(broker).isPresent()));
@@ -111,6 +116,25 @@ final class NodeHealth {
         return Optional.ofNullable(agent)
                 .filter(running -> removalNotice().isEmpty())
                 .map(Agent::status);
+    }
+
+    /** A node that serves partitions without a quorum must keep its clients, so a missing leader does not make it unready. */
+    private boolean needsNoQuorum() {
+        return broker().filter(status -> status.partitionsNeedingNoQuorum() > 0).isPresent();
+    }
+
+    private static Optional<String> quorumNotice(AgentStatus status) {
+        return status.state() == AgentState.NO_QUORUM
+                ? Optional.of("no quorum, still serving " + status.partitionsNeedingNoQuorum()
+                        + " token-fenced partitions; other partitions are not served")
+                : Optional.empty();
+    }
+
+    private static Optional<String> callbacksProblem(AgentStatus status) {
+        return status.callbacksDelayed() == 0
+                ? Optional.empty()
+                : Optional.of(status.callbacksDelayed() + " calls into the application wait for a thread, because "
+                        + status.callbacksRunning() + " others have not returned");
     }
 
     private Optional<String> removalNotice() {
@@ -139,7 +163,7 @@ final class NodeHealth {
     }
 
     private static Optional<String> ownershipProblem(AgentStatus status) {
-        return status.state() == AgentState.ACTIVE
+        return status.state() == AgentState.ACTIVE || status.state() == AgentState.NO_QUORUM
                 ? Optional.empty()
                 : Optional.of(status.state() + ": " + status.because());
     }

@@ -4,8 +4,11 @@ import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.ResourceDetails;
+import io.muster.task.Waits;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -30,6 +33,7 @@ public final class FakeOwnership implements Ownership {
     private final long epoch;
     private final AtomicInteger running = new AtomicInteger();
     private volatile boolean valid = true;
+    private boolean suspended;
     private volatile long endedNanos;
     private volatile double load = 1;
     private volatile String givenUpFor = "";
@@ -46,9 +50,40 @@ public final class FakeOwnership implements Ownership {
     }
 
     /** The lease expires, or the partition is taken away: from now on, the ownership is not valid. Actions that are running go on. */
-    public void end() {
+    public synchronized void end() {
         endedNanos = System.nanoTime();
         valid = false;
+        suspended = false;
+        notifyAll();
+    }
+
+    /** The lease expires within {@code broker.lease.grace.ms}: the ownership is not valid until {@link #resume}. */
+    public synchronized void suspend() {
+        if (valid) {
+            end();
+            suspended = true;
+        }
+    }
+
+    /** The lease returns. Does nothing unless the ownership is suspended. */
+    public synchronized void resume() {
+        valid |= suspended;
+        suspended = false;
+        notifyAll();
+    }
+
+    @Override
+    public synchronized boolean isSuspended() {
+        return suspended;
+    }
+
+    @Override
+    public synchronized boolean awaitValid(Duration timeout) throws InterruptedException {
+        long deadlineNs = Waits.deadlineNs(timeout);
+        while (suspended && deadlineNs - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadlineNs - System.nanoTime());
+        }
+        return valid;
     }
 
     /** Guarded actions that are running, and holds that are open. */
@@ -91,7 +126,7 @@ public final class FakeOwnership implements Ownership {
 
     @Override
     public void giveUp(String reason) {
-        if (valid) {
+        if (valid || isSuspended()) {
             givenUpFor = reason;
             end();
         }
@@ -142,7 +177,7 @@ public final class FakeOwnership implements Ownership {
 
     private void check() {
         if (!valid) {
-            throw new NotOwnerException(this, "the test has ended it");
+            throw new NotOwnerException(this, isSuspended() ? "the test has suspended it" : "the test has ended it");
         }
     }
 

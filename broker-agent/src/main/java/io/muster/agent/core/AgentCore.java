@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The agent without thread, clock or gRPC. Inputs go to its parts: the session to {@link ControllerLink}, the metadata feed to
  * {@link FeedIntake}, the application's answers to {@link LocalReplicas}. After each input, {@link #settle} works out what this
- * broker may do now, tells the replicas, and updates the {@link Lifecycle}. The lease is kept here.
+ * broker may do now, tells the replicas, and updates the {@link Lifecycle}. {@link LeaseKeeper} has the lease.
  *
- * <p>Single-threaded: all inputs come from one thread and none from inside an output. Each takes {@code nowNs}, monotonic
+ * <p>Single-threaded: all inputs but {@link #keepAlive} come from one thread, and none from inside an output. Each takes {@code nowNs}, monotonic
  * nanoseconds read after the event. Inputs only take note; {@link #tick} sends. Call it after one or more inputs and when
  * {@link #nextTickNs} is reached.
  *
@@ -38,10 +38,11 @@ public final class AgentCore {
     private static final SafeLogger LOG = SafeLogger.of(AgentCore.class);
 
     private final int me;
-    private final LeaseClock clock;
+    private final long graceMs;
     private final AgentOutputs outputs;
     private final AgentListener listener;
     private final ControllerLink controller;
+    private final LeaseKeeper leases;
     private final FeedIntake feed;
     private final LocalReplicas replicas;
     private final Lifecycle lifecycle;
@@ -50,9 +51,8 @@ public final class AgentCore {
     private final SlowAnswers slowAnswers = new SlowAnswers();
 
     private boolean started;
-    private Lease lease;
-    /** The length of the newest lease when it was granted. */
-    private long leaseNs;
+    /** The application was told of a suspension, and not yet of its end. */
+    private boolean toldOfSuspension;
 
     /** Since when this broker was last away, as the image says. */
     private long awaySinceMs;
@@ -78,19 +78,18 @@ public final class AgentCore {
             AgentOutputs outputs,
             AgentListener listener) {
         this.me = settings.nodeId();
-        this.clock = clock;
+        this.graceMs = settings.leaseGraceMs();
         this.outputs = outputs;
         this.listener = listener;
         this.controller = new ControllerLink(settings, outputs, random);
         this.feed = new FeedIntake(me, 4 * Nanos.ofMillis(settings.rpcTimeoutMs()));
         this.lifecycle = new Lifecycle(me, listener);
         this.loads = new LoadMeter(settings.loadIntervalMs());
-        this.lease = Lease.none(clock, 0);
-        this.leaseNs = Nanos.ofMillis(settings.leaseMs());
+        this.leases = new LeaseKeeper(clock, settings, new LeaseEvents());
         this.replicas = new LocalReplicas(
                 new Host(),
                 Duration.ofMillis(settings.releaseTimeoutMs()),
-                new Standing(lease, false, false, false, false, false),
+                new Standing(leases.tenure(), false, false, false, false, false),
                 outputs,
                 listener);
     }
@@ -142,6 +141,25 @@ public final class AgentCore {
         }
     }
 
+    /** The voter at {@code endpoint} says that it is the controller in {@code epoch}. */
+    public void controllerAnnounced(String endpoint, long epoch, long nowNs) {
+        controller.announced(endpoint, epoch, nowNs);
+    }
+
+    /**
+     * Keeps the lease while the core's own thread is busy with one long input: repeats the last heartbeat without its reports if one is
+     * due, and extends a valid lease. Any thread may call this.
+     *
+     * @param renewal the newest renewal that {@code stream} has delivered, whether or not {@link #received} has seen it; may be null
+     */
+    public void keepAlive(long stream, @Nullable LeaseRenewal renewal, long nowNs) {
+        long sentAtNs = renewal == null ? Nanos.NEVER : controller.sentAtNs(stream, renewal);
+        if (renewal != null && sentAtNs != Nanos.NEVER) {
+            leases.extend(renewal, sentAtNs);
+        }
+        controller.repeatHeartbeatIfDue(nowNs);
+    }
+
     /** A message of the controller has arrived. */
     public void received(long stream, SessionDown message, long nowNs) {
         if (!controller.isCurrent(stream)) {
@@ -161,7 +179,7 @@ public final class AgentCore {
             return;
         }
         if (answer.getBrokerEpoch() != controller.brokerEpoch()) {
-            lease.end();
+            leases.end();
         }
         controller.registered(answer, nowNs);
         waitForReleases(answer.getReleaseTimeoutMs());
@@ -206,32 +224,53 @@ public final class AgentCore {
 
     private void extendLease(LeaseRenewal renewal, long sentAtNs, long nowNs) {
         long grantedNs = Nanos.ofMillis(renewal.getLeaseMs());
-        long untilNs = sentAtNs + grantedNs;
-        if (grantedNs > 0 && untilNs > nowNs) {
-            leaseNs = grantedNs;
-            if (!lease.extend(untilNs)) {
-                lapse(nowNs);
-                lease = new Lease(clock, untilNs, renewal.getCommittedOffset());
-            }
-        }
-        listener.leaseRenewed(nowNs - sentAtNs, untilNs - nowNs);
+        leases.renew(renewal, sentAtNs, nowNs);
+        listener.leaseRenewed(nowNs - sentAtNs, sentAtNs + grantedNs - nowNs);
         slowAnswers
                 .check(controller.confirmationNs(), controller.heartbeatIntervalNs(), grantedNs, nowNs)
                 .ifPresent(warning -> LOG.warn("Broker {} epoch {}: {}", me, brokerEpoch(), warning));
     }
 
-    private void lapse(long nowNs) {
-        lease.end();
-        int lapsed = replicas.lapse(nowNs);
-        if (lapsed > 0) {
+    private final class LeaseEvents implements LeaseKeeper.Events {
+        @Override
+        public void suspended() {
+            int suspended = replicas.openCount() - replicas.outlivingCount();
+            if (suspended > 0) {
+                warn("suspending " + suspended + " partitions for at most " + graceMs + " ms");
+            }
+            if (!leaving.isLeaving()) {
+                toldOfSuspension = true;
+                listener.leaseSuspended();
+            }
+        }
+
+        @Override
+        public void expired(long nowNs) {
+            int lapsed = replicas.lapse(nowNs);
+            if (lapsed > 0) {
+                warn("releasing " + lapsed + " partitions");
+                listener.leaseLapsed(lapsed);
+            }
+        }
+
+        @Override
+        public void resumed(boolean sameTenure, long nowNs) {
+            if (sameTenure) {
+                replicas.leaseResumed(nowNs);
+            }
+            if (toldOfSuspension) {
+                toldOfSuspension = false;
+                listener.leaseResumed();
+            }
+        }
+
+        private void warn(String consequence) {
             LOG.warn(
-                    "Broker {} epoch {}: the lease has expired; releasing {} partitions. No renewal arrived in time:"
-                            + " {}",
+                    "Broker {} epoch {}: the lease has expired; {}. No renewal arrived in time: {}",
                     me,
                     brokerEpoch(),
-                    lapsed,
+                    consequence,
                     controller.isOpen() ? "this process or the controller was too slow" : controller.lastProblem());
-            listener.leaseLapsed(lapsed);
         }
     }
 
@@ -330,13 +369,14 @@ public final class AgentCore {
      * Releases are still reported meanwhile.
      */
     public void quit(long nowNs) {
-        leaving.quit(lease.untilNanos(), leaseNs, nowNs);
+        leases.refuseRenewals();
+        leaving.quit(leases.newest().untilNanos(), leases.lengthNs(), nowNs);
         settle(nowNs);
     }
 
     /** Closes every guard and ends the lease, and does nothing else: for a shell whose core has failed. */
     public void abandon() {
-        lease.end();
+        leases.end();
         replicas.closeAll();
     }
 
@@ -348,9 +388,7 @@ public final class AgentCore {
             return;
         }
         controller.tick(nowNs);
-        if (replicas.openCount() > 0 && !lease.holds()) {
-            lapse(nowNs);
-        }
+        leases.update(image().nextOffset(), nowNs);
         replicas.tick(nowNs);
         settle(nowNs);
         if (controller.isHeartbeatDue(isUrgent(), nowNs)) {
@@ -368,9 +406,7 @@ public final class AgentCore {
             return Nanos.NEVER;
         }
         long next = Math.min(controller.nextNs(isUrgent()), leaving.harmlessNs());
-        if (replicas.openCount() > 0) {
-            next = Math.min(next, lease.untilNanos());
-        }
+        next = Math.min(next, leases.nextNs());
         return Math.min(next, Math.min(replicas.nextRetryNs(), feed.deadlineNs()));
     }
 
@@ -410,6 +446,7 @@ public final class AgentCore {
 
     /** Brings replicas and state in line with whatever the input has changed. */
     private void settle(long nowNs) {
+        leases.update(image().nextOffset(), nowNs);
         Broker self = self();
         if (leaving.isAsked()
                 && !leaving.isLeaving()
@@ -422,7 +459,7 @@ public final class AgentCore {
         if (state().isFinal()) {
             return;
         }
-        lifecycle.update(controller, self, lease, leaving, hasLeft(nowNs));
+        lifecycle.update(controller, self, leases.tenure(), replicas.outlivingCount(), leaving, hasLeft(nowNs));
         if (state() == AgentState.STOPPED) {
             controller.leave();
         }
@@ -442,9 +479,9 @@ public final class AgentCore {
     private Standing standing() {
         Broker self = self();
         boolean unfenced = self != null && self.isUnfenced();
-        boolean mayLead = self != null && !self.isFenced() && image().nextOffset() >= lease.usableFromOffset();
+        boolean mayLead = self != null && !self.isFenced();
         boolean awaitsUnfencing = !unfenced && applicationReady && unhealthyReason.isEmpty();
-        return new Standing(lease, self != null, unfenced, awaitsUnfencing, mayLead, leaving.isLeaving());
+        return new Standing(leases.tenure(), self != null, unfenced, awaitsUnfencing, mayLead, leaving.isLeaving());
     }
 
     private boolean hasLeft(long nowNs) {
@@ -487,12 +524,12 @@ public final class AgentCore {
 
     /** {@link System#nanoTime} at which the newest lease ends, or ended. */
     public long leaseUntilNs() {
-        return lease.untilNanoTime();
+        return leases.newest().untilNanoTime();
     }
 
     /** The length of the newest lease, nanoseconds; before the first one, of the lease that the settings say. */
     public long leaseNs() {
-        return leaseNs;
+        return leases.lengthNs();
     }
 
     /** How long the controller waits for a release. */
@@ -502,7 +539,12 @@ public final class AgentCore {
 
     /** True while the lease is valid, by the clock. */
     public boolean hasLease() {
-        return lease.holds();
+        return leases.newest().holds();
+    }
+
+    /** Open ownerships that stay valid without a lease. */
+    public int partitionsNeedingNoQuorum() {
+        return replicas.outlivingCount();
     }
 
     /** The newest image that the feed delivered. */

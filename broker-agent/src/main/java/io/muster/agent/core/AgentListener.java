@@ -13,7 +13,13 @@ public interface AgentListener {
     /** A heartbeat was confirmed. The lease is valid for {@code leaseLeftNs} from now; 0 or less means that it was not extended. */
     default void leaseRenewed(long roundTripNs, long leaseLeftNs) {}
 
-    /** The lease has expired while this broker owned {@code owned} partitions. */
+    /** The lease has expired, and the grace period begins. */
+    default void leaseSuspended() {}
+
+    /** The first lease after {@link #leaseSuspended} is in use, within the grace period or after it. */
+    default void leaseResumed() {}
+
+    /** The lease and the grace period have expired, and {@code owned} partitions are released for that reason. */
     default void leaseLapsed(int owned) {}
 
     /** An ownership begins, just before {@code lead} is called. */

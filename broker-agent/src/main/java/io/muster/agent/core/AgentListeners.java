@@ -18,6 +18,18 @@ public record AgentListeners(AgentListener first, AgentListener second) implemen
     }
 
     @Override
+    public void leaseSuspended() {
+        first.leaseSuspended();
+        second.leaseSuspended();
+    }
+
+    @Override
+    public void leaseResumed() {
+        first.leaseResumed();
+        second.leaseResumed();
+    }
+
+    @Override
     public void leaseLapsed(int owned) {
         first.leaseLapsed(owned);
         second.leaseLapsed(owned);

@@ -4,7 +4,7 @@ import io.muster.rpc.v1.SessionUp;
 
 /**
  * What the core asks its shell to do. Every method returns at once; the result is a later input of the core. All but {@link
- * #ownershipChanged} are called on the core's own thread, from inside its inputs.
+ * #ownershipChanged} are called from inside the core's inputs; {@link #send} also from {@link AgentCore#keepAlive}.
  */
 public interface AgentOutputs {
     /**
@@ -21,6 +21,9 @@ public interface AgentOutputs {
 
     /** Make this call into the application and answer with {@link AgentCore#callbackReturned}. */
     void run(Callback callback);
+
+    /** A call of {@code prepare} was cancelled: end it early if possible. It is still answered with {@link AgentCore#callbackReturned}. */
+    void cancel(Callback callback);
 
     /** The feed has stopped although the controller is ahead: follow another voter. */
     void reopenFeed(String because);

@@ -27,12 +27,13 @@ import java.util.Map;
  * @param heartbeatIntervalMs pause between heartbeats until the controller names another; milliseconds
  * @param rpcTimeoutMs how long a connection attempt or an answer may take; milliseconds
  * @param leaseMs the lease this broker expects; the controller's answer counts; milliseconds
+ * @param leaseGraceMs how long ownerships are suspended instead of released after the lease has expired; milliseconds
  * @param releaseTimeoutMs how long the application has for {@link io.muster.agent.Workload#release} in an orderly hand-over, until the
  *     controller names another time; milliseconds
  * @param loadIntervalMs how long the loads that the application reports are averaged; milliseconds
  * @param refusalGraceMs how long a refusal that time may heal ("a live process has this node id") is retried; milliseconds
  * @param diedLeading what the last process on this storage was about to lead when it ended without having stopped
- * @param maxCallbackThreads most threads that run {@link io.muster.agent.Workload} methods at once
+ * @param maxCallbackThreads most threads for each {@link io.muster.agent.Workload} method while calls are quick
  * @param minFormatLevel lowest log level this software reads
  * @param maxFormatLevel highest log level this software reads
  * @param version the version of this software, for people
@@ -55,6 +56,7 @@ public record AgentSettings(
         long heartbeatIntervalMs,
         long rpcTimeoutMs,
         long leaseMs,
+        long leaseGraceMs,
         long releaseTimeoutMs,
         long loadIntervalMs,
         long refusalGraceMs,

@@ -10,7 +10,7 @@ import java.util.Map;
 /** Collects {@link AgentSettings} by name. Not thread-safe. */
 public final class AgentSettingsBuilder {
     private static final long REFUSAL_GRACE_MS = 10_000;
-    private static final int CALLBACK_THREADS_MAX = 32;
+    private static final int CALLBACK_THREADS_MAX = 16;
 
     private final String clusterId;
     private final int nodeId;
@@ -101,6 +101,7 @@ public final class AgentSettingsBuilder {
                 settings.get(BrokerKeys.HEARTBEAT_INTERVAL_MS),
                 settings.get(BrokerKeys.RPC_TIMEOUT_MS),
                 settings.get(BrokerKeys.LEASE_MS),
+                settings.get(BrokerKeys.LEASE_GRACE_MS),
                 settings.get(BrokerKeys.RELEASE_TIMEOUT_MS),
                 settings.get(BrokerKeys.LOAD_INTERVAL_MS),
                 REFUSAL_GRACE_MS,

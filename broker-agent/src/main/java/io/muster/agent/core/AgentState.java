@@ -10,8 +10,10 @@ public enum AgentState {
     FENCED,
     /** Unfenced, with a valid lease: it owns what the image assigns to it. */
     ACTIVE,
-    /** Was active, but its lease has expired: it owns nothing until a renewal arrives or the controller fences it. */
+    /** Was active, but its lease has expired: it serves nothing until a renewal arrives or the controller fences it. */
     LAPSED,
+    /** As {@link #LAPSED}, but it still serves the partitions of resources that need no quorum. */
+    NO_QUORUM,
     /** Has asked the controller to move its work to others, and waits until nothing is left. */
     STOPPING,
     /** Has closed every guard, and waits for the last callbacks to return. */

@@ -55,6 +55,19 @@ record AssignmentReader(int me) {
                 changes.add(new Assignment(nameOf(before), null, 0, false, deleted));
             }
         }
+        for (Resource altered : applied.delta().altered()) {
+            boolean hasOtherFailurePolicy = applied.before()
+                    .resource(altered.id())
+                    .filter(old ->
+                            !old.policy().failures().equals(altered.policy().failures()))
+                    .isPresent();
+            if (hasOtherFailurePolicy) {
+                image.work(me)
+                        .replicaSlots()
+                        .filter(slot -> altered.partitionAt(slot) >= 0)
+                        .forEach(slot -> changes.add(read(image.partitionAt(slot), image)));
+            }
+        }
         for (int slot : applied.delta().suspects()) {
             PartitionState state = image.partitionAt(slot);
             if (concernsMe(state)) {

@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param partition for which partition
  * @param ownership set for LEAD and RELEASE
  * @param timeLeft for RELEASE: how long the cluster waits for it; zero when the lease has expired
+ * @param preparation set for PREPARE
  */
 public record Callback(
         long id,
         CallbackKind kind,
         Partition partition,
         @Nullable Ownership ownership,
-        Duration timeLeft) {}
+        Duration timeLeft,
+        @Nullable PreparationHandle preparation) {}

@@ -18,7 +18,8 @@ import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Finds the controller, registers this broker with it, and finds the next one when the session ends or is refused. Not thread-safe.
+ * Finds the controller, registers this broker with it, and finds the next one when the session ends or is refused.
+ * Thread-safe, for {@link AgentCore#keepAlive}.
  */
 final class ControllerLink {
     private static final SafeLogger LOG = SafeLogger.of(ControllerLink.class);
@@ -35,6 +36,13 @@ final class ControllerLink {
     private final Session session;
 
     private long brokerEpoch = -1;
+    /** Of the controller of the last session, or of a later one that has announced itself. */
+    private long controllerEpoch;
+    /** The voter of the current attempt has announced since that it is the controller. */
+    private boolean announcedMeanwhile;
+    /** The last heartbeat, without its reports. */
+    private Heartbeat lastHeartbeat = Heartbeat.getDefaultInstance();
+
     /** Since when the controller refuses this broker for a reason that may pass. */
     private long refusedSinceNs = Nanos.NEVER;
 
@@ -54,30 +62,45 @@ final class ControllerLink {
     // ---- the stream
 
     /** From now on a controller is looked for. */
-    void start(long nowNs) {
+    synchronized void start(long nowNs) {
         finder.holdOff(nowNs, 0);
     }
 
     /** False for a stream that was given up: whatever it still says is ignored. */
-    boolean isCurrent(long stream) {
+    synchronized boolean isCurrent(long stream) {
         return session.isCurrent(stream);
     }
 
     /** The stream is open: asks to be registered. */
-    void connected(long nowNs) {
+    synchronized void connected(long nowNs) {
         if (session.phase() == SessionPhase.CONNECTING) {
             session.connected(nowNs);
         }
     }
 
     /** The stream could not be opened, or has ended. */
-    void disconnected(String reason, long nowNs) {
+    synchronized void disconnected(String reason, long nowNs) {
         lost(reason, false, "", nowNs);
     }
 
+    /** A voter says that it is the controller. If that is news, it is tried at once, whatever this broker is waiting for. */
+    synchronized void announced(String endpoint, long epoch, long nowNs) {
+        if (epoch <= controllerEpoch) {
+            return;
+        }
+        controllerEpoch = epoch;
+        announcedMeanwhile = false;
+        finder.succeeded();
+        if (isOpen() || !endpoint.equals(session.endpoint())) {
+            lost("the controller of epoch " + epoch + " is at " + endpoint, true, endpoint, nowNs);
+        } else {
+            announcedMeanwhile = true;
+        }
+    }
+
     /** Gives up a session that does not answer, and opens the next one when it is time. */
-    void tick(long nowNs) {
-        if (nowNs >= session.deadlineNs()) {
+    synchronized void tick(long nowNs) {
+        if (session.isOverdue(nowNs)) {
             lost(session.overdue(), true, "", nowNs);
         }
         if (session.phase() == SessionPhase.CLOSED && nowNs >= finder.notBeforeNs()) {
@@ -86,7 +109,7 @@ final class ControllerLink {
     }
 
     /** When {@link #tick} or a heartbeat is due; {@link Nanos#NEVER} for never. */
-    long nextNs(boolean urgent) {
+    synchronized long nextNs(boolean urgent) {
         long next = Math.min(session.deadlineNs(), session.nextHeartbeatNs(urgent));
         return session.phase() == SessionPhase.CLOSED ? Math.min(next, finder.notBeforeNs()) : next;
     }
@@ -98,20 +121,22 @@ final class ControllerLink {
             LOG.debug("Broker {}: no session with {}: {}", me, session.endpoint(), reason);
         }
         lastProblem = reason;
+        // An attempt that began before the announcement may have come too early.
+        finder.hint(announcedMeanwhile ? session.endpoint() : nextController);
+        announcedMeanwhile = false;
         session.close(tellController);
-        finder.hint(nextController);
         finder.failed(nowNs, brokerEpoch >= 0 ? MAX_PAUSE_REGISTERED_NS : MAX_PAUSE_JOINING_NS);
     }
 
     // ---- the registration
 
     /** True while the controller's answer to the registration is missing. */
-    boolean isRegistering() {
+    synchronized boolean isRegistering() {
         return session.phase() == SessionPhase.REGISTERING;
     }
 
     /** The controller has registered this broker. */
-    void registered(Registered answer, long nowNs) {
+    synchronized void registered(Registered answer, long nowNs) {
         if (brokerEpoch >= 0 && answer.getBrokerEpoch() != brokerEpoch) {
             LOG.warn(
                     "Broker {}: registered again, broker epoch {} -> {}; everything owned under the old epoch ends",
@@ -120,6 +145,8 @@ final class ControllerLink {
                     answer.getBrokerEpoch());
         }
         brokerEpoch = answer.getBrokerEpoch();
+        controllerEpoch = answer.getControllerEpoch();
+        announcedMeanwhile = false;
         LOG.info(
                 "Broker {} epoch {}: session with the controller at {}, controller epoch {}",
                 me,
@@ -150,7 +177,7 @@ final class ControllerLink {
      *
      * @return the error to end with, if trying again cannot help
      */
-    Optional<MusterException> refused(SessionRefused refusal, long nowNs) {
+    synchronized Optional<MusterException> refused(SessionRefused refusal, long nowNs) {
         String message = refusal.getMessage().isEmpty()
                 ? session.endpoint() + " refused the session: " + refusal.getCode()
                 : OneLine.of(refusal.getMessage());
@@ -214,7 +241,7 @@ final class ControllerLink {
      *
      * @param onNewer called before a newer one counts; if it throws, the session ends and the next one tries again
      */
-    boolean obeys(long committedOffset, LongConsumer onNewer, long nowNs) {
+    synchronized boolean obeys(long committedOffset, LongConsumer onNewer, long nowNs) {
         long theirs = Generation.of(committedOffset);
         long known = session.generation();
         if (theirs < known) {
@@ -239,20 +266,40 @@ final class ControllerLink {
     // ---- heartbeats
 
     /** Where clients reach the application, as it says. */
-    Map<String, String> endpoints() {
+    synchronized Map<String, String> endpoints() {
         return session.endpoints();
     }
 
-    void announce(Map<String, String> endpoints) {
+    synchronized void announce(Map<String, String> endpoints) {
         session.announce(endpoints);
     }
 
-    boolean isHeartbeatDue(boolean urgent, long nowNs) {
+    synchronized boolean isHeartbeatDue(boolean urgent, long nowNs) {
         return nowNs >= session.nextHeartbeatNs(urgent);
     }
 
-    void send(Heartbeat.Builder heartbeat, long nowNs) {
+    synchronized void send(Heartbeat.Builder heartbeat, long nowNs) {
+        lastHeartbeat = Heartbeat.newBuilder()
+                .setBrokerEpoch(heartbeat.getBrokerEpoch())
+                .setAppliedOffset(heartbeat.getAppliedOffset())
+                .setWantsUnfenced(heartbeat.getWantsUnfenced())
+                .setWantsToStop(heartbeat.getWantsToStop())
+                .setUnhealthyReason(heartbeat.getUnhealthyReason())
+                .build();
         session.send(heartbeat, nowNs);
+    }
+
+    synchronized void repeatHeartbeatIfDue(long nowNs) {
+        if (isHeartbeatDue(false, nowNs) && lastHeartbeat.getBrokerEpoch() == brokerEpoch) {
+            session.send(lastHeartbeat.toBuilder(), nowNs);
+        }
+    }
+
+    /** When the heartbeat was sent that {@code renewal} confirms; {@link Nanos#NEVER} if it does not count, or was seen before. */
+    synchronized long sentAtNs(long stream, LeaseRenewal renewal) {
+        boolean counts =
+                session.isCurrent(stream) && Generation.of(renewal.getCommittedOffset()) == session.generation();
+        return counts ? session.sentAtNs(renewal.getSequence()) : Nanos.NEVER;
     }
 
     /**
@@ -260,7 +307,7 @@ final class ControllerLink {
      *
      * @return when that heartbeat was sent, or {@link Nanos#NEVER} if the confirmation is to be ignored
      */
-    long confirmed(LeaseRenewal renewal, long nowNs) {
+    synchronized long confirmed(LeaseRenewal renewal, long nowNs) {
         long sentAtNs = session.confirmed(renewal.getSequence(), nowNs);
         if (sentAtNs != Nanos.NEVER) {
             finder.succeeded();
@@ -282,7 +329,7 @@ final class ControllerLink {
     }
 
     /** Tells the controller that this process owns nothing and never will again, and closes the session. */
-    void leave() {
+    synchronized void leave() {
         session.farewell(brokerEpoch);
         session.close(true);
     }
@@ -290,36 +337,36 @@ final class ControllerLink {
     // ---- questions
 
     /** True while the broker is registered with a controller and sends heartbeats. */
-    boolean isOpen() {
+    synchronized boolean isOpen() {
         return session.phase() == SessionPhase.OPEN;
     }
 
     /** The newest broker epoch, or -1 before the first registration. */
-    long brokerEpoch() {
+    synchronized long brokerEpoch() {
         return brokerEpoch;
     }
 
     /** "host:port" of the controller of the open session; empty if there is none. */
-    String controller() {
+    synchronized String controller() {
         return isOpen() ? session.endpoint() : "";
     }
 
     /** Why the last session ended or the last attempt failed; empty if none has. */
-    String lastProblem() {
+    synchronized String lastProblem() {
         return lastProblem;
     }
 
     /** Why the controller cannot reach this broker at its advertised address; empty if it can. */
-    String addressProblem() {
+    synchronized String addressProblem() {
         return addressProblem;
     }
 
     /** How long the controller has taken lately to confirm a heartbeat. */
-    long confirmationNs() {
+    synchronized long confirmationNs() {
         return session.confirmationNs();
     }
 
-    long heartbeatIntervalNs() {
+    synchronized long heartbeatIntervalNs() {
         return session.intervalNs();
     }
 }

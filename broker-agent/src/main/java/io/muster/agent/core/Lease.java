@@ -69,6 +69,13 @@ final class Lease {
         return false;
     }
 
+    /** A lease that ends when this one would without further renewals. */
+    Lease withoutRenewals() {
+        Lease last = new Lease(clock, 0, usableFromOffset);
+        last.word.set(word.get());
+        return last;
+    }
+
     /** Ends it now. */
     void end() {
         word.getAndUpdate(w -> w | OVER);
@@ -81,6 +88,11 @@ final class Lease {
     /** As {@link #untilNanos}, on the clock that applications read. */
     long untilNanoTime() {
         return clock.toNanoTime(untilNanos());
+    }
+
+    /** The time {@code ns} from now, on the clock that applications read. */
+    long nanoTimeIn(long ns) {
+        return clock.toNanoTime(clock.getAsLong() + ns);
     }
 
     long usableFromOffset() {

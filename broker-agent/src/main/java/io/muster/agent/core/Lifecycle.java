@@ -27,9 +27,16 @@ final class Lifecycle {
      * Enters the state that follows from what is true now. A final state is kept.
      *
      * @param self this broker in the image; null if the image does not show its newest registration yet
+     * @param outliving open ownerships that need no lease
      * @param hasLeft nothing is left to wait for if the broker is leaving
      */
-    void update(ControllerLink controller, @Nullable Broker self, Lease lease, Leaving leaving, boolean hasLeft) {
+    void update(
+            ControllerLink controller,
+            @Nullable Broker self,
+            Tenure tenure,
+            int outliving,
+            Leaving leaving,
+            boolean hasLeft) {
         if (state.isFinal()) {
             return;
         }
@@ -45,9 +52,11 @@ final class Lifecycle {
             enter(AgentState.FENCED, "the feed has not reached the registration at offset " + epoch, epoch);
         } else if (self.isFenced()) {
             enter(AgentState.FENCED, self.reason(), epoch);
-        } else if (lease.holds()) {
+        } else if (tenure.holds()) {
             enter(AgentState.ACTIVE, self.reason(), epoch);
-        } else if (state == AgentState.ACTIVE) {
+        } else if (outliving > 0) {
+            enter(AgentState.NO_QUORUM, "no lease renewal arrived in time; it serves what needs no quorum", epoch);
+        } else if (state == AgentState.ACTIVE || state == AgentState.NO_QUORUM) {
             enter(AgentState.LAPSED, "no lease renewal arrived in time", epoch);
         } else if (state != AgentState.LAPSED) {
             enter(AgentState.FENCED, "waiting for its first lease", epoch);

@@ -3,6 +3,9 @@ package io.muster.agent.core;
 import io.muster.agent.Partition;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.Resource;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,9 @@ final class LocalReplica {
     /** The image may be wrong about where the data is: see {@link Assignment#unconfirmed}. */
     private boolean unconfirmed;
 
+    /** With its policy; null until the first assignment. */
+    private @Nullable Resource resource;
+
     private long leaderEpoch;
     private long leadEpoch = NONE;
     private long releasingEpoch = NONE;
@@ -34,7 +40,7 @@ final class LocalReplica {
     // what the application has reached
 
     private ReplicaPhase phase = ReplicaPhase.NOT_READY;
-    /** A {@code prepare} has succeeded since the last {@code drop}, so there is something to drop. */
+    /** A {@code prepare} has succeeded or was cancelled midway since the last {@code drop}, so there is something to drop. */
     private boolean built;
     /** It must be prepared again although it is built: this durable replica may lack writes. */
     private boolean stale;
@@ -46,6 +52,12 @@ final class LocalReplica {
 
     /** It was open when it was looked at last; the application may have given it up since. */
     private boolean open;
+
+    /** The ownership has outlasted the release timeout, and no lease covers it any more. */
+    private boolean abandoned;
+
+    /** The running call of {@code prepare}; null in other phases. */
+    private @Nullable Callback preparing;
 
     private long closedAtNs;
 
@@ -64,6 +76,7 @@ final class LocalReplica {
             return;
         }
         boolean ready = state.isReady(me);
+        resource = state.resource();
         durable = state.resource().stateKind() == StateKind.STATE_DURABLE;
         leaderEpoch = state.leaderEpoch();
         assigned = state.hasReplica(me);
@@ -138,8 +151,12 @@ final class LocalReplica {
                 && leadEpoch == owned.epoch()
                 && standing.mayLead()
                 && !standing.leaving()
-                && owned.lease().holds()) {
-            return false;
+                && !owned.hasExpired()) {
+            owned.moveTo(standing.tenure());
+            owned.outliveLease(servesWithoutQuorum());
+            if (!owned.hasExpired()) {
+                return false;
+            }
         }
         owned.close();
         open = false;
@@ -154,7 +171,27 @@ final class LocalReplica {
             return Optional.empty();
         }
         ownership = null;
+        abandoned = false;
         return Optional.of(owned);
+    }
+
+    private boolean servesWithoutQuorum() {
+        return resource != null && resource.servesWithoutQuorum();
+    }
+
+    /** How long a hand-over waits for this replica, given the cluster's release timeout. */
+    Duration releaseTimeout(Duration ofCluster) {
+        return resource == null ? ofCluster : Duration.ofMillis(resource.releaseTimeoutMs(ofCluster.toMillis()));
+    }
+
+    /** The image waits for a release, and something may still run here under a lease. */
+    boolean owesRelease() {
+        return releasingEpoch != NONE && !hasReleased();
+    }
+
+    /** The hand-over no longer waits for what still runs under the ownership. */
+    void abandon() {
+        abandoned = true;
     }
 
     // ---- the application
@@ -188,7 +225,7 @@ final class LocalReplica {
             return onlyIf(mayPrepare(standing), CallbackKind.PREPARE);
         }
         boolean mayLead =
-                leadEpoch != NONE && standing.mayLead() && standing.lease().holds() && attempts.isDue(nowNs);
+                leadEpoch != NONE && standing.mayLead() && standing.tenure().holds() && attempts.isDue(nowNs);
         return onlyIf(mayLead, CallbackKind.LEAD);
     }
 
@@ -209,12 +246,31 @@ final class LocalReplica {
     void own(OwnershipHandle granted) {
         ownership = granted;
         open = true;
+        granted.outliveLease(servesWithoutQuorum());
+    }
+
+    /** Cancels the running {@code prepare} if its result is no longer wanted, and returns that call once. */
+    Optional<Callback> cancelUnwanted(Standing standing) {
+        return assigned && !standing.leaving()
+                ? Optional.empty()
+                : Optional.ofNullable(preparing)
+                        .filter(call -> preparation(call).cancel());
+    }
+
+    /** The running call is a {@code prepare} that was cancelled. */
+    boolean isCancelled() {
+        return preparing != null && preparation(preparing).isCancelled();
+    }
+
+    private static PreparationHandle preparation(Callback call) {
+        return Objects.requireNonNull(call.preparation());
     }
 
     /** A call into the application begins. */
-    void begin(CallbackKind kind) {
-        switch (kind) {
+    void begin(Callback call) {
+        switch (call.kind()) {
             case PREPARE -> {
+                preparing = call;
                 stale = false;
                 preparedAtEpoch = leaderEpoch;
                 phase = ReplicaPhase.PREPARING;
@@ -234,8 +290,12 @@ final class LocalReplica {
     CallbackKind returned(boolean done) {
         return switch (phase) {
             case PREPARING -> {
-                phase = done ? ReplicaPhase.STANDBY : ReplicaPhase.NOT_READY;
-                built |= done;
+                PreparationHandle preparation = preparation(Objects.requireNonNull(preparing));
+                preparation.end();
+                preparing = null;
+                boolean cancelled = preparation.isCancelled();
+                phase = done && !cancelled ? ReplicaPhase.STANDBY : ReplicaPhase.NOT_READY;
+                built |= done || (cancelled && preparation.hasStarted());
                 yield CallbackKind.PREPARE;
             }
             case STARTING -> {
@@ -326,9 +386,14 @@ final class LocalReplica {
                 };
     }
 
-    /** The image waits for a release, and nothing runs here any more. */
+    /** The image waits for a release, and nothing runs here under a lease any more. */
     boolean hasReleased() {
-        return releasingEpoch != NONE && ownership == null;
+        return releasingEpoch != NONE && (ownership == null || abandoned);
+    }
+
+    /** The image lets it lead, and {@code lead} has not been called for that. */
+    boolean waitsToLead() {
+        return leadEpoch != NONE && phase == ReplicaPhase.STANDBY;
     }
 
     /** {@code lead} has failed several times in a row, or the application has given the partition up. */

@@ -10,6 +10,7 @@ import io.muster.metadata.image.PartitionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #tick}: meanwhile the broker can send heartbeats.
  *
  * <p>A lease may lapse while the image still names this broker the leader, after a pause longer than the lease and shorter than the
- * session. Then the ownership ends and {@code release} runs. When that has returned and a new lease has begun, a <em>new</em>
+ * session. When the grace period is over too, the ownership ends and {@code release} runs. When that has returned and a new lease has begun, a <em>new</em>
  * ownership begins at the <em>same</em> leader epoch. That is safe: this broker never acknowledged a release of that epoch, so
  * nobody else was granted the partition, and a new lease is used only with an image that is at least as new as the lease.
  */
@@ -57,6 +58,13 @@ final class LocalReplicas {
     /** Replicas whose next step is to be taken by {@link #tick}. */
     private final DueSteps due = new DueSteps();
 
+    /** Replicas that would lead if there were a lease. */
+    private final Set<LocalReplica> awaitingLease = new LinkedHashSet<>();
+
+    /** Replicas whose open ownership stays valid without a lease. */
+    private final Set<LocalReplica> outliving = new HashSet<>();
+
+    private final ReleaseTimeouts releaseTimeouts = new ReleaseTimeouts();
     private final Retries retries = new Retries();
     private final Reports reports = new Reports();
     private final LeadAdmission leadAdmission = new LeadAdmission();
@@ -185,10 +193,11 @@ final class LocalReplicas {
         if (replica == null) {
             return;
         }
+        boolean cancelled = replica.isCancelled();
         CallbackKind kind = replica.returned(failure == null);
         boolean othersWaited = false;
         switch (kind) {
-            case PREPARE -> repeatIfFailed(replica, kind, failure, nowNs);
+            case PREPARE -> repeatIfFailed(replica, kind, cancelled ? null : failure, nowNs);
             case LEAD -> {
                 repeatIfFailed(replica, kind, failure, nowNs);
                 if (failure != null) {
@@ -281,6 +290,7 @@ final class LocalReplicas {
     /** Takes a slice of the steps that wait, and repeats the calls that are due. */
     void tick(long nowNs) {
         takeSteps(nowNs);
+        abandonOverdue(nowNs);
         if (nowNs >= leadAdmission.nextNs()) {
             leadAdmission.takeWaiting().forEach(replica -> converge(replica, nowNs));
         }
@@ -288,8 +298,29 @@ final class LocalReplicas {
                 .forEach(replica -> converge(replica, nowNs));
     }
 
+    private void abandonOverdue(long nowNs) {
+        List<LocalReplica> overdue = releaseTimeouts.takeExpired(nowNs);
+        if (!overdue.isEmpty()) {
+            LOG.warn(
+                    "Broker {}: release or a guarded action of {}{} has outlasted the release timeout; the next owner"
+                            + " no longer waits for it. 'muster resources alter --release-timeout' allows more time.",
+                    me,
+                    overdue.get(0).partition(),
+                    overdue.size() > 1 ? " and " + (overdue.size() - 1) + " more" : "");
+            overdue.forEach(LocalReplica::abandon);
+            convergeAll(overdue, nowNs);
+        }
+    }
+
+    /** There is a lease again: starts what was granted meanwhile. */
+    void leaseResumed(long nowNs) {
+        List<LocalReplica> waited = List.copyOf(awaitingLease);
+        awaitingLease.clear();
+        convergeAll(waited, nowNs);
+    }
+
     /**
-     * The lease is over: closes and releases every ownership under it.
+     * The tenure is over: closes and releases every ownership that needs a lease.
      *
      * @return how many were open
      */
@@ -301,7 +332,8 @@ final class LocalReplicas {
 
     /** When {@link #tick} has something to do; {@link Nanos#NEVER} for never. */
     long nextRetryNs() {
-        return Math.min(due.sinceNs(), Math.min(retries.nextNs(), leadAdmission.nextNs()));
+        return Math.min(
+                Math.min(due.sinceNs(), releaseTimeouts.nextNs()), Math.min(retries.nextNs(), leadAdmission.nextNs()));
     }
 
     // ---- the next step
@@ -324,8 +356,15 @@ final class LocalReplicas {
         closeIfLost(replica, nowNs);
         replica.takeEnded().ifPresent(ownership -> {
             owning.remove(replica);
+            releaseTimeouts.stop(replica);
             listener.released(ownership, outcomeOf(ownership), nowNs - replica.closedAtNs());
         });
+        OwnershipHandle owned = replica.ownership();
+        if (owned != null && replica.owesRelease()) {
+            releaseTimeouts.start(
+                    replica, owned, nowNs + replica.releaseTimeout(releaseTime).toNanos());
+        }
+        replica.cancelUnwanted(standing).ifPresent(outputs::cancel);
         if (replica.forgetInsteadOfDrop()) {
             LOG.warn(
                     "Broker {}: {} is not assigned to this broker since the quorum was restored or recovered. Its"
@@ -336,6 +375,11 @@ final class LocalReplicas {
         replica.nextCall(standing, nowNs)
                 .filter(kind -> admits(replica, kind, nowNs))
                 .ifPresent(kind -> call(replica, kind, nowNs));
+        if (replica.waitsToLead() && !standing.tenure().holds()) {
+            awaitingLease.add(replica);
+        } else {
+            awaitingLease.remove(replica);
+        }
         reports.update(replica, standing);
         retries.update(replica);
         prepareAdmission.update(replica);
@@ -355,6 +399,16 @@ final class LocalReplicas {
     private void closeIfLost(LocalReplica replica, long nowNs) {
         if (replica.closeIfLost(standing, nowNs)) {
             open--;
+        }
+        noteOutliving(replica);
+    }
+
+    private void noteOutliving(LocalReplica replica) {
+        OwnershipHandle ownership = replica.ownership();
+        if (ownership != null && ownership.outlivesLease() && !ownership.isClosed()) {
+            outliving.add(replica);
+        } else if (!outliving.isEmpty()) {
+            outliving.remove(replica);
         }
     }
 
@@ -387,18 +441,25 @@ final class LocalReplicas {
         if (kind == CallbackKind.RELEASE) {
             reportIfGivenUp(replica, nowNs);
         }
-        replica.begin(kind);
-        long id = nextCallbackId++;
-        byCallback.put(id, replica);
-        outputs.run(new Callback(id, kind, replica.partition(), ownership, clusterWaits ? releaseTime : Duration.ZERO));
+        Callback call = new Callback(
+                nextCallbackId++,
+                kind,
+                replica.partition(),
+                ownership,
+                clusterWaits ? replica.releaseTimeout(releaseTime) : Duration.ZERO,
+                kind == CallbackKind.PREPARE ? new PreparationHandle(replica.partition(), reports::addProgress) : null);
+        replica.begin(call);
+        byCallback.put(call.id(), replica);
+        outputs.run(call);
     }
 
     private void own(LocalReplica replica) {
         OwnershipHandle ownership =
-                new OwnershipHandle(replica.partition(), replica.leadEpoch(), standing.lease(), host);
+                new OwnershipHandle(replica.partition(), replica.leadEpoch(), standing.tenure(), host);
         replica.own(ownership);
         owning.add(replica);
         open++;
+        noteOutliving(replica);
         listener.granted(ownership);
     }
 
@@ -449,6 +510,11 @@ final class LocalReplicas {
 
     int openCount() {
         return open;
+    }
+
+    /** Open ownerships that stay valid without a lease. */
+    int outlivingCount() {
+        return outliving.size();
     }
 
     ReplicaCounts counts() {

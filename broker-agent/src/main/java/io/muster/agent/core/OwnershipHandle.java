@@ -7,29 +7,41 @@ import io.muster.agent.ResourceDetails;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Resource;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ownership under one lease. Thread-safe and lock-free: one word holds "closed" and the number of guarded actions in
+ * An ownership within one {@link Tenure}. Thread-safe; guards take no lock. One word holds "closed" and the number of guarded actions in
  * flight.
  *
  * <p>Why nothing slips through: an action first counts itself in and only then looks at the closed bit (in the same atomic
  * step) and at the lease. So whoever closes either sees the action in the count and waits for it, or the action sees the
  * closed bit and does not start. Once closed and at zero it stays so: later entrants count in and out without starting.
+ *
+ * <p>Closing it also binds it to the lease of that moment. A later lease of the tenure does not cover its actions, because the partition
+ * may have gone to another broker between the two.
  */
 public final class OwnershipHandle implements Ownership {
     private static final long CLOSED = 1;
     private static final long ONE_ACTION = 2;
 
+    /** How far ahead {@link #validUntilNanos} is while no lease limits the ownership. */
+    private static final long UNLIMITED_NS = Duration.ofDays(1).toNanos();
+
     private final Partition partition;
     private final long epoch;
-    private final Lease lease;
+    private volatile Tenure tenure;
     private final Host host;
     private final AtomicLong word = new AtomicLong();
+    /** Set before the closed bit. */
+    private volatile @Nullable Lease lastLease;
+
+    private volatile boolean outlivesLease;
     private volatile @Nullable String givenUpFor;
     private volatile double load = Double.NaN;
 
@@ -48,10 +60,10 @@ public final class OwnershipHandle implements Ownership {
         void reportsLoad(OwnershipHandle ownership);
     }
 
-    OwnershipHandle(Partition partition, long epoch, Lease lease, Host host) {
+    OwnershipHandle(Partition partition, long epoch, Tenure tenure, Host host) {
         this.partition = partition;
         this.epoch = epoch;
-        this.lease = lease;
+        this.tenure = tenure;
         this.host = host;
     }
 
@@ -86,12 +98,31 @@ public final class OwnershipHandle implements Ownership {
 
     @Override
     public long validUntilNanos() {
-        return lease.untilNanoTime();
+        return outlivesLease && !isClosed() ? lease().nanoTimeIn(UNLIMITED_NS) : lease().untilNanoTime();
     }
 
     @Override
     public boolean isValid() {
-        return !isClosed() && lease.holds();
+        return (outlivesLease || tenure.holds()) && !isClosed();
+    }
+
+    @Override
+    public boolean isSuspended() {
+        return !outlivesLease && !tenure.holds() && !tenure.isOver() && !isClosed();
+    }
+
+    @Override
+    public boolean awaitValid(Duration timeout) throws InterruptedException {
+        if (isValid()) {
+            return true;
+        }
+        tenure.await(this::isSuspended, TimeUnit.NANOSECONDS.convert(timeout));
+        return isValid();
+    }
+
+    /** True while no other broker can have been granted a leased partition, even if this handle is closed. */
+    private boolean isCovered() {
+        return isValid() || lease().holds();
     }
 
     @Override
@@ -108,8 +139,8 @@ public final class OwnershipHandle implements Ownership {
     public <T> T guardAndConfirm(Callable<T> action) throws Exception {
         return guard(() -> {
             T result = action.call();
-            if (!lease.holds()) {
-                throw new NotOwnerException(this, "the lease expired during the action");
+            if (!isCovered()) {
+                throw new NotOwnerException(this, "the lease or the release timeout expired during the action");
             }
             return result;
         });
@@ -128,7 +159,7 @@ public final class OwnershipHandle implements Ownership {
 
     @Override
     public void giveUp(String reason) {
-        if (isValid()) {
+        if (!isClosed() && !hasExpired()) {
             givenUpFor = ApplicationText.line(reason);
             close();
             host.changed(this);
@@ -166,7 +197,7 @@ public final class OwnershipHandle implements Ownership {
      */
     public void begin() {
         long before = word.getAndAdd(ONE_ACTION);
-        String refusal = (before & CLOSED) != 0 ? "it was released" : lease.holds() ? "" : "the lease has expired";
+        String refusal = (before & CLOSED) != 0 ? "it was released" : isCovered() ? "" : "the lease has expired";
         if (!refusal.isEmpty()) {
             end();
             throw new NotOwnerException(this, refusal);
@@ -182,12 +213,45 @@ public final class OwnershipHandle implements Ownership {
 
     /** True while a guarded action runs under a valid lease. Nobody else may own the partition then, even if this handle is closed. */
     public boolean isActing() {
-        return word.get() >= ONE_ACTION && lease.holds();
+        return word.get() >= ONE_ACTION && lease().holds();
     }
 
     /** Refuses every new action; those that are running go on. Idempotent. */
     void close() {
+        synchronized (this) {
+            if (lastLease == null) {
+                lastLease = tenure.lease();
+            }
+        }
         word.getAndUpdate(w -> w | CLOSED);
+        tenure.signal();
+    }
+
+    /** For a closed ownership: later renewals of the broker's lease no longer cover its actions. */
+    void stopRenewals() {
+        lastLease = lease().withoutRenewals();
+    }
+
+    /** Whether it stays valid without a lease, as its resource says now. */
+    void outliveLease(boolean outlives) {
+        if (outlives != outlivesLease) {
+            outlivesLease = outlives;
+            tenure.signal();
+        }
+    }
+
+    boolean outlivesLease() {
+        return outlivesLease;
+    }
+
+    /** Continues in a later tenure; for an ownership that has outlived its own. */
+    void moveTo(Tenure later) {
+        tenure = later;
+    }
+
+    /** True if the lack of a lease has ended it. */
+    boolean hasExpired() {
+        return !outlivesLease && tenure.isOver();
     }
 
     boolean isClosed() {
@@ -199,8 +263,11 @@ public final class OwnershipHandle implements Ownership {
         return word.get() == CLOSED;
     }
 
+    /** The lease that covers its actions. */
     Lease lease() {
-        return lease;
+        Lease current = tenure.lease(); // first: if this is a later lease than the last, that one is already set
+        Lease last = lastLease;
+        return last == null ? current : last;
     }
 
     @Override

@@ -26,6 +26,12 @@ final class Reports {
     private final ReportList released = new ReportList();
     private final ReportList failing = new ReportList();
     private final ReportList led = new ReportList();
+    private final ProgressReports progress = new ProgressReports();
+
+    /** A call of {@code prepare} has reported progress for the first time. Any thread may call this. */
+    void addProgress(PreparationHandle preparation) {
+        progress.add(preparation);
+    }
 
     /** Compares what the image says about {@code replica} with what is true here. */
     void update(LocalReplica replica, Standing standing) {
@@ -75,6 +81,7 @@ final class Reports {
         for (LocalReplica replica : led.take(MAX_LEADS_PER_HEARTBEAT, nowNs)) {
             heartbeat.addLed(lead(replica));
         }
+        progress.fill(heartbeat, nowNs);
     }
 
     private static LeadReport.Builder lead(LocalReplica replica) {

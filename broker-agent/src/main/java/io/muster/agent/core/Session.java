@@ -21,6 +21,9 @@ final class Session {
     /** Most unanswered heartbeats that are remembered. A renewal for an older one would come too late anyway. */
     private static final int MAX_UNANSWERED = 1024;
 
+    /** A check that is this late shows that the process was paused. */
+    private static final long PAUSED_NS = 200_000_000L;
+
     private record Sent(long sequence, long atNs) {}
 
     private final AgentSettings settings;
@@ -34,6 +37,7 @@ final class Session {
     private long stream;
     private String endpoint = "";
     private long deadlineNs = Nanos.NEVER;
+    private long extendedToNs = Nanos.NEVER;
     private long intervalNs;
     private long sequence;
     private long lastHeartbeatNs;
@@ -106,6 +110,7 @@ final class Session {
                         .setRegister(Register.newBuilder()
                                 .setClusterId(settings.clusterId())
                                 .setGeneration(generation)
+                                .setEnforcesReleaseTimeout(true)
                                 .setBroker(record())
                                 .addAllDiedLeading(diedLeading()))
                         .build());
@@ -217,9 +222,34 @@ final class Session {
         return sentAtNs;
     }
 
+    /** When an unanswered heartbeat was sent; {@link Nanos#NEVER} if there is none with that number. */
+    long sentAtNs(long unansweredSequence) {
+        return unanswered.stream()
+                .filter(sent -> sent.sequence() == unansweredSequence)
+                .mapToLong(Sent::atNs)
+                .findFirst()
+                .orElse(Nanos.NEVER);
+    }
+
     /** How long heartbeats may stay unanswered before the stream is given up. */
     private long silence() {
         return patience.answerNs() + intervalNs;
+    }
+
+    /**
+     * True if the deadline has passed. If it passed long ago, this process was not running, and the answer may be waiting in the socket:
+     * then it gets a little more time, once.
+     */
+    boolean isOverdue(long nowNs) {
+        if (nowNs < deadlineNs) {
+            return false;
+        }
+        if (nowNs - deadlineNs > PAUSED_NS && extendedToNs != deadlineNs) {
+            deadlineNs = nowNs + PAUSED_NS;
+            extendedToNs = deadlineNs;
+            return false;
+        }
+        return true;
     }
 
     long deadlineNs() {

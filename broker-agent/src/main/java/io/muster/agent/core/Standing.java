@@ -3,12 +3,17 @@ package io.muster.agent.core;
 /**
  * What is true for all replicas of this broker at once.
  *
- * @param lease the newest lease; ask it whether it is still valid
+ * @param tenure what new ownerships belong to; ask it whether its lease is valid
  * @param registered the image shows this broker at its own epoch
  * @param unfenced the image shows it as unfenced: it may be given work
  * @param awaitsUnfencing it is not unfenced, although its application is ready and healthy
- * @param mayLead this broker may act on the leaderships in the image: it is not fenced there, and the image is new enough
+ * @param mayLead this broker may act on the leaderships in the image: it is not fenced there
  * @param leaving every guard is to be closed, and nothing new started
  */
 record Standing(
-        Lease lease, boolean registered, boolean unfenced, boolean awaitsUnfencing, boolean mayLead, boolean leaving) {}
+        Tenure tenure,
+        boolean registered,
+        boolean unfenced,
+        boolean awaitsUnfencing,
+        boolean mayLead,
+        boolean leaving) {}

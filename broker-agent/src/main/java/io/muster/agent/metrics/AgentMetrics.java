@@ -36,6 +36,7 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
     private final Timer confirmations;
     private final Counter renewals;
     private final Counter refusals;
+    private final Counter suspensions;
     private final Counter lapses;
     private final Counter lapsedPartitions;
     private final Counter grants;
@@ -56,12 +57,16 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
                 .description("Confirmed heartbeats that extended the lease. A broker without any loses its work.")
                 .register(registry);
         refusals = Counter.builder("muster.agent.lease.refusals")
-                .description("Confirmed heartbeats that did not extend the lease: this broker is fenced, or late in"
-                        + " releasing partitions.")
+                .description("Confirmed heartbeats that did not extend the lease: this broker is fenced, or has not"
+                        + " applied a revoke in time.")
+                .register(registry);
+        suspensions = Counter.builder("muster.agent.lease.suspensions")
+                .description("Times the lease expired and the grace period began. Partitions are not served meanwhile.")
                 .register(registry);
         lapses = Counter.builder("muster.agent.lease.lapses")
-                .description("Times the lease expired while this broker owned partitions. Each is an outage of those"
-                        + " partitions.")
+                .description(
+                        "Times the lease and the grace period expired while this broker owned partitions. Each is an outage of those"
+                                + " partitions.")
                 .register(registry);
         lapsedPartitions = Counter.builder("muster.agent.lease.lapsed.partitions")
                 .description("Partitions that were released because the lease expired.")
@@ -156,6 +161,11 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
                 "callbacks.hung",
                 "Calls into the application that have been running for more than ten seconds.",
                 AgentStatus::callbacksHung);
+        gauge(
+                status,
+                "callbacks.delayed",
+                "Calls into the application that wait for a thread behind one that has waited for more than two seconds.",
+                AgentStatus::callbacksDelayed);
     }
 
     private void gauge(
@@ -178,6 +188,11 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
     public void leaseRenewed(long roundTripNs, long leaseLeftNs) {
         confirmations.record(roundTripNs, TimeUnit.NANOSECONDS);
         (leaseLeftNs > 0 ? renewals : refusals).increment();
+    }
+
+    @Override
+    public void leaseSuspended() {
+        suspensions.increment();
     }
 
     @Override

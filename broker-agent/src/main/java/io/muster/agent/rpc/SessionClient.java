@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session stream over gRPC, one at a time. The core decides whom to call and when. Methods are called from one thread; events
+ * The session stream over gRPC, one at a time. The core decides whom to call and when. Thread-safe; events
  * come from gRPC's threads.
  */
 public final class SessionClient implements AutoCloseable {
@@ -35,7 +35,7 @@ public final class SessionClient implements AutoCloseable {
     }
 
     /** Opens a stream and closes the previous one. */
-    public void connect(long stream, String endpoint) {
+    public synchronized void connect(long stream, String endpoint) {
         close();
         Stream opened = new Stream(stream, endpoint);
         current = opened;
@@ -43,21 +43,21 @@ public final class SessionClient implements AutoCloseable {
     }
 
     /** Closes the stream. The core ignores events that still come from it. */
-    public void disconnect(long stream) {
+    public synchronized void disconnect(long stream) {
         if (current != null && current.number == stream) {
             close();
         }
     }
 
     /** Sends up the stream, if it is still the current one. */
-    public void send(long stream, SessionUp message) {
+    public synchronized void send(long stream, SessionUp message) {
         if (current != null && current.number == stream) {
             current.send(message);
         }
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         if (current != null) {
             current.end();
             current = null;

@@ -3,17 +3,20 @@ package io.muster.agent.shell;
 import io.muster.agent.Workload;
 import io.muster.agent.core.AgentCore;
 import io.muster.agent.core.AgentListener;
+import io.muster.agent.core.AgentListeners;
 import io.muster.agent.core.AgentSettings;
 import io.muster.agent.core.AgentState;
 import io.muster.agent.core.LeaseClock;
 import io.muster.agent.core.ReplicaCounts;
 import io.muster.agent.core.SuspendAwareClock;
+import io.muster.agent.rpc.ControllerWatch;
 import io.muster.agent.rpc.SessionClient;
 import io.muster.agent.work.Application;
 import io.muster.agent.work.CallbackListener;
 import io.muster.agent.work.CallbackRunner;
 import io.muster.agent.work.HealthProbe;
 import io.muster.agent.work.LeadMarks;
+import io.muster.agent.work.LeaseNotifier;
 import io.muster.client.feed.Feed;
 import io.muster.client.feed.FeedClient;
 import io.muster.client.feed.FeedListener;
@@ -22,6 +25,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.WatchControllerRequest;
 import io.muster.rpc.v1.WatchRequest;
 import io.muster.task.Threads;
 import io.muster.task.Waits;
@@ -62,6 +66,8 @@ public final class Agent implements AutoCloseable {
     private final HealthProbe health;
     private final Channels channels;
     private final SessionClient session;
+    private final SessionTimer timer;
+    private final LeaseNotifier leaseEvents;
     private final Feed feed;
     private final Thread thread;
     private final CompletableFuture<Void> active = new CompletableFuture<>();
@@ -103,16 +109,27 @@ public final class Agent implements AutoCloseable {
                 inbox::callbackReturned);
         this.health = new HealthProbe(application, System::nanoTime);
         this.session = new SessionClient(channels, inbox);
+        this.leaseEvents = new LeaseNotifier(application);
         this.feed = feeds.choose(inbox, this::follow);
         this.core = new AgentCore(
                 settings,
                 clock,
                 new SplittableRandom(),
                 new Outputs(session, feed, application, runner, inbox),
-                listener);
+                new AgentListeners(listener, leaseEvents));
+        WatchControllerRequest watching = WatchControllerRequest.newBuilder()
+                .setClusterId(settings.clusterId())
+                .setBrokerId(settings.nodeId())
+                .setIncarnation(settings.incarnation())
+                .build();
+        this.timer = new SessionTimer(
+                core,
+                inbox,
+                clock,
+                new ControllerWatch(channels, watching, settings.bootstrapServers(), inbox::controllerAnnounced));
         this.leaseNs = core.leaseNs();
         this.releaseNs = core.releaseTime().toNanos();
-        this.status = new AgentStatus(AgentState.JOINING, "not started", -1, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, "");
+        this.status = new AgentStatus(AgentState.JOINING, "not started", -1, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, "");
         this.thread = Threads.daemon("muster-agent-" + settings.nodeId(), this::run);
     }
 
@@ -134,6 +151,7 @@ public final class Agent implements AutoCloseable {
     public void start() {
         health.start(settings.heartbeatIntervalMs());
         feed.start();
+        timer.start();
         inbox.add((agent, nowNs) -> agent.start(nowNs));
         thread.start();
     }
@@ -169,10 +187,11 @@ public final class Agent implements AutoCloseable {
     private void turn() throws InterruptedException {
         long sleepNs = Math.min(core.nextTickNs() - clock.getAsLong(), LONGEST_SLEEP_NS);
         Inbox.Input input = inbox.take(Math.max(0, sleepNs));
+        timer.turnBegins();
         long beganNs = System.nanoTime();
         while (input != null) {
             input.to(core, clock.getAsLong());
-            input = System.nanoTime() - beganNs < TURN_NS ? inbox.poll() : null;
+            input = System.nanoTime() - beganNs < TURN_NS || inbox.hasSessionInput() ? inbox.poll() : null;
         }
         long nowNs = clock.getAsLong();
         core.health(health.unhealthyReason(), nowNs);
@@ -181,6 +200,7 @@ public final class Agent implements AutoCloseable {
             marks.told();
         }
         publish();
+        timer.turnEnds();
     }
 
     private void publish() {
@@ -201,6 +221,8 @@ public final class Agent implements AutoCloseable {
                 core.committedOffset(),
                 runner.running(),
                 runner.hung(),
+                runner.delayed(),
+                core.partitionsNeedingNoQuorum(),
                 replicas.failing(),
                 replicas.waiting(),
                 core.addressProblem());
@@ -218,6 +240,8 @@ public final class Agent implements AutoCloseable {
     private void end() {
         try {
             core.abandon();
+            timer.close();
+            leaseEvents.close();
             session.close();
             feed.close();
             inbox.close();

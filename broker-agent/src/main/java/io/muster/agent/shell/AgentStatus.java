@@ -16,6 +16,8 @@ import io.muster.agent.core.AgentState;
  * @param committedOffset the controller's committed offset, as far as it is known here
  * @param callbacksRunning calls into the application that are running
  * @param callbacksHung calls that have been running for more than ten seconds
+ * @param callbacksDelayed calls that wait for a thread behind one that has waited for more than two seconds
+ * @param partitionsNeedingNoQuorum those of the owned partitions that are served without a lease too
  * @param partitionsFailing partitions whose last callback threw and will be tried again
  * @param partitionsWaiting partitions whose application threw {@link io.muster.agent.RetryLater}
  * @param addressProblem why the controller cannot reach this broker at its advertised address, empty when it can
@@ -32,6 +34,8 @@ public record AgentStatus(
         long committedOffset,
         int callbacksRunning,
         int callbacksHung,
+        int callbacksDelayed,
+        int partitionsNeedingNoQuorum,
         int partitionsFailing,
         int partitionsWaiting,
         String addressProblem) {

@@ -8,6 +8,7 @@ import io.muster.agent.rpc.SessionClient;
 import io.muster.client.feed.FeedListener;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.SessionDown;
 import java.util.List;
 import java.util.Queue;
@@ -17,10 +18,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of inputs for the agent's thread. Thread-safe. Some inputs are urgent and go first: the session, because the lease rests
- * on it, and releases that have ended, because the next owners wait for them. When {@link #MAX_FEED_STEPS} steps of the feed are
- * waiting, the feed's thread blocks. Other inputs are bounded by their causes: one callback for each partition, one renewal for each
- * heartbeat.
+ * The queue of inputs for the agent's thread. Thread-safe. The session goes first, because the lease rests on it; then releases that
+ * have ended, because the next owners wait for them. When {@link #MAX_FEED_STEPS} steps of the feed are waiting, the feed's thread blocks.
+ * Other inputs are bounded by their causes: one callback for each partition, one renewal for each heartbeat.
  */
 final class Inbox implements SessionClient.Events, FeedListener {
     /** Most steps of the feed that wait. */
@@ -31,6 +31,10 @@ final class Inbox implements SessionClient.Events, FeedListener {
         void to(AgentCore core, long nowNs);
     }
 
+    /** A renewal, and the stream that delivered it. */
+    record Renewed(long stream, @Nullable LeaseRenewal renewal) {}
+
+    private final Queue<Input> session = new ConcurrentLinkedQueue<>();
     private final Queue<Input> urgent = new ConcurrentLinkedQueue<>();
     private final Queue<Input> others = new ConcurrentLinkedQueue<>();
     /** One permit for each input that waits. */
@@ -38,6 +42,7 @@ final class Inbox implements SessionClient.Events, FeedListener {
 
     private final Semaphore feedRoom = new Semaphore(MAX_FEED_STEPS);
     private volatile boolean closed;
+    private volatile Renewed newestRenewal = new Renewed(0, null);
 
     void add(Input input) {
         others.add(input);
@@ -47,6 +52,20 @@ final class Inbox implements SessionClient.Events, FeedListener {
     private void addUrgent(Input input) {
         urgent.add(input);
         waiting.release();
+    }
+
+    private void addSession(Input input) {
+        session.add(input);
+        waiting.release();
+    }
+
+    /** True if an event of the session waits. Timeouts of the session must not be checked before it is taken. */
+    boolean hasSessionInput() {
+        return !session.isEmpty();
+    }
+
+    Renewed newestRenewal() {
+        return newestRenewal;
     }
 
     /** The next input; null if none arrives within {@code waitNs}. */
@@ -62,7 +81,8 @@ final class Inbox implements SessionClient.Events, FeedListener {
     }
 
     private @Nullable Input next() {
-        Input first = urgent.poll();
+        Input first = session.poll();
+        first = first == null ? urgent.poll() : first;
         return first == null ? others.poll() : first;
     }
 
@@ -74,17 +94,24 @@ final class Inbox implements SessionClient.Events, FeedListener {
 
     @Override
     public void connected(long stream) {
-        addUrgent((core, nowNs) -> core.connected(stream, nowNs));
+        addSession((core, nowNs) -> core.connected(stream, nowNs));
     }
 
     @Override
     public void disconnected(long stream, String because) {
-        addUrgent((core, nowNs) -> core.disconnected(stream, because, nowNs));
+        addSession((core, nowNs) -> core.disconnected(stream, because, nowNs));
     }
 
     @Override
     public void received(long stream, SessionDown message) {
-        addUrgent((core, nowNs) -> core.received(stream, message, nowNs));
+        if (message.hasRenewal()) {
+            newestRenewal = new Renewed(stream, message.getRenewal());
+        }
+        addSession((core, nowNs) -> core.received(stream, message, nowNs));
+    }
+
+    void controllerAnnounced(String endpoint, long epoch) {
+        addSession((core, nowNs) -> core.controllerAnnounced(endpoint, epoch, nowNs));
     }
 
     @Override

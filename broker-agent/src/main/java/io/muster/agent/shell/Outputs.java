@@ -37,6 +37,11 @@ record Outputs(SessionClient session, Feed feed, Application application, Callba
     }
 
     @Override
+    public void cancel(Callback callback) {
+        runner.cancel(callback);
+    }
+
+    @Override
     public void reopenFeed(String because) {
         feed.reopen(because);
     }

@@ -2,13 +2,19 @@ package io.muster.agent.work;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
+import io.muster.agent.Preparation;
 import io.muster.agent.Workload;
 import io.muster.agent.core.ApplicationText;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.PreparationHandle;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The embedded application. Every call of a {@link Workload} method is made here, through the {@link Boundary}. Thread-safe. */
@@ -20,15 +26,17 @@ public final class Application {
 
     public Application(Workload workload) {
         this.workload = Objects.requireNonNull(workload, "the workload");
-        noteIfUnused("prepare", CallbackKind.PREPARE);
-        noteIfUnused("drop", CallbackKind.DROP);
+        if (isDefault("prepare", Partition.class) && isDefault("prepareAsync", Preparation.class)) {
+            unused.add(CallbackKind.PREPARE);
+        }
+        if (isDefault("drop", Partition.class)) {
+            unused.add(CallbackKind.DROP);
+        }
     }
 
-    private void noteIfUnused(String method, CallbackKind kind) {
+    private boolean isDefault(String method, Class<?> parameter) {
         try {
-            if (workload.getClass().getMethod(method, Partition.class).getDeclaringClass() == Workload.class) {
-                unused.add(kind);
-            }
+            return workload.getClass().getMethod(method, parameter).getDeclaringClass() == Workload.class;
         } catch (NoSuchMethodException e) {
             throw new AssertionError(e);
         }
@@ -39,9 +47,28 @@ public final class Application {
         return unused.contains(kind);
     }
 
-    /** Makes the call on this thread; returns what it threw, null if it returned. Throws nothing. */
-    public @Nullable Throwable call(Callback callback) {
-        return boundary.make(() -> dispatch(workload, callback));
+    /** Makes the call on this thread. Completes with what it threw or its stage failed with; with null if it succeeded. Throws nothing. */
+    public CompletableFuture<@Nullable Throwable> call(Callback callback) {
+        CompletableFuture<@Nullable Throwable> ofStage = new CompletableFuture<>();
+        Throwable thrown = boundary.make(() -> dispatch(workload, callback)
+                .whenComplete((result, failure) ->
+                        ofStage.complete(failure == null ? null : ApplicationFailure.of(unwrapped(failure)))));
+        return thrown == null ? ofStage : CompletableFuture.completedFuture(thrown);
+    }
+
+    /** The failure of a stage, without the wrapper that dependent stages add. */
+    public static Throwable unwrapped(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    void runCancelActions(PreparationHandle preparation) {
+        var unused = boundary.make(preparation::runCancelActions);
+    }
+
+    /** Calls {@code leaseSuspended} or {@code leaseResumed}; returns what it threw, null if it returned. Throws nothing. */
+    @Nullable
+    Throwable tellOfLease(boolean isSuspended) {
+        return boundary.make(isSuspended ? workload::leaseSuspended : workload::leaseResumed);
     }
 
     /** Why the application is unhealthy, as one line; empty when it is healthy. Throws nothing. */
@@ -56,14 +83,21 @@ public final class Application {
         return boundary.isInside();
     }
 
-    /** Calls the method of {@code workload} that the callback stands for. */
-    public static void dispatch(Workload workload, Callback callback) throws Exception {
+    /** Calls the method of {@code workload} that the callback stands for. Only the stage of a {@code prepare} may be incomplete. */
+    public static CompletionStage<?> dispatch(Workload workload, Callback callback) throws Exception {
         switch (callback.kind()) {
-            case PREPARE -> workload.prepare(callback.partition());
+            case PREPARE -> {
+                PreparationHandle preparation = Objects.requireNonNull(callback.preparation());
+                if (!preparation.start()) {
+                    throw new CancellationException();
+                }
+                return Objects.requireNonNull(workload.prepareAsync(preparation), "prepareAsync returned null");
+            }
             case LEAD -> workload.lead(ownership(callback));
             case RELEASE -> workload.release(ownership(callback), callback.timeLeft());
             case DROP -> workload.drop(callback.partition());
         }
+        return CompletableFuture.completedFuture(null);
     }
 
     private static Ownership ownership(Callback callback) {

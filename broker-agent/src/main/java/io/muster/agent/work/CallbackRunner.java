@@ -4,11 +4,17 @@ import io.muster.agent.Ownership;
 import io.muster.agent.RetryLater;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.PreparationHandle;
 import io.muster.logging.FlightRecording;
 import io.muster.logging.LogFields;
 import io.muster.logging.SafeLogger;
 import io.muster.task.Surviving;
 import io.muster.task.Threads;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -16,24 +22,24 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the calls into the application, on daemon threads of its own. Thread-safe.
  *
- * <p>There are two lanes, so that a slow {@code prepare} never delays a {@code release}. One lane has {@code lead} and {@code
- * release}, releases first, because the next owners wait for them. The other has {@code prepare} and {@code drop}. A call that takes
- * longer than a second no longer counts against the lane's number of threads, so a call that hangs delays its own partition only,
- * until the lane's cap is reached. The caller keeps the order within one partition: it requests the next call when the last one
- * has returned.
+ * <p>Each method has a {@link Lane} of its own, so a slow {@code prepare} never delays a {@code lead}, nor that a {@code release}. Within a
+ * lane, resources take turns. The caller keeps the order within one partition: it requests the next call when the last one has returned.
  */
 public final class CallbackRunner implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(CallbackRunner.class);
     /** A call that runs for longer is reported as hung; nanoseconds. */
     private static final long HUNG_AFTER_NS = 10_000_000_000L;
+    /** A lane is saturated if a call has waited for longer; nanoseconds. */
+    private static final long DELAYED_AFTER_NS = 2_000_000_000L;
     /** Pause between two checks for slow calls, which make room for others; milliseconds. */
-    private static final long LOOK_MS = 200;
-    /** How many times its normal number of threads a lane may grow to. */
+    private static final long LOOK_MS = 100;
+    /** How many times its normal number of threads a lane may grow to for one resource. */
     private static final int CAP_FACTOR = 8;
 
     private final Application application;
@@ -44,8 +50,8 @@ public final class CallbackRunner implements AutoCloseable {
     private final ExecutorService threads;
     private final ScheduledThreadPoolExecutor watch;
     private final AtomicBoolean looksLater = new AtomicBoolean();
-    private final Lane urgent;
-    private final Lane patient;
+    private final Map<CallbackKind, Lane> lanes = new EnumMap<>(CallbackKind.class);
+    private volatile int delayed;
 
     /** Told when a call has returned. Called from callback threads. */
     public interface Completion {
@@ -54,7 +60,7 @@ public final class CallbackRunner implements AutoCloseable {
     }
 
     /**
-     * @param maxThreads most threads while calls are quick
+     * @param maxThreads most threads for each method while calls are quick
      * @param marks remembers which calls of {@code lead} are running
      * @param clock monotonic nanoseconds
      */
@@ -70,23 +76,44 @@ public final class CallbackRunner implements AutoCloseable {
         this.listener = listener;
         this.marks = marks;
         this.completion = completion;
-        int each = Math.max(1, maxThreads / 2);
         this.threads = Executors.newCachedThreadPool(Threads.numberedDaemons("muster-work-"));
         this.watch = new ScheduledThreadPoolExecutor(1, Threads.numberedDaemons("muster-work-watch-"));
         watch.prestartCoreThread(); // later there may be no thread left to make
-        this.urgent = new Lane(each, each * CAP_FACTOR, clock, threads, this::call);
-        this.patient = new Lane(each, each * CAP_FACTOR, clock, threads, this::call);
+        for (CallbackKind kind : CallbackKind.values()) {
+            lanes.put(kind, new Lane(maxThreads, maxThreads * CAP_FACTOR, clock, threads, this::call));
+        }
     }
 
     /** Makes the call when a thread is free; returns at once. */
     public void run(Callback callback) {
-        Lane lane =
-                switch (callback.kind()) {
-                    case LEAD, RELEASE -> urgent;
-                    case PREPARE, DROP -> patient;
-                };
-        lane.add(callback);
+        laneOf(callback).add(callback);
         lookLater();
+    }
+
+    /** Ends a cancelled {@code prepare} early: removes it from the queue, or interrupts it and runs its actions. Returns at once. */
+    public void cancel(Callback callback) {
+        PreparationHandle preparation = Objects.requireNonNull(callback.preparation());
+        if (laneOf(callback).cancel(callback)) {
+            completion.returned(callback, new CancellationException());
+        } else if (preparation.hasCancelActions()) {
+            try {
+                threads.execute(() -> application.runCancelActions(preparation));
+            } catch (RejectedExecutionException | OutOfMemoryError e) { // isCancelled still tells the application
+                LOG.warn("No thread could run the cancel actions of {}: {}", callback.partition(), e.toString());
+            }
+        }
+    }
+
+    private Lane laneOf(Callback callback) {
+        return Objects.requireNonNull(lanes.get(callback.kind()));
+    }
+
+    private int sum(ToIntFunction<Lane> count) {
+        int sum = 0;
+        for (Lane lane : lanes.values()) {
+            sum += count.applyAsInt(lane);
+        }
+        return sum;
     }
 
     /** Checks again in a moment, as long as calls wait: those that run may turn out to be slow. */
@@ -112,33 +139,40 @@ public final class CallbackRunner implements AutoCloseable {
 
     /** Starts calls that were waiting behind slow ones. */
     void look() {
-        urgent.pump();
-        patient.pump();
+        lanes.values().forEach(Lane::pump);
+        delayed = sum(lane -> lane.delayed(DELAYED_AFTER_NS));
     }
 
     private void call(Callback callback, long waitedNs) {
         long startNs = clock.getAsLong();
-        Ownership led = callback.kind() == CallbackKind.LEAD ? callback.ownership() : null;
-        Throwable failure = null;
         Ownership ownership = callback.ownership();
+        CompletableFuture<@Nullable Throwable> outcome;
         try (LogFields fields = new LogFields()
                 .with("partition", callback.partition())
                 .with("epoch", ownership == null ? "" : ownership.epoch())) {
-            int mark = led == null ? LeadMarks.NONE : marks.begins(led);
-            failure = application.call(callback);
+            int mark = ownership != null && callback.kind() == CallbackKind.LEAD
+                    ? marks.begins(ownership)
+                    : LeadMarks.NONE;
+            outcome = application.call(callback);
             marks.ended(mark);
+        } catch (Throwable e) { // a failure of Muster itself; unreported, the partition would wait for ever
+            outcome = CompletableFuture.completedFuture(e);
+        }
+        var unused = outcome.thenAccept(failure -> ended(callback, failure, waitedNs, clock.getAsLong() - startNs));
+    }
+
+    private void ended(Callback callback, @Nullable Throwable failure, long waitedNs, long ranNs) {
+        try {
+            PreparationHandle preparation = callback.preparation();
             // RetryLater is an answer, not a failure.
-            boolean failed = failure != null && !(failure instanceof RetryLater);
-            long ranNs = clock.getAsLong() - startNs;
+            boolean failed = failure != null
+                    && !(failure instanceof RetryLater)
+                    && (preparation == null || !preparation.isCancelled());
             listener.returned(callback.kind(), waitedNs, ranNs, failed);
             if (FlightRecording.isUsed()) {
                 CallbackEvent.record(
                         callback.kind().name(), callback.partition().toString(), ranNs, failed);
             }
-        } catch (
-                Throwable e) { // a failure of Muster itself: the return must be reported all the same, or the partition
-            // would wait for ever
-            failure = failure == null ? e : failure;
         } finally {
             completion.returned(callback, failure);
         }
@@ -146,25 +180,29 @@ public final class CallbackRunner implements AutoCloseable {
 
     /** Calls that are running now. */
     public int running() {
-        return urgent.running() + patient.running();
+        return sum(Lane::running);
     }
 
     /** Calls that wait for a thread. */
     public int waiting() {
-        return urgent.waiting() + patient.waiting();
+        return sum(Lane::waiting);
+    }
+
+    /** Calls that wait for a thread behind one that has waited for more than two seconds. */
+    public int delayed() {
+        return delayed;
     }
 
     /** Calls that have been running for more than ten seconds. */
     public int hung() {
-        return urgent.olderThan(HUNG_AFTER_NS) + patient.olderThan(HUNG_AFTER_NS);
+        return sum(lane -> lane.olderThan(HUNG_AFTER_NS));
     }
 
     /** Interrupts the calls that are running and starts no others. */
     @Override
     public void close() {
         watch.shutdownNow();
-        urgent.close();
-        patient.close();
+        lanes.values().forEach(Lane::close);
         threads.shutdownNow();
     }
 }

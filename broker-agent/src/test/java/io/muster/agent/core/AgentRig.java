@@ -2,6 +2,7 @@ package io.muster.agent.core;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.script.LogScript;
+import io.muster.config.Settings;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
@@ -38,11 +39,23 @@ final class AgentRig implements AgentOutputs, AgentListener {
     long sentAtNs;
 
     final List<Long> generations = new ArrayList<>();
-    final AgentSettings settings = AgentSettings.builder(LogScript.CLUSTER, ME, "inc-1", "dir-1")
-            .advertised("host1", 7001)
-            .bootstrapServers(List.of("a:1", "b:1", "c:1"))
-            .build();
-    final AgentCore core = new AgentCore(settings, () -> nowNs, new SplittableRandom(7), this, this);
+    final List<Callback> cancelled = new ArrayList<>();
+    final List<String> leaseEvents = new ArrayList<>();
+    final AgentSettings settings;
+    final AgentCore core;
+
+    AgentRig() {
+        this(Settings.DEFAULTS);
+    }
+
+    AgentRig(Settings configured) {
+        settings = AgentSettings.builder(LogScript.CLUSTER, ME, "inc-1", "dir-1")
+                .advertised("host1", 7001)
+                .bootstrapServers(List.of("a:1", "b:1", "c:1"))
+                .configured(configured)
+                .build();
+        core = new AgentCore(settings, () -> nowNs, new SplittableRandom(7), this, this);
+    }
 
     // ---- outputs
 
@@ -66,6 +79,21 @@ final class AgentRig implements AgentOutputs, AgentListener {
     @Override
     public void run(Callback callback) {
         calls.add(callback);
+    }
+
+    @Override
+    public void cancel(Callback callback) {
+        cancelled.add(callback);
+    }
+
+    @Override
+    public void leaseSuspended() {
+        leaseEvents.add("suspended");
+    }
+
+    @Override
+    public void leaseResumed() {
+        leaseEvents.add("resumed");
     }
 
     @Override
@@ -121,6 +149,14 @@ final class AgentRig implements AgentOutputs, AgentListener {
         }
         nowNs = end;
         tick();
+    }
+
+    /** Lets time pass while the controller confirms every heartbeat. */
+    void passWithLease(long ms) {
+        for (long left = ms; left > 0; left -= 100) {
+            pass(Math.min(100, left));
+            renew();
+        }
     }
 
     /** Lets time pass as a stopped process sees it: nothing runs. */

@@ -128,20 +128,6 @@ class AgentWorkTest {
     }
 
     @Test
-    void handOverIsNotAckedWhileReleaseHangsNotEvenAfterItsTimeIsOver() {
-        rig.leading(1, ME, 2);
-        revoke();
-        for (int i = 0; i < 20; i++) {
-            rig.pass(500);
-            if (!rig.core.controller().isEmpty()) {
-                rig.renew();
-            }
-        }
-        assertThat(rig.heartbeats())
-                .allSatisfy(h -> assertThat(h.getReleasedList()).isEmpty());
-    }
-
-    @Test
     void handOverIsAckedAgainToTheNextController() {
         rig.leading(1, ME, 2);
         revoke();

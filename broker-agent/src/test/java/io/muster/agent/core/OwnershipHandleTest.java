@@ -30,7 +30,7 @@ class OwnershipHandleTest {
     private final OwnershipHandle handle = handle(lease);
 
     private OwnershipHandle handle(Lease under) {
-        return new OwnershipHandle(PARTITION, 42, under, new OwnershipHandle.Host() {
+        return new OwnershipHandle(PARTITION, 42, new Tenure(clock::get, under, 0), new OwnershipHandle.Host() {
             @Override
             public int nodeId() {
                 return 2;
@@ -85,7 +85,7 @@ class OwnershipHandleTest {
                     return "late";
                 }))
                 .isInstanceOf(NotOwnerException.class)
-                .hasMessageEndingWith("the lease expired during the action");
+                .hasMessageEndingWith("the lease or the release timeout expired during the action");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.muster.log.v1.BrokerRecord;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.BrokerStateRecord;
 import io.muster.log.v1.ClusterRecord;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceRecord;
@@ -114,6 +115,15 @@ public final class LogScript {
             resource.addLeaders(leader);
         }
         return append(Record.newBuilder().setResource(resource).build());
+    }
+
+    /** Replaces the failure policy of a resource. */
+    public Applied alter(String name, FailurePolicy.Builder failures) {
+        var resource = image.resource(name).orElseThrow();
+        return append(Record.newBuilder()
+                .setResourcePolicy(
+                        resource.policy().toRecord(resource.id()).toBuilder().setFailures(failures))
+                .build());
     }
 
     public Applied delete(String name) {

@@ -5,24 +5,33 @@ import static org.awaitility.Awaitility.await;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
+import io.muster.agent.Preparation;
 import io.muster.agent.ResourceDetails;
 import io.muster.agent.Workload;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.PreparationHandle;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class CallbackRunnerTest {
     private final AtomicLong clock = new AtomicLong();
@@ -32,11 +41,12 @@ class CallbackRunnerTest {
     private final List<String> measured = new CopyOnWriteArrayList<>();
     private final CallbackRunner runner = new CallbackRunner(
             new Application(new Slow()),
-            2,
+            1,
             clock::get,
             (kind, waitedNs, ranNs, failed) -> measured.add(kind + (failed ? " failed" : "")),
             LeadMarks.inMemory(),
             (callback, failure) -> returned.put(callback.id(), failure == null ? "ok" : failure.toString()));
+    private final CompletableFuture<Integer> copy = new CompletableFuture<>();
     private long nextId = 1;
 
     /** Blocks on resources named "slow", throws on those named "broken". */
@@ -54,6 +64,16 @@ class CallbackRunnerTest {
         @Override
         public void prepare(Partition partition) throws Exception {
             call("prepare", partition);
+        }
+
+        @Override
+        public CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
+            if (!preparation.partition().resource().equals("async")) {
+                return Workload.super.prepareAsync(preparation);
+            }
+            preparation.onCancel(() -> copy.completeExceptionally(new IOException("stopped")));
+            began.add("copy");
+            return copy.thenApply(bytes -> bytes);
         }
 
         @Override
@@ -117,9 +137,31 @@ class CallbackRunnerTest {
         }
     }
 
-    private void run(CallbackKind kind, String resource, int number) {
-        Partition partition = new Partition(resource, 1, number);
-        runner.run(new Callback(nextId++, kind, partition, new Named(partition), Duration.ZERO));
+    private Callback run(CallbackKind kind, String resource, int number) {
+        Partition partition = new Partition(resource, resource.hashCode(), number);
+        PreparationHandle preparation =
+                kind == CallbackKind.PREPARE ? new PreparationHandle(partition, each -> {}) : null;
+        Callback callback = new Callback(nextId++, kind, partition, new Named(partition), Duration.ZERO, preparation);
+        runner.run(callback);
+        return callback;
+    }
+
+    private void cancel(Callback callback) {
+        Objects.requireNonNull(callback.preparation()).cancel();
+        runner.cancel(callback);
+    }
+
+    /** Fills the lane with calls of one resource that hang, up to its cap, and leaves more waiting. */
+    private void saturate(CallbackKind kind) {
+        for (int i = 0; i < 20; i++) {
+            run(kind, "slow", i);
+        }
+        for (int hanging = 1; hanging <= 8; hanging++) {
+            int expected = hanging;
+            await().until(() -> began.size() >= expected);
+            clock.addAndGet(Lane.SLOW_AFTER_NS + 1);
+            runner.look();
+        }
     }
 
     @AfterEach
@@ -158,16 +200,62 @@ class CallbackRunnerTest {
     }
 
     @Test
-    void releasesGoBeforeLeadsThatWait() {
-        run(CallbackKind.LEAD, "slow", 0);
-        await().until(() -> began.size() == 1);
-        run(CallbackKind.LEAD, "orders", 1);
-        run(CallbackKind.LEAD, "orders", 2);
-        run(CallbackKind.RELEASE, "orders", 3);
-        assertThat(runner.waiting()).isEqualTo(3);
+    void leadsThatHangDoNotDelayARelease() {
+        saturate(CallbackKind.LEAD);
+
+        Callback release = run(CallbackKind.RELEASE, "orders", 3);
+
+        await().untilAsserted(() -> assertThat(returned).containsKey(release.id()));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void oneResourceDoesNotStarveAnother(CallbackKind kind) {
+        saturate(kind);
+
+        IntStream.range(0, 50).forEach(number -> run(kind, "orders", number));
+
+        await().until(() -> returned.size() == 50);
+        runner.look();
+        assertThat(runner.delayed()).isEqualTo(12);
         open.countDown();
-        await().until(() -> returned.size() == 4);
-        assertThat(began).containsExactly("lead slow/0", "release orders/3", "lead orders/1", "lead orders/2");
+        await().until(() -> returned.size() == 70 && runner.delayed() == 0);
+    }
+
+    @Test
+    void aCancelledPrepareIsInterruptedOrNeverMade() {
+        Callback running = run(CallbackKind.PREPARE, "slow", 0);
+        Callback queued = run(CallbackKind.PREPARE, "slow", 1);
+        await().until(() -> began.size() == 1);
+
+        cancel(queued);
+        cancel(running);
+
+        await().until(() -> returned.size() == 2);
+        assertThat(returned.get(running.id())).contains("InterruptedException");
+        assertThat(began).containsExactly("prepare slow/0");
+        assertThat(measured).containsExactly("PREPARE");
+    }
+
+    @Test
+    void anAsynchronousPrepareHoldsNoThreadAndEndsWithItsStage() {
+        Callback call = run(CallbackKind.PREPARE, "async", 0);
+        await().until(() -> began.size() == 1 && runner.running() == 0);
+        assertThat(returned).isEmpty();
+
+        copy.complete(1);
+
+        assertThat(returned).containsEntry(call.id(), "ok");
+    }
+
+    @Test
+    void anAsynchronousPrepareHearsOfItsCancellation() {
+        Callback call = run(CallbackKind.PREPARE, "async", 0);
+        await().until(() -> began.size() == 1);
+
+        cancel(call);
+
+        await().untilAsserted(() -> assertThat(returned.get(call.id())).isEqualTo("java.io.IOException: stopped"));
     }
 
     @Test
@@ -175,7 +263,6 @@ class CallbackRunnerTest {
         for (int i = 0; i < 5; i++) {
             run(CallbackKind.LEAD, "slow", i);
         }
-        run(CallbackKind.LEAD, "orders", 9);
         for (int hanging = 1; hanging <= 5; hanging++) {
             int expected = hanging;
             await().until(() -> began.size() >= expected);
@@ -183,7 +270,6 @@ class CallbackRunnerTest {
             clock.addAndGet(Lane.SLOW_AFTER_NS + 1);
             runner.look();
         }
-        await().untilAsserted(() -> assertThat(returned).containsKey(6L));
         assertThat(runner.hung()).isZero();
         clock.addAndGet(10 * Lane.SLOW_AFTER_NS);
         assertThat(runner.hung()).isEqualTo(5);
@@ -193,25 +279,17 @@ class CallbackRunnerTest {
     @Test
     void callsThatWaitBehindAHangingOneAreMadeInTime() {
         run(CallbackKind.LEAD, "slow", 0);
-        run(CallbackKind.LEAD, "orders", 1);
+        run(CallbackKind.LEAD, "slow", 1);
         await().until(() -> began.size() == 1);
         clock.addAndGet(Lane.SLOW_AFTER_NS + 1);
 
-        await().untilAsserted(() -> assertThat(returned).containsKey(2L));
+        await().untilAsserted(() -> assertThat(began).hasSize(2));
     }
 
     @Test
     void laneGrowsNoFurtherThanItsCap() {
-        for (int i = 0; i < 20; i++) {
-            run(CallbackKind.LEAD, "slow", i);
-        }
-        for (int hanging = 1; hanging <= 8; hanging++) {
-            int expected = hanging;
-            await().until(() -> began.size() >= expected);
-            clock.addAndGet(Lane.SLOW_AFTER_NS + 1);
-            runner.look();
-        }
-        runner.look();
+        saturate(CallbackKind.LEAD);
+
         assertThat(runner.running()).isEqualTo(8);
         assertThat(runner.waiting()).isEqualTo(12);
     }
@@ -240,7 +318,7 @@ class CallbackRunnerTest {
         List<String> made = new ArrayList<>();
         Lane lane = new Lane(1, 1, clock::get, threads, (callback, waitedNs) -> made.add(callback.toString()));
         Partition partition = new Partition("orders", 1, 0);
-        lane.add(new Callback(1, CallbackKind.PREPARE, partition, null, Duration.ZERO));
+        lane.add(new Callback(1, CallbackKind.PREPARE, partition, null, Duration.ZERO, null));
         assertThat(lane.waiting()).isEqualTo(1);
         none[0] = false;
         lane.pump();

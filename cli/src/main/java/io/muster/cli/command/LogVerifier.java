@@ -31,7 +31,9 @@ final class LogVerifier implements Consumer<Item> {
             14, "the log does not record which voters were connected",
             15, "the log does not record the application's data",
             16, "the log does not record the application's data",
-            17, "the log does not record which faults occurred"));
+            17, "the log does not record which faults occurred",
+            18, "the log does not record leases",
+            19, "the log does not record leases"));
 
     private final Invariants invariants = new Invariants(1);
     /** Snapshots on the same disk that the log passes: index to image. */

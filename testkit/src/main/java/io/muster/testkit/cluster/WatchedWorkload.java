@@ -2,11 +2,13 @@ package io.muster.testkit.cluster;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
+import io.muster.agent.Preparation;
 import io.muster.agent.Workload;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,21 @@ final class WatchedWorkload implements Workload {
     @Override
     public void prepare(Partition partition) throws Exception {
         workload.prepare(partition);
+    }
+
+    @Override
+    public CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
+        return workload.prepareAsync(preparation);
+    }
+
+    @Override
+    public void leaseSuspended() throws Exception {
+        workload.leaseSuspended();
+    }
+
+    @Override
+    public void leaseResumed() throws Exception {
+        workload.leaseResumed();
     }
 
     @Override

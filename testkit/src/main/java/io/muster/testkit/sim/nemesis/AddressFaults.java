@@ -27,14 +27,11 @@ final class AddressFaults {
         this.network = cluster.world().network();
     }
 
-    /**
-     * Makes a living node seem to have stopped listening. Not done shortly after a session of the node was reset,
-     * because both together would forge all signs of its death.
-     */
+    /** Makes a living node seem to have stopped listening. In half of the cases its connections are reset too, as by a firewall. */
     boolean refuseFalsely() {
         int id = victims.preferred();
         SimNode node = cluster.node(id);
-        if (!node.runs() || network.wasReset(id)) {
+        if (!node.runs()) {
             return false;
         }
         boolean toAll = random.nextBoolean();

@@ -20,7 +20,7 @@ public enum FaultKind {
     ONE_WAY_CUT,
     /** Connections are reset. */
     RESET,
-    /** A living node's listener refuses connections from some or all others, and sessions end silently. */
+    /** A living node's listener refuses connections from some or all others, and its connections may be reset. */
     FALSE_REFUSAL,
     /** For some or all others, the name of a node resolves to another host, or to an additional one. */
     WRONG_NAME,
@@ -51,6 +51,8 @@ public enum FaultKind {
     PUT_BACK,
     /** A voter's disk is slow, so its appends as leader are acknowledged late. */
     SLOW_DISK,
+    /** A node has too little CPU: each event takes long, and the others queue up. */
+    CPU_STARVATION,
     /** The wall clock of a node jumps by up to a day, forward or back. */
     WALL_CLOCK_STEP,
     /** A machine sleeps: its processes and its monotonic clock stop, but its wall clock continues. */

@@ -38,6 +38,16 @@ final class GrayFaults {
         return true;
     }
 
+    boolean starve() {
+        SimProcess process = cluster.node(victims.preferred()).machine().process();
+        if (process == null || process.isDead()) {
+            return false;
+        }
+        process.cpu().starve(random.nextLong(MS, 100 * MS));
+        round.within(10_000, process.cpu()::heal);
+        return true;
+    }
+
     /** A machine sleeps. */
     boolean suspend() {
         SimMachine machine = cluster.node(victims.preferred()).machine();

@@ -91,6 +91,7 @@ public final class Nemesis {
             case STALE_DISK -> disks.cutLog();
             case PUT_BACK -> disks.putBack();
             case SLOW_DISK -> quorum.slowDisk();
+            case CPU_STARVATION -> gray.starve();
             case WALL_CLOCK_STEP -> gray.stepWallClock();
             case SUSPENDED -> gray.suspend();
             case CLONED_DIRECTORY -> cluster.startCopy(victims.anyNode());
@@ -155,6 +156,9 @@ public final class Nemesis {
         SimProcess process = machine.process();
         if (process != null && process.isPaused()) {
             process.resume();
+        }
+        if (process != null) {
+            process.cpu().heal();
         }
         SimVoter voter = node.voter();
         if (voter != null) {

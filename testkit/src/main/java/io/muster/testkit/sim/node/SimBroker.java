@@ -14,6 +14,7 @@ import io.muster.agent.core.UnfinishedLead;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.SessionUp;
+import io.muster.rpc.v1.WatchControllerRequest;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.work.BrokerWork;
 import io.muster.testkit.sim.work.SimWork;
@@ -21,12 +22,14 @@ import io.muster.testkit.sim.work.WorkHost;
 import io.muster.testkit.sim.world.AddressBook;
 import io.muster.testkit.sim.world.Alarm;
 import io.muster.testkit.sim.world.Channel;
+import io.muster.testkit.sim.world.ConnectionEnd;
 import io.muster.testkit.sim.world.NodeClock;
 import io.muster.testkit.sim.world.SimMachine;
 import io.muster.testkit.sim.world.SimNetwork;
 import io.muster.testkit.sim.world.SimProcess;
 import io.muster.testkit.sim.world.SimWorld;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
@@ -53,6 +56,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private final SplittableRandom random;
     private final int brokerId;
     private final long leaseNs;
+    private final WatchControllerRequest watching;
     private final AgentCore core;
     private final SimFeed feed;
     private @Nullable Channel channel;
@@ -64,6 +68,8 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private List<UnfinishedLead> untold;
 
     private boolean leaving;
+    private long suspensions;
+    private long lapses;
     /** How often in a row the next tick was due at once. */
     private int overdueTicks;
     /** How late this broker applies what its feed delivers. */
@@ -90,6 +96,10 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         this.clock = machine.clock();
         this.random = random;
         this.brokerId = settings.nodeId();
+        this.watching = WatchControllerRequest.newBuilder()
+                .setBrokerId(brokerId)
+                .setIncarnation(settings.incarnation())
+                .build();
         this.untold = settings.diedLeading();
         this.leaseNs = settings.leaseMs() * MS;
         this.agentClock = new SuspendAwareClock(
@@ -117,6 +127,17 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     void start() {
         input(() -> core.start(nowNs()));
         feed.open("start");
+        for (int voter : voters.ids()) {
+            String endpoint = SimCluster.endpointOf(voter);
+            new SimControllerWatch(
+                            world.network(),
+                            voters,
+                            process,
+                            voter,
+                            watching,
+                            epoch -> input(() -> core.controllerAnnounced(endpoint, epoch, nowNs())))
+                    .open();
+        }
         workNowAndThen();
     }
 
@@ -162,7 +183,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
             if (bugs.closesPortBeforeTheLastGuard()) {
                 host.machine().closePort();
                 if (channel != null) {
-                    channel.reset(); // as a host does for a dead process
+                    channel.lose(ConnectionEnd.FIN); // as a host does for a dead process
                 }
             } else {
                 input(() -> core.quit(nowNs()));
@@ -302,6 +323,32 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     @Override
     public void run(Callback callback) {
         work.run(callback);
+    }
+
+    /** The simulated application checks for a cancellation by itself. */
+    @Override
+    public void cancel(Callback callback) {
+        Objects.requireNonNull(callback.preparation()).runCancelActions();
+    }
+
+    @Override
+    public void leaseSuspended() {
+        suspensions++;
+    }
+
+    @Override
+    public void leaseLapsed(int owned) {
+        lapses++;
+    }
+
+    /** How often this process has released partitions because its lease had expired. */
+    public long lapses() {
+        return lapses;
+    }
+
+    /** How often this process has suspended its partitions. */
+    public long suspensions() {
+        return suspensions;
     }
 
     @Override

@@ -67,7 +67,7 @@ public final class SimCluster {
         this.shape = shape;
         this.bugs = bugs;
         this.random = new SplittableRandom(shape.seed() * 31 + 7);
-        this.settings = new SimSettings(shape);
+        this.settings = new SimSettings(shape, application == null);
         this.world = new SimWorld(random.split(), lines);
         this.shared = new Shared(world, checks, bugs, settings);
         this.nodes = new SimNodes(shape.voters());
@@ -339,6 +339,10 @@ public final class SimCluster {
         node(id).settings = differing;
     }
 
+    static String endpointOf(int node) {
+        return AddressBook.nameOf(node) + ":" + PORT;
+    }
+
     private AgentSettings agentSettings(SimNode node) {
         SimMachine machine = node.machine();
         return AgentSettings.builder(
@@ -348,9 +352,8 @@ public final class SimCluster {
                         machine.disk().id())
                 .startNumber(machine.disk().starts())
                 .advertised(AddressBook.nameOf(machine.advertised()), PORT)
-                .bootstrapServers(nodes.ids().stream()
-                        .map(id -> AddressBook.nameOf(id) + ":" + PORT)
-                        .toList())
+                .bootstrapServers(
+                        nodes.ids().stream().map(SimCluster::endpointOf).toList())
                 .configured(settings.common())
                 .diedLeading(List.copyOf(node.leadsUnderWay))
                 .build();

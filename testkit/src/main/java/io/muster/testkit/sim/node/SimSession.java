@@ -78,13 +78,16 @@ final class SimSession implements SessionPeer {
 
     /** The stream was closed. */
     void broken(ConnectionEnd how) {
-        SessionEnd seen =
-                switch (how) {
-                    case CLOSED -> SessionEnd.GOODBYE;
-                    case RESET -> SessionEnd.BY_PEER;
-                    case LOST -> SessionEnd.UNKNOWN;
-                };
-        session.onClosed(bugs.sessionEnd(seen), voter.nowNs());
+        session.onClosed(bugs.sessionEnd(seen(how)), voter.nowNs());
+    }
+
+    static SessionEnd seen(ConnectionEnd how) {
+        return switch (how) {
+            case CLOSED -> SessionEnd.GOODBYE;
+            case FIN -> SessionEnd.BY_PEER;
+            case RESET -> SessionEnd.RESET;
+            case LOST -> SessionEnd.UNKNOWN;
+        };
     }
 
     @Override

@@ -10,11 +10,13 @@ public final class SimSettings {
     private final ClusterShape shape;
     private final Settings common;
 
-    SimSettings(ClusterShape shape) {
+    /** @param maySuspend the application copes with suspended ownerships; then every third seed has a grace period */
+    SimSettings(ClusterShape shape, boolean maySuspend) {
         this.shape = shape;
         this.common = Settings.DEFAULTS
                 .with(ControllerKeys.REPLACEMENT_DELAY_MS, shape.replacementDelayMs())
                 .with(BrokerKeys.LOAD_INTERVAL_MS, 2000L)
+                .with(BrokerKeys.LEASE_GRACE_MS, maySuspend && shape.seed() % 3 == 0 ? 12_000L : 0L)
                 // Short waits, so that those after the last fault end while the cluster converges.
                 .with(ControllerKeys.FLAP_WAIT_MS, 1000L)
                 .with(ControllerKeys.FLAP_WAIT_MAX_MS, 8000L);

@@ -143,9 +143,10 @@ final class ResourceOrders {
     /** Another number of replicas, another weight, a pause, or another resource to go with or to avoid. */
     void alter(MetadataImage image) {
         if (image.resourceCount() > 0) {
+            Resource altered = any(image);
             AlterResourceRequest.Builder request =
-                    AlterResourceRequest.newBuilder().setName(any(image).name());
-            switch (random.nextInt(11)) {
+                    AlterResourceRequest.newBuilder().setName(altered.name());
+            switch (random.nextInt(13)) {
                 case 0 -> request.setPaused(true);
                 case 1 -> request.setPaused(false);
                 case 2 -> request.setWeight(1 + random.nextInt(500));
@@ -156,6 +157,14 @@ final class ResourceOrders {
                     request.setFailures(FailurePolicy.newBuilder()
                             .setReplacementDelayMs(random.nextInt(3) == 0 ? -1 : 1000 * random.nextInt(60)));
                 case 7 -> request.setFailures(FailurePolicy.newBuilder().setUncleanElection(random.nextBoolean()));
+                case 8 ->
+                    request.setFailures(FailurePolicy.newBuilder()
+                            .setReleaseTimeoutMs(random.nextInt(3) == 0 ? -1 : 1 + random.nextInt(8000)));
+                // The simulated copies of durable partitions do not check tokens.
+                case 9 ->
+                    request.setFailures(FailurePolicy.newBuilder()
+                            .setServeWithoutQuorum(
+                                    altered.stateKind() == StateKind.STATE_NONE && random.nextInt(4) > 0));
                 default -> request.setReplicas(1 + random.nextInt(3));
             }
             ask(request, requests.options());

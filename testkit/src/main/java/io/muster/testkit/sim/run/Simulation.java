@@ -142,7 +142,23 @@ public final class Simulation {
             loseOne();
         } else if (setup == null && random.nextInt(3) == 0) {
             loseTwo();
+        } else if (setup == null) {
+            contain();
         }
+    }
+
+    /** Invariants 18 and 19. */
+    private void contain() {
+        while (operator.isReverting()) {
+            cluster.runFor(SECOND);
+        }
+        ContainmentTrials trials = new ContainmentTrials(cluster, nemesis, random);
+        if (random.nextBoolean()) {
+            trials.bystanders();
+        } else {
+            trials.overload();
+        }
+        converge("after a single fault");
     }
 
     /** Invariant 17: waits until every durable partition with a live leader has all the ready replicas that it can have. */

@@ -4,7 +4,9 @@ import io.muster.agent.Ownership;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
 
 /** The application on one broker, as the simulator calls it for the agent. Not thread-safe. */
 public abstract class BrokerWork {
@@ -36,16 +38,23 @@ public abstract class BrokerWork {
 
     private void runUnlessBlocked(Callback callback) {
         if (callback.kind() == CallbackKind.PREPARE && faults.blocksPrepare(host.brokerId())) {
+            if (Objects.requireNonNull(callback.preparation()).isCancelled()) {
+                host.process().after(0, () -> host.returned(callback, new CancellationException()));
+                return;
+            }
             host.process().after(2000 * MS, () -> runUnlessBlocked(callback));
             return;
         }
         long takesNs =
                 switch (callback.kind()) {
                     case PREPARE -> random.nextLong(300 * MS);
-                    case LEAD -> random.nextLong(20 * MS);
+                    case LEAD -> random.nextLong(faults.isThrowing() && random.nextInt(20) == 0 ? 3000 * MS : 20 * MS);
                     case RELEASE -> random.nextLong(longest(random.nextInt(10) == 0 ? 1500 * MS : 50 * MS));
                     case DROP -> random.nextLong(10 * MS);
                 };
+        if (callback.kind() == CallbackKind.RELEASE && faults.isReleaseSlow()) {
+            takesNs += 6000 * MS;
+        }
         if (hanging) {
             faults.countHung();
             takesNs += random.nextLong(8000 * MS);
@@ -55,7 +64,7 @@ public abstract class BrokerWork {
 
     /**
      * How long the application may keep a partition that is to be handed over, if it would like to keep it for {@code ns}. While nothing
-     * fails it lets go in time: or its broker would be fenced for that, and a trial with one loss would be one with two.
+     * fails it lets go in time, so that a trial can measure how soon a partition is led again.
      */
     final long longest(long ns) {
         return faults.isThrowing() ? ns : Math.min(ns, host.releaseNs() / 2);

@@ -15,6 +15,7 @@ public final class CallFaults {
     private final Set<Integer> blockedPrepare = new HashSet<>();
     private long refusedPrepares;
     private boolean throwing;
+    private boolean slowRelease;
     private long thrown;
     private long hung;
 
@@ -46,9 +47,19 @@ public final class CallFaults {
         blockedPrepare.add(broker);
     }
 
+    /** While on, every {@code release} takes six seconds longer, as a flush does. */
+    public void slowRelease(boolean on) {
+        slowRelease = on;
+    }
+
+    boolean isReleaseSlow() {
+        return slowRelease;
+    }
+
     /** Ends all faults except poison. */
     public void heal() {
         throwing = false;
+        slowRelease = false;
         failingPrepare.clear();
         blockedPrepare.clear();
     }

@@ -9,7 +9,9 @@ import io.muster.agent.core.OwnershipHandle;
 import io.muster.agent.core.UnfinishedLead;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +80,10 @@ final class MadeUpWork extends BrokerWork {
 
     /** The copy is complete halfway through the call, so the leader may change before the call returns. */
     private void prepare(Callback callback, long takesNs) {
+        if (!Objects.requireNonNull(callback.preparation()).start()) {
+            host.process().after(0, () -> host.returned(callback, new CancellationException()));
+            return;
+        }
         host.process().after(takesNs / 2, () -> {
             boolean eager = callback.partition().resourceId() % 2 == 0;
             Throwable failure = copies.catchUp(callback.partition(), eager) ? null : noSource;
@@ -127,10 +133,11 @@ final class MadeUpWork extends BrokerWork {
         }
     }
 
-    /** A long guarded action: it takes as long as allowed, which is almost a lease. */
+    /** A long guarded action: it takes almost a lease, or now and then several. */
     private void act(OwnershipHandle ownership) {
         ownership.begin();
-        host.process().after(random.nextLong(longest(host.leaseNs() * 19 / 20)), () -> host.input(ownership::end));
+        long longestNs = random.nextInt(8) == 0 ? 4 * host.leaseNs() : host.leaseNs() * 19 / 20;
+        host.process().after(random.nextLong(longest(longestNs)), () -> host.input(ownership::end));
     }
 
     private void write(Ownership ownership) {

@@ -6,6 +6,9 @@ import io.muster.agent.core.Callback;
 import io.muster.agent.work.Application;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A real application on one broker, which is called at the moment when each call is due. Not thread-safe. */
@@ -20,11 +23,13 @@ final class RealWork extends BrokerWork {
     /** Makes the call after a short delay, with some time before and after its effects. */
     @Override
     void run(Callback callback, long takesNs) {
-        host.process().after(takesNs / 2, () -> {
-            Throwable failure = call(callback);
-            track(callback, failure == null);
-            host.process().after(takesNs / 2, () -> host.returned(callback, failure));
-        });
+        host.process()
+                .after(
+                        takesNs / 2,
+                        () -> call(callback, failure -> {
+                            track(callback, failure == null);
+                            host.process().after(takesNs / 2, () -> host.returned(callback, failure));
+                        }));
     }
 
     /** Does to the simulated data what the call is expected to have done to the application's. */
@@ -33,7 +38,7 @@ final class RealWork extends BrokerWork {
             case PREPARE -> {
                 if (succeeded) {
                     copies.caughtUp(callback.partition());
-                } else {
+                } else if (!Objects.requireNonNull(callback.preparation()).isCancelled()) {
                     faults.countRefusedPrepare();
                 }
             }
@@ -47,16 +52,19 @@ final class RealWork extends BrokerWork {
         }
     }
 
-    /** Returns what the call threw; null if it returned. */
-    private @Nullable Throwable call(Callback callback) {
+    /** @param ended gets what the call threw or its stage failed with; null if it succeeded */
+    private void call(Callback callback, Consumer<@Nullable Throwable> ended) {
+        CompletionStage<?> stage;
         try {
-            Application.dispatch(workload, callback);
-            return null;
+            stage = Application.dispatch(workload, callback);
         } catch (AssertionError broken) {
             throw broken; // a failed check of the rehearsal, not a failure of the workload
         } catch (Throwable failure) { // whatever the application throws, as in a real agent
-            return failure;
+            stage = CompletableFuture.failedFuture(failure);
         }
+        // In an event of its own, because a stage would swallow a failed check.
+        var unused = stage.whenComplete((result, failure) ->
+                host.process().after(0, () -> ended.accept(failure == null ? null : Application.unwrapped(failure))));
     }
 
     /** Does nothing, because the application's own tasks do the work. */

@@ -18,6 +18,7 @@ public final class Channel {
     private boolean clientOver;
     private boolean serverOver;
     private boolean lost;
+    private boolean idle;
 
     Channel(
             SimNetwork network,
@@ -30,6 +31,15 @@ public final class Channel {
         this.server = server;
         this.clientBroken = clientBroken;
         this.serverBroken = serverBroken;
+    }
+
+    /** Marks it as carrying nearly no data, so that the death of its client ends it with a FIN. */
+    public void markIdle() {
+        idle = true;
+    }
+
+    boolean isIdle() {
+        return idle;
     }
 
     boolean isOver() {
@@ -119,7 +129,7 @@ public final class Channel {
     }
 
     /** Both sides lose the connection, and the server sees {@code how}. */
-    void lose(ConnectionEnd how) {
+    public void lose(ConnectionEnd how) {
         lost = true;
         clientFindsOut(network.delayNs(server.node(), client.node()));
         serverFindsOut(how, network.delayNs(client.node(), server.node()));
@@ -138,8 +148,9 @@ public final class Channel {
             clientOver = true;
             lost = true;
             boolean reaches = network.reaches(client.node(), server.node());
+            ConnectionEnd fromHost = idle ? ConnectionEnd.FIN : ConnectionEnd.RESET;
             serverFindsOut(
-                    reaches ? ConnectionEnd.RESET : ConnectionEnd.LOST,
+                    reaches ? fromHost : ConnectionEnd.LOST,
                     reaches ? network.delayNs(client.node(), server.node()) : network.noticeNs());
         }
         if (process == server && !clientOver) {

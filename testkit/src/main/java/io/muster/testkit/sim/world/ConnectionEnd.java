@@ -4,7 +4,9 @@ package io.muster.testkit.sim.world;
 public enum ConnectionEnd {
     /** The other side closed it. */
     CLOSED,
-    /** It was reset, as a host does for a dead process. */
+    /** A FIN without a word from the process, as a host sends for a dead one if the connection is idle. */
+    FIN,
+    /** It was reset: by a firewall, or by a host for a dead process that had unread data. */
     RESET,
     /** It became silent: messages did not arrive. */
     LOST

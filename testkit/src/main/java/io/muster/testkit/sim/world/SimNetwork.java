@@ -12,16 +12,11 @@ import java.util.function.Consumer;
  */
 public final class SimNetwork {
     private static final long MS = 1_000_000;
-    private static final long RESET_MEMORY_NS = 10_000 * MS;
 
     final EventQueue queue;
-    private final AddressBook addresses;
     private final SplittableRandom random;
     /** For each node, a bit for every node that it cannot reach. */
     private final long[] cuts = new long[Long.SIZE];
-
-    /** For each node, when one of its outgoing connections was last reset; 0 for never. */
-    private final long[] resetNs = new long[Long.SIZE];
 
     private final List<Channel> channels = new ArrayList<>();
     /** Chance in 1000 that a message is slow. */
@@ -31,9 +26,8 @@ public final class SimNetwork {
     /** Chance in 1000 that a message arrives twice. */
     private int duplicatePerMille;
 
-    SimNetwork(EventQueue queue, AddressBook addresses, SplittableRandom random) {
+    SimNetwork(EventQueue queue, SplittableRandom random) {
         this.queue = queue;
-        this.addresses = addresses;
         this.random = random;
     }
 
@@ -98,46 +92,29 @@ public final class SimNetwork {
         return channel;
     }
 
-    /**
-     * Resets one open connection at random; false if there is none. If a device refuses new connections to a node, the
-     * connection is not reset but lost silently. Both together would be a complete forgery of the node's death, which
-     * Muster does not claim to detect.
-     */
+    /** Resets one busy connection at random; false if there is none. */
     public boolean breakOne() {
         channels.removeIf(Channel::isOver);
-        if (channels.isEmpty()) {
+        List<Channel> busy =
+                channels.stream().filter(channel -> !channel.isIdle()).toList();
+        if (busy.isEmpty()) {
             return false;
         }
-        breakIt(channels.get(random.nextInt(channels.size())));
+        busy.get(random.nextInt(busy.size())).reset();
         return true;
     }
 
-    /** Resets the outgoing connections of a node, like {@link #breakOne}. */
+    /** Resets the outgoing connections of a node. */
     public void breakAllOf(int client) {
         channels.removeIf(Channel::isOver);
         for (Channel channel : List.copyOf(channels)) {
             if (channel.client().node() == client) {
-                breakIt(channel);
+                channel.reset();
             }
         }
     }
 
-    private void breakIt(Channel channel) {
-        int client = channel.client().node();
-        if (addresses.refuses(channel.server().node(), client)) {
-            channel.lose(ConnectionEnd.LOST);
-        } else {
-            resetNs[client] = queue.nowNs();
-            channel.reset();
-        }
-    }
-
-    /** Whether an outgoing connection of the node was reset recently. */
-    public boolean wasReset(int client) {
-        return resetNs[client] > 0 && queue.nowNs() - resetNs[client] < RESET_MEMORY_NS;
-    }
-
-    /** The kernel of a dead process resets its connections. */
+    /** The kernel of a dead process ends its connections. */
     public void died(SimProcess process) {
         for (Channel channel : List.copyOf(channels)) {
             channel.endpointDied(process);

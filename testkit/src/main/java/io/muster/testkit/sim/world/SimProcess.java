@@ -16,6 +16,9 @@ public final class SimProcess {
     private final int node;
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private final Map<Turn, List<Runnable>> listeners = new EnumMap<>(Turn.class);
+    private final CpuBudget cpu = new CpuBudget();
+    private boolean running;
+    private boolean wakesLater;
     private boolean dead;
     private boolean paused;
 
@@ -43,15 +46,41 @@ public final class SimProcess {
         return paused;
     }
 
-    /** Runs an action in the process, as soon as it is not paused. */
+    public CpuBudget cpu() {
+        return cpu;
+    }
+
+    /** Runs an action in the process, as soon as it is not paused and has processor time. */
     public void run(Runnable action) {
         if (dead) {
             return;
         }
-        if (paused || !waiting.isEmpty()) {
-            waiting.add(action);
+        if (running && !paused) {
+            action.run(); // a part of the current event
         } else {
-            action.run();
+            waiting.add(action);
+            work();
+        }
+    }
+
+    private void work() {
+        while (!waiting.isEmpty() && !paused && !dead && !wakesLater) {
+            long waitNs = cpu.waitNs(queue.nowNs());
+            if (waitNs > 0) {
+                wakesLater = true;
+                queue.after(waitNs, () -> {
+                    wakesLater = false;
+                    work();
+                });
+                return;
+            }
+            cpu.spend(queue.nowNs());
+            running = true;
+            try {
+                waiting.remove().run();
+            } finally {
+                running = false;
+            }
         }
     }
 
@@ -81,9 +110,7 @@ public final class SimProcess {
             tell(Turn.RESUMED);
         }
         paused = false;
-        while (!waiting.isEmpty() && !paused && !dead) {
-            waiting.poll().run();
-        }
+        work();
     }
 
     public void kill() {

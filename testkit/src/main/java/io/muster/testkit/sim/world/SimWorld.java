@@ -17,7 +17,7 @@ public final class SimWorld {
 
     /** @param lines receives a description of everything that happens; may be null */
     public SimWorld(SplittableRandom random, @Nullable Consumer<String> lines) {
-        this.network = new SimNetwork(queue, addresses, random);
+        this.network = new SimNetwork(queue, random);
         this.trace = new Trace(queue, lines);
     }
 

@@ -13,6 +13,7 @@ import io.muster.log.v1.Batch;
 import io.muster.log.v1.OperationState;
 import io.muster.log.v1.PartitionChangesRecord;
 import io.muster.log.v1.SnapshotChunk;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.log.memory.InMemoryQuorum;
 import io.muster.metadata.log.memory.Slot;
 import io.muster.metadata.record.LogCodec;
@@ -46,6 +47,18 @@ class MutantSimulationTest {
 
     private static final long MINUTES = 5;
     private static final long SECOND = 1_000_000_000;
+
+    /** The controller treats every broker like one of an earlier version. */
+    private static final PlantedBugs WITHHOLDS_LEASES = new PlantedBugs() {
+        @Override
+        public SessionUp up(SessionUp message) {
+            return message.hasRegister()
+                    ? SessionUp.newBuilder()
+                            .setRegister(message.getRegister().toBuilder().setEnforcesReleaseTimeout(false))
+                            .build()
+                    : message;
+        }
+    };
 
     static Stream<Arguments> mutants() {
         return Stream.of(
@@ -193,6 +206,25 @@ class MutantSimulationTest {
                         return how == SessionEnd.UNKNOWN ? SessionEnd.BY_PEER : how;
                     }
                 }),
+                mutant("a firewall's resets are proof of death", 1, new PlantedBugs() {
+                    @Override
+                    public SessionEnd sessionEnd(SessionEnd how) {
+                        return how == SessionEnd.RESET ? SessionEnd.BY_PEER : how;
+                    }
+                }),
+                mutant("a suspended owner resumes before it has caught up", 3, new PlantedBugs() {
+                    @Override
+                    public SessionDown down(SessionDown message) {
+                        // The offset only says from where a new lease may be used; its generation must stay.
+                        long offset = message.getRenewal().getCommittedOffset();
+                        return message.hasRenewal() && Generation.of(offset) == Generation.FIRST
+                                ? SessionDown.newBuilder()
+                                        .setRenewal(
+                                                message.getRenewal().toBuilder().setCommittedOffset(0))
+                                        .build()
+                                : message;
+                    }
+                }),
                 mutant("a refusal alone is proof of death", 68, new PlantedBugs() {
                     @Override
                     public SessionEnd sessionEnd(SessionEnd how) {
@@ -215,6 +247,12 @@ class MutantSimulationTest {
                     @Override
                     public Dialled verified(Dialled met, List<String> claimed) {
                         return trusted(met, claimed, Dialled.Kind.ANSWERED);
+                    }
+
+                    // as behind a proxy, which turns a reset into a FIN
+                    @Override
+                    public SessionEnd sessionEnd(SessionEnd how) {
+                        return how == SessionEnd.RESET ? SessionEnd.BY_PEER : how;
                     }
 
                     @Override
@@ -345,7 +383,9 @@ class MutantSimulationTest {
                         "the replicas of a dead broker are never replaced",
                         7,
                         "invariant 17",
-                        deciding(DecisionBugs.NEVER_REPLACES)));
+                        deciding(DecisionBugs.NEVER_REPLACES)),
+                Arguments.of("a late release costs its broker the lease", 1, "invariant 18", WITHHOLDS_LEASES),
+                Arguments.of("the repair after an overload costs leases", 1, "invariant 19", WITHHOLDS_LEASES));
     }
 
     /** Random faults rarely combine a controller that has the longer timeout with a cut of its own broker, so this arranges it. */

@@ -1,0 +1,129 @@
+package io.muster.agent.core;
+
+import io.muster.rpc.v1.LeaseRenewal;
+
+/**
+ * This broker's leases and its {@link Tenure}. A renewal extends the newest lease or begins another. A lease that follows a gap is used
+ * only once the image has reached the offset that the controller had committed when it granted it, because partitions may have gone to
+ * other brokers during the gap. Used by the agent's thread, except for {@link #extend}.
+ */
+final class LeaseKeeper {
+    private final LeaseClock clock;
+    private final long graceNs;
+    private final Events events;
+
+    private volatile Lease newest;
+    private Tenure tenure;
+    private Phase phase = Phase.NONE;
+    /** The length of the newest lease when it was granted. */
+    private long lengthNs;
+
+    /** Guarded by this. */
+    private boolean acceptsRenewals = true;
+
+    private enum Phase {
+        NONE,
+        HELD,
+        SUSPENDED
+    }
+
+    /** What {@link #update} finds. */
+    interface Events {
+        /** The lease has expired, and the tenure goes on. */
+        void suspended();
+
+        /** The tenure is over. */
+        void expired(long nowNs);
+
+        /** A lease is in use again: in the same tenure, or in a new one. */
+        void resumed(boolean sameTenure, long nowNs);
+    }
+
+    LeaseKeeper(LeaseClock clock, AgentSettings settings, Events events) {
+        this.clock = clock;
+        this.graceNs = Nanos.ofMillis(settings.leaseGraceMs());
+        this.events = events;
+        this.lengthNs = Nanos.ofMillis(settings.leaseMs());
+        this.newest = Lease.none(clock, 0);
+        this.tenure = new Tenure(clock, newest, 0);
+    }
+
+    /** Takes a renewal for the heartbeat that was sent at {@code sentAtNs}. */
+    void renew(LeaseRenewal renewal, long sentAtNs, long nowNs) {
+        long grantedNs = Nanos.ofMillis(renewal.getLeaseMs());
+        if (grantedNs > 0 && sentAtNs + grantedNs > nowNs && acceptsRenewals()) {
+            lengthNs = grantedNs;
+            if (!extend(renewal, sentAtNs)) {
+                newest = new Lease(clock, sentAtNs + grantedNs, renewal.getCommittedOffset());
+            }
+        }
+    }
+
+    /** Extends the newest lease if it is still valid. Any thread. */
+    synchronized boolean extend(LeaseRenewal renewal, long sentAtNs) {
+        return acceptsRenewals && newest.extend(sentAtNs + Nanos.ofMillis(renewal.getLeaseMs()));
+    }
+
+    private synchronized boolean acceptsRenewals() {
+        return acceptsRenewals;
+    }
+
+    /** The newest lease is the last. */
+    synchronized void refuseRenewals() {
+        acceptsRenewals = false;
+    }
+
+    /** Ends the lease and the tenure now. */
+    void end() {
+        newest.end();
+        tenure.end();
+    }
+
+    /**
+     * Follows the clock and the image.
+     *
+     * @param imageOffset the replicas have followed every batch below this
+     */
+    void update(long imageOffset, long nowNs) {
+        if (phase != Phase.NONE && tenure.isOver()) {
+            phase = Phase.NONE;
+            tenure.end();
+            events.expired(nowNs);
+        } else if (phase == Phase.HELD && !tenure.holds() && graceNs > 0) {
+            phase = Phase.SUSPENDED;
+            events.suspended();
+        }
+        if (phase != Phase.HELD && newest.holds() && imageOffset >= newest.usableFromOffset()) {
+            boolean sameTenure = phase == Phase.SUSPENDED;
+            phase = Phase.HELD;
+            if (sameTenure) {
+                tenure.resume(newest);
+            } else {
+                tenure = new Tenure(clock, newest, graceNs);
+            }
+            events.resumed(sameTenure, nowNs);
+        }
+    }
+
+    /** When {@link #update} is due if nothing happens before. */
+    long nextNs() {
+        return switch (phase) {
+            case NONE -> Nanos.NEVER;
+            case HELD -> tenure.lease().untilNanos();
+            case SUSPENDED -> tenure.overNs();
+        };
+    }
+
+    Tenure tenure() {
+        return tenure;
+    }
+
+    /** The newest lease, which may not be in use yet. */
+    Lease newest() {
+        return newest;
+    }
+
+    long lengthNs() {
+        return lengthNs;
+    }
+}

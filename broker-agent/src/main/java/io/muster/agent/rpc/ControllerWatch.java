@@ -1,0 +1,158 @@
+package io.muster.agent.rpc;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.muster.client.transport.Channels;
+import io.muster.logging.SafeLogger;
+import io.muster.rpc.v1.ControllerNotice;
+import io.muster.rpc.v1.SessionServiceGrpc;
+import io.muster.rpc.v1.WatchControllerRequest;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a watch open to every voter, so that this broker hears from a new controller at once, however long its session with the last one
+ * hangs. Each watch has an idle connection of its own, whose FIN is part of the proof of this process's death. Thread-safe.
+ */
+public final class ControllerWatch implements AutoCloseable {
+    private static final SafeLogger LOG = SafeLogger.of(ControllerWatch.class);
+
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+    /** For a voter of an earlier version, or one that refuses this broker. */
+    private static final long REFUSED_RETRY_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Channels channels;
+    private final WatchControllerRequest request;
+    private final List<String> bootstrap;
+    private final ObjLongConsumer<String> onController;
+    private final Map<String, Watch> watches = new HashMap<>();
+
+    /** From the newest notice. */
+    private volatile Map<Integer, String> voters = Map.of();
+
+    private boolean closed;
+
+    /** @param onController gets the endpoint and the epoch of a voter that says that it is the controller; must return at once */
+    public ControllerWatch(
+            Channels channels,
+            WatchControllerRequest request,
+            List<String> bootstrap,
+            ObjLongConsumer<String> onController) {
+        this.channels = channels;
+        this.request = request;
+        this.bootstrap = bootstrap;
+        this.onController = onController;
+    }
+
+    /** Opens the watches that are missing, and closes those of former voters. Call it several times a second. */
+    public synchronized void maintain(long nowNs) {
+        if (closed) {
+            return;
+        }
+        Set<String> wanted = new LinkedHashSet<>(bootstrap);
+        wanted.addAll(votersBeyondBootstrap());
+        for (String endpoint : List.copyOf(watches.keySet())) {
+            if (!wanted.contains(endpoint)) {
+                watches.remove(endpoint).disconnect();
+            }
+        }
+        wanted.forEach(endpoint ->
+                watches.computeIfAbsent(endpoint, at -> new Watch(at, nowNs)).maintain(nowNs));
+    }
+
+    private Collection<String> votersBeyondBootstrap() {
+        Map<Integer, String> others = new HashMap<>(voters);
+        for (String endpoint : bootstrap) {
+            Watch watch = watches.get(endpoint);
+            if (watch != null) {
+                others.remove(watch.voterId);
+            }
+        }
+        return others.values();
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        watches.values().forEach(Watch::disconnect);
+    }
+
+    /** The watch of one endpoint. Its events come on gRPC's threads and take no lock. */
+    private final class Watch implements StreamObserver<ControllerNotice> {
+        private final String endpoint;
+        private @Nullable ManagedChannel channel;
+        private long openedNs;
+        /** Who answered there last; -1 if nobody has. */
+        private volatile int voterId = -1;
+        /** The least time from the last attempt to the next, once the stream has ended; 0 while it is open. */
+        private volatile long retryNs = RETRY_NS;
+
+        Watch(String endpoint, long nowNs) {
+            this.endpoint = endpoint;
+            this.openedNs = nowNs - RETRY_NS;
+        }
+
+        void maintain(long nowNs) {
+            long pauseNs = retryNs;
+            if (pauseNs == 0) {
+                return;
+            }
+            disconnect();
+            if (nowNs - openedNs >= pauseNs) {
+                openedNs = nowNs;
+                retryNs = 0;
+                connect();
+            }
+        }
+
+        private void connect() {
+            try {
+                channel = channels.to(endpoint)
+                        .executor(Runnable::run)
+                        .keepAliveTime(Channels.KEEP_ALIVE_S, TimeUnit.SECONDS)
+                        .keepAliveTimeout(Channels.KEEP_ALIVE_TIMEOUT_S, TimeUnit.SECONDS)
+                        .build();
+                SessionServiceGrpc.newStub(channel).watchController(request, this);
+            } catch (RuntimeException e) {
+                onError(e);
+            }
+        }
+
+        void disconnect() {
+            if (channel != null) {
+                channel.shutdownNow();
+                channel = null;
+            }
+        }
+
+        @Override
+        public void onNext(ControllerNotice notice) {
+            voterId = notice.getVoterId();
+            voters = notice.getVotersMap();
+            if (notice.getControllerEpoch() > 0) {
+                onController.accept(endpoint, notice.getControllerEpoch());
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            LOG.debug("The watch of {} has ended: {}", endpoint, failure.toString());
+            Status.Code code = Status.fromThrowable(failure).getCode();
+            boolean isRefused = code == Status.Code.UNIMPLEMENTED || code == Status.Code.FAILED_PRECONDITION;
+            retryNs = isRefused ? REFUSED_RETRY_NS : RETRY_NS;
+        }
+
+        @Override
+        public void onCompleted() {
+            retryNs = RETRY_NS;
+        }
+    }
+}

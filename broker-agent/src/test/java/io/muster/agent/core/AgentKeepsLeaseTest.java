@@ -1,0 +1,96 @@
+package io.muster.agent.core;
+
+import static io.muster.agent.core.AgentRig.ME;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.agent.Ownership;
+import io.muster.rpc.v1.RefusalCode;
+import org.junit.jupiter.api.Test;
+
+/** The lease survives a change of controller, and an agent's thread that is busy. */
+class AgentKeepsLeaseTest {
+    private final AgentRig rig = new AgentRig().leading(1, ME);
+
+    @Test
+    void aNewControllerIsCalledAtOnceWhileTheSessionWithTheLastOneHangs() {
+        long hanging = rig.stream;
+
+        rig.core.controllerAnnounced("new:1", 2, rig.nowNs);
+        rig.tick();
+
+        assertThat(rig.closed).contains(hanging);
+        assertThat(rig.connects).last().isEqualTo("new:1");
+    }
+
+    @Test
+    void aNewControllerIsCalledAtOnceWhileAConnectionAttemptHangs() {
+        rig.core.disconnected(rig.stream, "reset", rig.nowNs);
+        rig.tick();
+        int attempts = rig.connects.size();
+
+        rig.core.controllerAnnounced("new:1", 2, rig.nowNs);
+        rig.tick();
+
+        assertThat(rig.connects).hasSize(attempts + 1).last().isEqualTo("new:1");
+    }
+
+    @Test
+    void aVoterThatWasAskedJustBeforeItBecameTheControllerIsAskedAgain() {
+        rig.core.disconnected(rig.stream, "reset", rig.nowNs);
+        rig.connect();
+        String asked = rig.connects.get(rig.connects.size() - 1);
+
+        rig.core.controllerAnnounced(asked, 2, rig.nowNs);
+        rig.refuse(RefusalCode.NOT_CONTROLLER, "not yet", "frozen:1");
+
+        assertThat(rig.connects).endsWith(asked, asked);
+    }
+
+    @Test
+    void theCurrentOrAFormerControllerEndsNoSession() {
+        rig.core.controllerAnnounced("alias:1", 1, rig.nowNs);
+        rig.tick();
+
+        assertThat(rig.closed).isEmpty();
+    }
+
+    @Test
+    void anotherThreadKeepsTheLeaseWhileTheCoreIsBusy() {
+        Ownership ownership = rig.owned();
+        for (int i = 0; i < 40; i++) {
+            rig.freeze(250);
+            rig.core.keepAlive(
+                    rig.stream, rig.renewal(rig.heartbeat().getSequence()).build(), rig.nowNs);
+        }
+
+        assertThat(ownership.isValid()).isTrue();
+        assertThat(rig.heartbeat().getWantsUnfenced()).isTrue();
+        rig.renew();
+        assertThat(rig.closed).isEmpty();
+        assertThat(rig.calls).isEmpty();
+    }
+
+    @Test
+    void thatThreadExtendsNothingByAnotherStreamOrAfterAQuit() {
+        rig.pass(500);
+        long untilNs = rig.core.leaseUntilNs();
+        var renewal = rig.renewal(rig.heartbeat().getSequence()).build();
+
+        rig.core.keepAlive(rig.stream + 1, renewal, rig.nowNs);
+        rig.core.quit(rig.nowNs);
+        rig.core.keepAlive(rig.stream, renewal, rig.nowNs);
+
+        assertThat(rig.core.leaseUntilNs()).isEqualTo(untilNs);
+    }
+
+    @Test
+    void aPausedProcessReadsItsSocketBeforeItGivesUpTheSession() {
+        rig.pass(500);
+        rig.freeze(1_400);
+        rig.tick();
+        assertThat(rig.closed).isEmpty();
+
+        rig.pass(250);
+        assertThat(rig.closed).hasSize(1);
+    }
+}

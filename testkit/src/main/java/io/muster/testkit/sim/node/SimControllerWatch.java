@@ -1,0 +1,67 @@
+package io.muster.testkit.sim.node;
+
+import io.muster.controller.session.ControllerWatchers;
+import io.muster.rpc.v1.WatchControllerRequest;
+import io.muster.testkit.sim.world.Channel;
+import io.muster.testkit.sim.world.ConnectionEnd;
+import io.muster.testkit.sim.world.SimNetwork;
+import io.muster.testkit.sim.world.SimProcess;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a broker's watch of one voter open, as the gRPC client and service do.
+ *
+ * @param onController gets the epoch when that voter says that it is the controller
+ */
+record SimControllerWatch(
+        SimNetwork network,
+        Voters voters,
+        SimProcess process,
+        int voterId,
+        WatchControllerRequest request,
+        LongConsumer onController) {
+    private static final long RETRY_NS = 1_000_000_000;
+
+    void open() {
+        SimVoter voter = voters.running(voterId);
+        if (voter == null || !network.connected(process.node(), voterId)) {
+            retry();
+        } else {
+            new Stream(voter).begin();
+        }
+    }
+
+    private void retry() {
+        process.after(RETRY_NS, this::open);
+    }
+
+    private final class Stream {
+        private final SimVoter voter;
+        private ControllerWatchers.@Nullable Watcher watcher;
+
+        Stream(SimVoter voter) {
+            this.voter = voter;
+        }
+
+        void begin() {
+            Channel channel = network.open(process, voter.process(), SimControllerWatch.this::retry, this::closed);
+            channel.markIdle();
+            channel.up(() -> watcher = voter.unit()
+                    .watchers()
+                    .open(
+                            request,
+                            notice -> channel.down(() -> {
+                                if (notice.getControllerEpoch() > 0) {
+                                    onController.accept(notice.getControllerEpoch());
+                                }
+                            })));
+        }
+
+        private void closed(ConnectionEnd how) {
+            if (watcher != null) {
+                watcher.closed(SimSession.seen(how), voter.nowNs());
+            }
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package io.muster.testkit.sim.run;
+
+import io.muster.agent.Ownership;
+import io.muster.agent.core.AgentState;
+import io.muster.config.BrokerKeys;
+import io.muster.controller.decide.handover.MoveLeader;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.MovePartitionRequest;
+import io.muster.testkit.sim.nemesis.FaultKind;
+import io.muster.testkit.sim.nemesis.Nemesis;
+import io.muster.testkit.sim.node.SimBroker;
+import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.node.SimNode;
+import io.muster.testkit.sim.node.SimVoter;
+import io.muster.testkit.sim.world.SimProcess;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+
+/** Invariants 18 and 19: one fault in a converged cluster, and what it costs. Not thread-safe. */
+final class ContainmentTrials {
+    private static final long MS = 1_000_000;
+    private static final long SECOND = 1000 * MS;
+    private static final int NO_VICTIM = -1;
+
+    /** After an overload, everything must be served within this time. */
+    private static final long RECOVERY_SECONDS = 5;
+
+    private final SimCluster cluster;
+    private final Nemesis nemesis;
+    private final SplittableRandom random;
+
+    ContainmentTrials(SimCluster cluster, Nemesis nemesis, SplittableRandom random) {
+        this.cluster = cluster;
+        this.nemesis = nemesis;
+        this.random = random;
+    }
+
+    /** Invariant 18: a fault releases no partition that it does not touch. Pauses are covered only by a grace period. */
+    void bystanders() {
+        boolean hasGrace = cluster.settings().common().get(BrokerKeys.LEASE_GRACE_MS) > 0;
+        switch (random.nextInt(hasGrace ? 3 : 1)) {
+            case 1 -> pause(cluster.quorum().leader(), 6000, true);
+            case 2 -> pause(cluster.liveBrokers().last(), 1900, false);
+            default -> slowRelease();
+        }
+    }
+
+    private void slowRelease() {
+        Map<Integer, Long> before = count(ContainmentTrials::gaps, NO_VICTIM);
+        cluster.calls().slowRelease(true);
+        moveOneLeader();
+        cluster.runFor(10 * SECOND);
+        cluster.calls().slowRelease(false);
+        judge(18, before, count(ContainmentTrials::gaps, NO_VICTIM), "a slow release cost a broker its lease");
+    }
+
+    private void moveOneLeader() {
+        MetadataImage image = cluster.invariants().image();
+        SimVoter controller = cluster.controller();
+        List<PartitionState> movable = IntStream.range(0, image.tableSize())
+                .filter(image::isUsed)
+                .mapToObj(image::partitionAt)
+                .filter(state -> state.leader() != PartitionState.NONE && state.readyCount() > 1)
+                .toList();
+        if (controller != null && !movable.isEmpty()) {
+            PartitionState state = movable.get(random.nextInt(movable.size()));
+            int[] ready = state.readyBrokers();
+            var unused = controller
+                    .unit()
+                    .submit(new MoveLeader(MovePartitionRequest.newBuilder()
+                            .setResource(state.resource().name())
+                            .setPartition(state.partition())
+                            .setTo(ready[0] == state.leader() ? ready[1] : ready[0])
+                            .build()));
+        }
+    }
+
+    /** @param losesWork the pause is long enough for the node's own broker to be fenced */
+    private void pause(int node, long ms, boolean losesWork) {
+        int victim = losesWork ? node : NO_VICTIM;
+        Map<Integer, Long> before = count(SimBroker::lapses, victim);
+        SimProcess process = processOf(cluster.node(node));
+        nemesis.count(FaultKind.PAUSE);
+        process.pause();
+        cluster.runFor(ms * MS);
+        process.resume();
+        cluster.runFor(15 * SECOND);
+        judge(18, before, count(SimBroker::lapses, victim), "a pause of node " + node + " released bystanders");
+    }
+
+    /** Invariant 19: when all nodes have enough CPU again, everything is served soon. It stays so, although releases are slow. */
+    void overload() {
+        List<SimProcess> processes = new ArrayList<>();
+        for (SimNode node : cluster.nodes()) {
+            if (node.runs()) {
+                processes.add(processOf(node));
+            }
+        }
+        nemesis.count(FaultKind.CPU_STARVATION);
+        processes.forEach(process -> process.cpu().starve(random.nextLong(10 * MS, 300 * MS)));
+        cluster.runFor(20 * SECOND);
+        processes.forEach(process -> process.cpu().heal());
+
+        long deadlineNs = cluster.queue().nowNs() + RECOVERY_SECONDS * SECOND;
+        Optional<String> unserved = unserved();
+        while (unserved.isPresent() && cluster.queue().nowNs() < deadlineNs) {
+            cluster.runFor(50 * MS);
+            unserved = unserved();
+        }
+        cluster.invariants()
+                .judge(19, unserved.isEmpty(), RECOVERY_SECONDS + " s after an overload, " + unserved.orElse(""));
+        cluster.runFor(Math.max(0, deadlineNs - cluster.queue().nowNs()));
+
+        Map<Integer, Long> before = count(ContainmentTrials::gaps, NO_VICTIM);
+        cluster.calls().slowRelease(true);
+        cluster.runFor(15 * SECOND);
+        cluster.calls().slowRelease(false);
+        judge(19, before, count(ContainmentTrials::gaps, NO_VICTIM), "the repair after an overload cost a lease");
+    }
+
+    /** A broker without a lease, or a partition that could be led and has no valid ownership. */
+    private Optional<String> unserved() {
+        MetadataImage image = cluster.invariants().image();
+        for (int id : cluster.liveBrokers()) {
+            SimBroker broker = brokerOf(id);
+            long valid = broker.core().ownerships().stream()
+                    .filter(Ownership::isValid)
+                    .count();
+            int leads = image.work(id).leaders();
+            if (valid < leads || (leads > 0 && broker.core().state() != AgentState.ACTIVE)) {
+                return Optional.of("broker " + id + " serves " + valid + " of " + leads + " partitions");
+            }
+        }
+        return cluster.invariants().notLed(cluster.liveBrokers());
+    }
+
+    private static long gaps(SimBroker broker) {
+        return broker.lapses() + broker.suspensions();
+    }
+
+    private Map<Integer, Long> count(ToLongFunction<SimBroker> events, int victim) {
+        Map<Integer, Long> counts = new TreeMap<>();
+        cluster.liveBrokers().forEach(id -> counts.put(id, events.applyAsLong(brokerOf(id))));
+        counts.remove(victim);
+        return counts;
+    }
+
+    private void judge(int invariant, Map<Integer, Long> before, Map<Integer, Long> after, String otherwise) {
+        cluster.invariants()
+                .judge(invariant, before.equals(after), otherwise + "; lapses by broker: " + before + " -> " + after);
+    }
+
+    private SimBroker brokerOf(int id) {
+        return Objects.requireNonNull(cluster.node(id).broker());
+    }
+
+    private static SimProcess processOf(SimNode node) {
+        return Objects.requireNonNull(node.machine().process());
+    }
+}
