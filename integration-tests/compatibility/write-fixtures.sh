@@ -83,6 +83,9 @@ if ((level >= 2)); then
     admin access revoke operator/former --reason left
     answers+=("operations list" "access list" "settings describe moves.per.broker.max")
 fi
+if ((level >= 3)); then
+    admin resources alter ledger --release-timeout 2m --serve-without-quorum on
+fi
 touch changed
 await has_new_snapshot
 

@@ -111,7 +111,7 @@ groups:
           description: "Brokers keep losing their sessions and coming back, and their partitions move each time."
           runbook: docs/runbooks/MusterFencingsOften.md
       - alert: MusterLeasesLapse
-        expr: increase(muster_agent_lease_lapses_total[10m]) > 0
+        expr: increase(muster_agent_lease_lapses_total[10m]) > 0 or increase(muster_agent_lease_suspensions_total[10m]) > 0
         labels:
           severity: warning
         annotations:

@@ -6,7 +6,6 @@ import io.muster.agent.Preparation;
 import io.muster.agent.Workload;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -78,7 +77,7 @@ public final class Workloads {
         }
 
         @Override
-        public CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
+        public @Nullable CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
             AtomicReference<@Nullable CompletionStage<?>> stage = new AtomicReference<>();
             try {
                 call(() -> stage.set(workload.prepareAsync(preparation)));
@@ -87,7 +86,7 @@ public final class Workloads {
                     throw e;
                 }
             }
-            return Objects.requireNonNull(stage.get(), "prepareAsync returned null");
+            return stage.get();
         }
 
         @Override
@@ -151,7 +150,7 @@ public final class Workloads {
         }
 
         @Override
-        public CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
+        public @Nullable CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
             return of(preparation.partition()).prepareAsync(preparation);
         }
 

@@ -7,7 +7,6 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.RetryLater;
 import io.muster.agent.Workload;
-import io.muster.agent.core.PreparationHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,8 +71,10 @@ class WorkloadsTest {
                 }
             }
         });
-        FutureTask<?> call =
-                new FutureTask<>(() -> workload.prepareAsync(new PreparationHandle(PARTITION, each -> {})));
+        FutureTask<?> call = new FutureTask<>(() -> {
+            workload.prepare(PARTITION);
+            return null;
+        });
         Thread caller = new Thread(call);
         caller.start();
         began.await();

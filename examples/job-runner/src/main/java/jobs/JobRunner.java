@@ -43,7 +43,7 @@ public final class JobRunner implements Workload {
         try {
             ownership.guard(() -> store.payNext(ownership.partition().number(), ownership.epoch()));
         } catch (NotOwnerException e) {
-            // This node no longer leads the partition, and release() follows.
+            // The ownership is suspended and this is tried again, or it has ended and release() follows.
         } catch (Exception e) {
             System.err.println("A job of " + ownership.partition() + " failed and is tried again: " + e.getMessage());
         }

@@ -16,6 +16,8 @@ public final class Main {
         // The endpoints are what other nodes are told about this one: here, where to send a client.
         try (Muster muster = Muster.builder(Path.of(args[0]))
                 .set("broker.endpoints", ShardedCache.ENDPOINT + "=127.0.0.1:" + args[1])
+                // A lease that expires for a moment must not empty the cache.
+                .set("broker.lease.grace.ms", "30000")
                 .join(cache)) {
             server.createContext("/", exchange -> cache.answer(exchange, muster));
             server.setExecutor(Executors.newFixedThreadPool(8));

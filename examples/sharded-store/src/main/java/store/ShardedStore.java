@@ -70,7 +70,8 @@ final class ShardedStore implements Workload {
                 shard.write(ownership.epoch(), name, content); // the database checks the epoch
                 reply(request, 200, "node " + node + " has written " + name + " = " + content);
             } else {
-                // The memory of this node checks nothing, so the lease has to be valid.
+                // The memory of this node checks nothing, so the lease has to be valid. Wait a little if it is not.
+                ownership.awaitValid(Duration.ofSeconds(2));
                 String content = ownership.guard(() -> shard.read(ownership.epoch(), name));
                 reply(request, content == null ? 404 : 200, "node " + node + " has read " + name + " = " + content);
             }

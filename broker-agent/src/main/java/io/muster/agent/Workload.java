@@ -1,7 +1,6 @@
 package io.muster.agent;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +31,8 @@ public interface Workload {
      * data, or this broker is the leader. It is called again, without {@link #drop} in between, whenever a replica outside the ready set
      * may have missed writes: it was removed from the set, the leader changed, or this broker was fenced.
      *
-     * <p>If the replica is no longer wanted meanwhile, the thread is interrupted. {@link #drop} follows when the call has ended, unless this
-     * broker only stops.
+     * <p>If the replica is no longer wanted meanwhile, the thread is interrupted ({@code broker.prepare.interrupt.enabled}).
+     * {@link #drop} follows when the call has ended, unless this broker only stops.
      *
      * @throws Exception if the replica cannot be made ready; the call is repeated after a pause
      */
@@ -45,11 +44,11 @@ public interface Workload {
      *
      * <p>No other call for the partition is made until the stage completes, also after a {@linkplain Preparation#isCancelled cancellation}.
      *
+     * @return null, as by default, to have {@link #prepare} called instead
      * @throws Exception the same as a stage that completes exceptionally
      */
-    default CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
-        prepare(preparation.partition());
-        return CompletableFuture.completedFuture(null);
+    default @Nullable CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
+        return null;
     }
 
     /**

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * $XDG_CACHE_HOME/muster-build}, by default below {@code ~/.cache}, so it survives a clean build. Stateless.
  */
 final class EarlierVersion {
-    /** The last commit whose newest format level is 1. */
-    static final String COMMIT = "1d792c49e653510c1bb6a87b0dd56c261c085917";
+    /** Release 0.1.0, whose newest format level is 2. */
+    static final String COMMIT = "67b1080afe1d8045a99d549023d3fdd9ce33521f";
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final int GIT_SECONDS = 60;

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,9 @@ class UpgradeIT {
     @TempDir
     Path dir;
 
+    @AutoClose
+    private final Witness witness = new Witness();
+
     private int created;
 
     @Test
@@ -32,13 +36,16 @@ class UpgradeIT {
                 earlier.isPresent(),
                 "the repository has no history with commit " + EarlierVersion.COMMIT + " to upgrade from");
         Path old = earlier.orElseThrow();
-        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 1, List.of(), Map.of())) {
+        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 1, witness.nodeArgs(), Map.of())) {
             cluster.setPatience(Duration.ofSeconds(90));
             cluster.nodes().forEach(node -> node.setHome(old));
             cluster.nodes().forEach(NodeProcess::start);
             cluster.awaitUnfenced(1, 2, 3, 4);
             cluster.create("orders", 12, 2);
-            assertThat(muster(cluster, "features", "describe").err()).contains("is of an earlier version");
+            assertThat(muster(cluster, "resources", "alter", "orders", "--release-timeout", "1m")
+                            .err())
+                    .as("the earlier controller would store a field that it does not know")
+                    .contains("needs format level 3");
 
             int leader = cluster.controllerId();
             for (int step = 0; step < 3; step++) {
@@ -50,10 +57,10 @@ class UpgradeIT {
             }
             Distribution.Result early = muster(cluster, "features", "finalize");
             assertThat(early.exitCode()).as(early.all()).isNotZero();
-            assertThat(early.err()).contains("Node 4 can read format level 1 at most. Upgrade it.");
+            assertThat(early.err()).contains("Node 4 can read format level 2 at most. Upgrade it.");
             assertThat(cluster.controller(stub -> stub.describeFeatures(DescribeFeaturesRequest.getDefaultInstance()))
                             .getFormatLevel())
-                    .isEqualTo(1);
+                    .isEqualTo(2);
 
             for (int id = 1; id <= 3; id++) {
                 replace(cluster, id, old, id == 2);
@@ -64,8 +71,9 @@ class UpgradeIT {
             }
             Distribution.Result done = muster(cluster, "features", "finalize");
             assertThat(done.exitCode()).as(done.all()).isZero();
-            assertThat(done.out()).contains("The format level is 2 (was 1)");
-            assertThat(muster(cluster, "access", "revoke", "operator/eve").exitCode())
+            assertThat(done.out()).contains("The format level is 3 (was 2)");
+            assertThat(muster(cluster, "resources", "alter", "orders", "--release-timeout", "1m")
+                            .exitCode())
                     .isZero();
             cluster.create("after", 3, 2);
 
@@ -78,6 +86,7 @@ class UpgradeIT {
             late.setHome(NEW);
             late.start();
             cluster.awaitUnfenced(1, 2, 3, 4);
+            witness.seesAllServedByOneOwner(cluster);
         }
     }
 

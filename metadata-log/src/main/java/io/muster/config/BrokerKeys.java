@@ -119,6 +119,14 @@ public final class BrokerKeys {
             "How long the application may take to release a partition in a planned hand-over. A resource "
                     + "can have a timeout of its own (`muster resources create --release-timeout`).");
 
+    public static final ConfigKey<Boolean> PREPARE_INTERRUPT = withDefault(
+            "broker.prepare.interrupt.enabled",
+            KeyTypes.bool(),
+            "true",
+            Role.BROKERS,
+            "Whether a running `prepare` is interrupted when its replica is no longer wanted. Turn this off if `prepare` "
+                    + "uses a `FileChannel` that other partitions share, because an interrupt closes it.");
+
     public static final ConfigKey<Long> SHUTDOWN_TIMEOUT_MS = withDefault(
             "shutdown.timeout.ms",
             KeyTypes.millis(0, HOUR_MS),
@@ -157,6 +165,7 @@ public final class BrokerKeys {
             SESSION_TIMEOUT_MS,
             DRIFT_MARGIN_MS,
             RELEASE_TIMEOUT_MS,
+            PREPARE_INTERRUPT,
             SHUTDOWN_TIMEOUT_MS,
             PROOF_OF_DEATH);
 

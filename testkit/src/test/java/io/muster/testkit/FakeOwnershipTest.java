@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership.Hold;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -52,5 +53,21 @@ class FakeOwnershipTest {
         hold.close();
         hold.close();
         assertThat(ownership.running()).isZero();
+    }
+
+    @Test
+    void aSuspendedOwnershipRefusesUntilItResumesAndAnEndedOneStaysEnded() throws Exception {
+        FakeOwnership suspended = FakeOwnership.of("orders", 0, 1);
+        suspended.suspend();
+        assertThat(suspended.isSuspended()).isTrue();
+        assertThat(suspended.awaitValid(Duration.ofMillis(1))).isFalse();
+
+        suspended.resume();
+        assertThat(suspended.guard(() -> 1)).isOne();
+
+        suspended.suspend();
+        suspended.end();
+        suspended.resume();
+        assertThat(suspended.awaitValid(Duration.ofDays(1))).isFalse();
     }
 }

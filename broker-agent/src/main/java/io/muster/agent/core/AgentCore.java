@@ -374,6 +374,11 @@ public final class AgentCore {
         settle(nowNs);
     }
 
+    /** Accepts no further renewal, like {@link #quit}. Any thread may call this, and then {@link #leaseUntilNs}. */
+    public void refuseRenewals() {
+        leases.refuseRenewals();
+    }
+
     /** Closes every guard and ends the lease, and does nothing else: for a shell whose core has failed. */
     public void abandon() {
         leases.end();

@@ -34,6 +34,7 @@ import java.util.Map;
  * @param refusalGraceMs how long a refusal that time may heal ("a live process has this node id") is retried; milliseconds
  * @param diedLeading what the last process on this storage was about to lead when it ended without having stopped
  * @param maxCallbackThreads most threads for each {@link io.muster.agent.Workload} method while calls are quick
+ * @param interruptsPrepare whether the thread of a cancelled {@code prepare} is interrupted
  * @param minFormatLevel lowest log level this software reads
  * @param maxFormatLevel highest log level this software reads
  * @param version the version of this software, for people
@@ -62,6 +63,7 @@ public record AgentSettings(
         long refusalGraceMs,
         List<UnfinishedLead> diedLeading,
         int maxCallbackThreads,
+        boolean interruptsPrepare,
         int minFormatLevel,
         int maxFormatLevel,
         String version) {

@@ -107,6 +107,7 @@ public final class AgentSettingsBuilder {
                 REFUSAL_GRACE_MS,
                 diedLeading,
                 CALLBACK_THREADS_MAX,
+                settings.get(BrokerKeys.PREPARE_INTERRUPT),
                 LogCodec.FIRST_LEVEL,
                 LogCodec.NEWEST_LEVEL,
                 version);

@@ -21,4 +21,12 @@ public record Callback(
         Partition partition,
         @Nullable Ownership ownership,
         Duration timeLeft,
-        @Nullable PreparationHandle preparation) {}
+        @Nullable PreparationHandle preparation) {
+    /** This call as it is made after it has waited for a thread for so long. */
+    public Callback after(Duration waited) {
+        Duration left = timeLeft.minus(waited);
+        return timeLeft.isZero()
+                ? this
+                : new Callback(id, kind, partition, ownership, left.isNegative() ? Duration.ZERO : left, preparation);
+    }
+}

@@ -5,7 +5,7 @@ import io.muster.rpc.v1.LeaseRenewal;
 /**
  * This broker's leases and its {@link Tenure}. A renewal extends the newest lease or begins another. A lease that follows a gap is used
  * only once the image has reached the offset that the controller had committed when it granted it, because partitions may have gone to
- * other brokers during the gap. Used by the agent's thread, except for {@link #extend}.
+ * other brokers during the gap. Used by the agent's thread, except for {@link #extend}, {@link #refuseRenewals} and {@link #newest}.
  */
 final class LeaseKeeper {
     private final LeaseClock clock;
@@ -68,7 +68,7 @@ final class LeaseKeeper {
         return acceptsRenewals;
     }
 
-    /** The newest lease is the last. */
+    /** The newest lease is the last. Any thread. */
     synchronized void refuseRenewals() {
         acceptsRenewals = false;
     }
@@ -85,23 +85,24 @@ final class LeaseKeeper {
      * @param imageOffset the replicas have followed every batch below this
      */
     void update(long imageOffset, long nowNs) {
+        if (phase == Phase.HELD && !tenure.holds() && !tenure.isOver()) {
+            phase = Phase.SUSPENDED;
+            events.suspended();
+        }
+        boolean isUsable = newest.holds() && imageOffset >= newest.usableFromOffset();
+        if (phase == Phase.SUSPENDED && isUsable && tenure.resume(newest)) {
+            phase = Phase.HELD;
+            events.resumed(true, nowNs);
+        }
         if (phase != Phase.NONE && tenure.isOver()) {
             phase = Phase.NONE;
             tenure.end();
             events.expired(nowNs);
-        } else if (phase == Phase.HELD && !tenure.holds() && graceNs > 0) {
-            phase = Phase.SUSPENDED;
-            events.suspended();
         }
-        if (phase != Phase.HELD && newest.holds() && imageOffset >= newest.usableFromOffset()) {
-            boolean sameTenure = phase == Phase.SUSPENDED;
+        if (phase == Phase.NONE && isUsable) {
             phase = Phase.HELD;
-            if (sameTenure) {
-                tenure.resume(newest);
-            } else {
-                tenure = new Tenure(clock, newest, graceNs);
-            }
-            events.resumed(sameTenure, nowNs);
+            tenure = new Tenure(clock, newest, graceNs);
+            events.resumed(false, nowNs);
         }
     }
 

@@ -250,8 +250,8 @@ final class LocalReplica {
     }
 
     /** Cancels the running {@code prepare} if its result is no longer wanted, and returns that call once. */
-    Optional<Callback> cancelUnwanted(Standing standing) {
-        return assigned && !standing.leaving()
+    Optional<Callback> cancelUnwanted(boolean brokerHasLeft) {
+        return assigned && !brokerHasLeft
                 ? Optional.empty()
                 : Optional.ofNullable(preparing)
                         .filter(call -> preparation(call).cancel());
@@ -372,14 +372,17 @@ final class LocalReplica {
 
     /** The image says that the application can lead it, and it cannot; or a move waits for it, and {@code prepare} keeps failing. */
     boolean becameUnready() {
+        // If it was granted the partition again, that is a failure to lead, which never gives up its data.
+        boolean hangs = abandoned && leadEpoch == NONE;
         return assigned
                 && (inReadySet
-                        ? phase == ReplicaPhase.NOT_READY && attempts.failures() > 0
+                        ? hangs || (phase == ReplicaPhase.NOT_READY && attempts.failures() > 0)
                         : adding && !isPrepared() && attempts.areHopeless());
     }
 
     private boolean isPrepared() {
         return !stale
+                && !abandoned
                 && switch (phase) {
                     case STANDBY, STARTING, LEADING, RELEASING -> true;
                     case NOT_READY, PREPARING, DROPPING -> false;
@@ -396,11 +399,15 @@ final class LocalReplica {
         return leadEpoch != NONE && phase == ReplicaPhase.STANDBY;
     }
 
-    /** {@code lead} has failed several times in a row, or the application has given the partition up. */
+    /** {@code lead} has failed several times in a row, or the application has given the partition up, or still hangs in the last one. */
     boolean failsToLead() {
-        return leadEpoch != NONE
-                && (phase == ReplicaPhase.STANDBY || phase == ReplicaPhase.RELEASING)
-                && attempts.areHopeless();
+        boolean mayHaveFailed = phase == ReplicaPhase.STANDBY || phase == ReplicaPhase.RELEASING;
+        return leadEpoch != NONE && (abandoned || (mayHaveFailed && attempts.areHopeless()));
+    }
+
+    /** Why it {@link #failsToLead}. */
+    String failureToLead() {
+        return abandoned ? "a call under its last ownership has not returned" : attempts.lastFailure();
     }
 
     /** Several owners failed while leading this partition, and this broker leads it well. */

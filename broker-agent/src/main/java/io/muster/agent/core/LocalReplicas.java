@@ -71,6 +71,8 @@ final class LocalReplicas {
     private final PrepareAdmission prepareAdmission = new PrepareAdmission();
     private Standing standing;
     private long nextCallbackId = 1;
+    /** The broker leaves, and its calls of {@code prepare} were cancelled. */
+    private boolean cancelledAll;
     /** Open ownerships. */
     private int open;
 
@@ -291,6 +293,12 @@ final class LocalReplicas {
     void tick(long nowNs) {
         takeSteps(nowNs);
         abandonOverdue(nowNs);
+        if (standing.leaving() && owning.isEmpty() && !cancelledAll) {
+            // Only now: an interrupt may close a file that a release still needs.
+            cancelledAll = true;
+            List.copyOf(byCallback.values())
+                    .forEach(replica -> replica.cancelUnwanted(true).ifPresent(outputs::cancel));
+        }
         if (nowNs >= leadAdmission.nextNs()) {
             leadAdmission.takeWaiting().forEach(replica -> converge(replica, nowNs));
         }
@@ -364,7 +372,7 @@ final class LocalReplicas {
             releaseTimeouts.start(
                     replica, owned, nowNs + replica.releaseTimeout(releaseTime).toNanos());
         }
-        replica.cancelUnwanted(standing).ifPresent(outputs::cancel);
+        replica.cancelUnwanted(false).ifPresent(outputs::cancel);
         if (replica.forgetInsteadOfDrop()) {
             LOG.warn(
                     "Broker {}: {} is not assigned to this broker since the quorum was restored or recovered. Its"
@@ -446,7 +454,9 @@ final class LocalReplicas {
                 kind,
                 replica.partition(),
                 ownership,
-                clusterWaits ? replica.releaseTimeout(releaseTime) : Duration.ZERO,
+                clusterWaits
+                        ? releaseTimeouts.left(replica, nowNs).orElse(replica.releaseTimeout(releaseTime))
+                        : Duration.ZERO,
                 kind == CallbackKind.PREPARE ? new PreparationHandle(replica.partition(), reports::addProgress) : null);
         replica.begin(call);
         byCallback.put(call.id(), replica);

@@ -3,6 +3,7 @@ package io.muster.agent.core;
 import io.muster.agent.Partition;
 import io.muster.agent.Preparation;
 import io.muster.rpc.v1.PrepareProgress;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,8 @@ public final class PreparationHandle implements Preparation {
     private long total;
     /** Made on demand, because most calls never need it. */
     private @Nullable CompletableFuture<Boolean> cancellation;
+
+    private @Nullable CompletableFuture<?> cancelActions;
 
     /** @param onFirstProgress called once, on the application's thread */
     public PreparationHandle(Partition partition, Consumer<PreparationHandle> onFirstProgress) {
@@ -49,6 +52,11 @@ public final class PreparationHandle implements Preparation {
         if (isFirst) {
             onFirstProgress.accept(this);
         }
+    }
+
+    /** The work done, as reported last. */
+    public synchronized long done() {
+        return done;
     }
 
     synchronized PrepareProgress progress() {
@@ -88,6 +96,16 @@ public final class PreparationHandle implements Preparation {
     /** Runs the application's actions on this thread; for a cancelled call. */
     public void runCancelActions() {
         cancellation().complete(true);
+    }
+
+    /** The cancel actions run on another thread, until {@code running} completes. */
+    public synchronized void cancelActionsEndWith(CompletableFuture<?> running) {
+        cancelActions = running;
+    }
+
+    /** The cancel actions, if they are still running. The partition's next call must wait for them. */
+    public synchronized Optional<CompletableFuture<?>> runningCancelActions() {
+        return cancelActions == null || cancelActions.isDone() ? Optional.empty() : Optional.of(cancelActions);
     }
 
     /** The application is about to be called. Returns false if the call was cancelled and must not be made. */

@@ -1,11 +1,13 @@
 package io.muster.agent.core;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /**
@@ -32,6 +34,12 @@ final class ReleaseTimeouts {
     private void add(Timer timer) {
         byReplica.put(timer.replica(), timer);
         timers.add(timer);
+    }
+
+    /** What is left of the replica's timeout; empty if no timer runs. */
+    Optional<Duration> left(LocalReplica replica, long nowNs) {
+        return Optional.ofNullable(byReplica.get(replica))
+                .map(timer -> Duration.ofNanos(timer.isOverdue() ? 0 : Math.max(0, timer.dueNs() - nowNs)));
     }
 
     /** The ownership of the replica has ended. */

@@ -75,8 +75,7 @@ final class Reports {
         addRefs(lost, heartbeat::addBecameUnready);
         addReady(ready.take(room - lost.size(), nowNs), heartbeat);
         for (LocalReplica replica : failing.take(MAX_LEADS_PER_HEARTBEAT, nowNs)) {
-            heartbeat.addFailedLeads(lead(replica)
-                    .setReason(ApplicationText.line(replica.attempts().lastFailure())));
+            heartbeat.addFailedLeads(lead(replica).setReason(ApplicationText.line(replica.failureToLead())));
         }
         for (LocalReplica replica : led.take(MAX_LEADS_PER_HEARTBEAT, nowNs)) {
             heartbeat.addLed(lead(replica));

@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * A run of leases whose gaps are each shorter than the grace period. Ownerships belong to a tenure, so suspending and resuming all of
- * them is one write. Without a grace period, a tenure is one lease. Thread-safe; only the agent's thread changes it.
+ * them is one write. Without a grace period, a tenure is one lease. Thread-safe.
  */
 final class Tenure {
     private final LeaseClock clock;
@@ -31,10 +31,20 @@ final class Tenure {
         return lease.holds();
     }
 
-    /** True if no lease can continue it any more. */
+    /** True if no lease can continue it any more. Once any thread has seen that, it stays so. */
     boolean isOver() {
-        Lease last = lease;
-        return ended || (!last.holds() && (graceNs == 0 || clock.getAsLong() - last.untilNanos() >= graceNs));
+        if (ended || lease.holds()) {
+            return ended;
+        }
+        lock.lock();
+        try {
+            if (!lease.holds() && (graceNs == 0 || clock.getAsLong() - overNs() >= 0)) {
+                ended = true;
+            }
+            return ended;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** When it is over unless a lease continues it. */
@@ -42,10 +52,19 @@ final class Tenure {
         return lease.untilNanos() + graceNs;
     }
 
-    /** Continues it. Every ownership that the image no longer grants must be closed first. */
-    void resume(Lease next) {
-        lease = next;
-        signal();
+    /** Continues it, unless it is over. Every ownership that the image no longer grants must be closed first. */
+    boolean resume(Lease next) {
+        lock.lock();
+        try {
+            if (isOver()) {
+                return false;
+            }
+            lease = next;
+            changed.signalAll();
+            return true;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Ends it, and its lease. */

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
@@ -61,7 +62,7 @@ public final class ControllerWatch implements AutoCloseable {
         wanted.addAll(votersBeyondBootstrap());
         for (String endpoint : List.copyOf(watches.keySet())) {
             if (!wanted.contains(endpoint)) {
-                watches.remove(endpoint).disconnect();
+                Objects.requireNonNull(watches.remove(endpoint)).disconnect();
             }
         }
         wanted.forEach(endpoint ->

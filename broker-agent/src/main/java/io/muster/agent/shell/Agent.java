@@ -103,6 +103,7 @@ public final class Agent implements AutoCloseable {
         this.runner = new CallbackRunner(
                 application,
                 settings.maxCallbackThreads(),
+                settings.interruptsPrepare(),
                 System::nanoTime,
                 callbacks,
                 marks,
@@ -332,6 +333,7 @@ public final class Agent implements AutoCloseable {
 
     /** Waits until the lease has expired, at most. */
     private void quit() {
+        core.refuseRenewals(); // at once: the agent's thread may be busy, and the timer would keep the lease
         inbox.add((agent, nowNs) -> agent.quit(nowNs));
         if (Waits.uninterruptibly(ended, System.nanoTime() + SOON_NS)) {
             return;
@@ -359,10 +361,10 @@ public final class Agent implements AutoCloseable {
 
     /** When the last lease has expired and one more lease length has passed, for the actions that began under it. */
     private long leaseOverNs() {
-        AgentStatus last = status;
+        long untilNs = core.leaseUntilNs();
         long nowNs = System.nanoTime();
-        boolean leased = last.brokerEpoch() >= 0 && last.leaseUntilNanos() - nowNs > 0;
-        return (leased ? last.leaseUntilNanos() : nowNs) + leaseNs;
+        boolean leased = status.brokerEpoch() >= 0 && untilNs - nowNs > 0;
+        return (leased ? untilNs : nowNs) + leaseNs;
     }
 
     /** The length of the newest lease; the controller says how long it is. */

@@ -4,6 +4,7 @@ import io.muster.agent.core.AgentCore;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.OwnershipHandle;
+import io.muster.agent.core.PreparationHandle;
 import io.muster.agent.rpc.SessionClient;
 import io.muster.client.feed.FeedListener;
 import io.muster.metadata.image.Applied;
@@ -11,6 +12,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.SessionDown;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
@@ -136,7 +138,14 @@ final class Inbox implements SessionClient.Events, FeedListener {
     }
 
     void callbackReturned(Callback callback, @Nullable Throwable failure) {
-        Input returned = (core, nowNs) -> core.callbackReturned(callback.id(), failure, nowNs);
+        // Checked on the agent's thread, which is also the one that cancels.
+        Input returned = (core, nowNs) -> Optional.ofNullable(callback.preparation())
+                .flatMap(PreparationHandle::runningCancelActions)
+                .ifPresentOrElse(
+                        actions -> {
+                            var unused = actions.whenComplete((done, error) -> callbackReturned(callback, failure));
+                        },
+                        () -> core.callbackReturned(callback.id(), failure, nowNs));
         if (callback.kind() == CallbackKind.RELEASE) {
             addUrgent(returned);
         } else {

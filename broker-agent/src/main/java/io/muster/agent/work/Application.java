@@ -91,7 +91,11 @@ public final class Application {
                 if (!preparation.start()) {
                     throw new CancellationException();
                 }
-                return Objects.requireNonNull(workload.prepareAsync(preparation), "prepareAsync returned null");
+                CompletionStage<?> stage = workload.prepareAsync(preparation);
+                if (stage != null) {
+                    return stage;
+                }
+                workload.prepare(callback.partition());
             }
             case LEAD -> workload.lead(ownership(callback));
             case RELEASE -> workload.release(ownership(callback), callback.timeLeft());

@@ -10,6 +10,7 @@ import io.muster.logging.LogFields;
 import io.muster.logging.SafeLogger;
 import io.muster.task.Surviving;
 import io.muster.task.Threads;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -43,7 +44,9 @@ public final class CallbackRunner implements AutoCloseable {
     private static final int CAP_FACTOR = 8;
 
     private final Application application;
+    private final boolean interruptsPrepare;
     private final LongSupplier clock;
+    private final PendingStages stages = new PendingStages();
     private final CallbackListener listener;
     private final LeadMarks marks;
     private final Completion completion;
@@ -61,17 +64,20 @@ public final class CallbackRunner implements AutoCloseable {
 
     /**
      * @param maxThreads most threads for each method while calls are quick
+     * @param interruptsPrepare whether the thread of a cancelled {@code prepare} is interrupted
      * @param marks remembers which calls of {@code lead} are running
      * @param clock monotonic nanoseconds
      */
     public CallbackRunner(
             Application application,
             int maxThreads,
+            boolean interruptsPrepare,
             LongSupplier clock,
             CallbackListener listener,
             LeadMarks marks,
             Completion completion) {
         this.application = application;
+        this.interruptsPrepare = interruptsPrepare;
         this.clock = clock;
         this.listener = listener;
         this.marks = marks;
@@ -93,11 +99,17 @@ public final class CallbackRunner implements AutoCloseable {
     /** Ends a cancelled {@code prepare} early: removes it from the queue, or interrupts it and runs its actions. Returns at once. */
     public void cancel(Callback callback) {
         PreparationHandle preparation = Objects.requireNonNull(callback.preparation());
-        if (laneOf(callback).cancel(callback)) {
+        if (laneOf(callback).remove(callback)) {
             completion.returned(callback, new CancellationException());
-        } else if (preparation.hasCancelActions()) {
+            return;
+        }
+        if (interruptsPrepare) {
+            laneOf(callback).interrupt(callback);
+        }
+        if (preparation.hasCancelActions()) {
             try {
-                threads.execute(() -> application.runCancelActions(preparation));
+                preparation.cancelActionsEndWith(
+                        CompletableFuture.runAsync(() -> application.runCancelActions(preparation), threads));
             } catch (RejectedExecutionException | OutOfMemoryError e) { // isCancelled still tells the application
                 LOG.warn("No thread could run the cancel actions of {}: {}", callback.partition(), e.toString());
             }
@@ -153,10 +165,14 @@ public final class CallbackRunner implements AutoCloseable {
             int mark = ownership != null && callback.kind() == CallbackKind.LEAD
                     ? marks.begins(ownership)
                     : LeadMarks.NONE;
-            outcome = application.call(callback);
+            outcome = application.call(callback.after(Duration.ofNanos(waitedNs)));
             marks.ended(mark);
         } catch (Throwable e) { // a failure of Muster itself; unreported, the partition would wait for ever
             outcome = CompletableFuture.completedFuture(e);
+        }
+        PreparationHandle preparation = callback.preparation();
+        if (preparation != null && !outcome.isDone()) {
+            stages.add(preparation, outcome, startNs);
         }
         var unused = outcome.thenAccept(failure -> ended(callback, failure, waitedNs, clock.getAsLong() - startNs));
     }
@@ -193,9 +209,9 @@ public final class CallbackRunner implements AutoCloseable {
         return delayed;
     }
 
-    /** Calls that have been running for more than ten seconds. */
+    /** Calls that have been running for more than ten seconds; asynchronous ones, without progress. */
     public int hung() {
-        return sum(lane -> lane.olderThan(HUNG_AFTER_NS));
+        return sum(lane -> lane.olderThan(HUNG_AFTER_NS)) + stages.withoutProgress(HUNG_AFTER_NS, clock.getAsLong());
     }
 
     /** Interrupts the calls that are running and starts no others. */

@@ -208,16 +208,16 @@ final class Lane {
         }
     }
 
-    /**
-     * Interrupts the call if it is running, or removes it if it waits.
-     *
-     * @return true if it was removed, and is never made
-     */
-    synchronized boolean cancel(Callback callback) {
+    /** Interrupts the call if it is running. */
+    synchronized void interrupt(Callback callback) {
         Job started = running.get(callback.id());
         if (started != null && started.thread != null) {
             started.thread.interrupt();
         }
+    }
+
+    /** Removes the call if it waits, and then returns true. */
+    synchronized boolean remove(Callback callback) {
         Share share = shares.get(resourceOf(callback));
         Job queued = share == null ? null : share.queue.get(callback.id());
         if (share == null || queued == null) {

@@ -27,12 +27,20 @@ public final class LeaseNotifier implements AgentListener, AutoCloseable {
 
     @Override
     public void leaseSuspended() {
-        thread.execute(() -> tell(true));
+        tellLater(true);
     }
 
     @Override
     public void leaseResumed() {
-        thread.execute(() -> tell(false));
+        tellLater(false);
+    }
+
+    private void tellLater(boolean isSuspended) {
+        try {
+            thread.execute(() -> tell(isSuspended));
+        } catch (OutOfMemoryError e) { // it stays in the queue, and is told before the next event
+            LOG.warn("No thread could tell the workload about its lease: {}", e.toString());
+        }
     }
 
     private void tell(boolean isSuspended) {

@@ -4,8 +4,8 @@ import io.muster.client.transport.MessageLimits;
 
 /** Limits of the node's gRPC server. */
 final class ServerLimits {
-    /** Connections in total; further ones are closed as soon as they are accepted. */
-    static final int CONNECTIONS_MAX = 8_192;
+    /** Connections in total; further ones are closed as soon as they are accepted. A broker has up to three to one voter. */
+    static final int CONNECTIONS_MAX = 16_384;
     /** Connections from one address; enough for a cluster of simulated brokers on one machine. */
     static final int CONNECTIONS_OF_ONE_ADDRESS_MAX = 4_096;
     /** Concurrent calls on one connection; gRPC clients queue further ones. */

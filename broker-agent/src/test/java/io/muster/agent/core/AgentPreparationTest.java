@@ -66,6 +66,7 @@ class AgentPreparationTest {
         assertThat(preparation.start()).isTrue();
 
         rig.core.leave(rig.nowNs);
+        rig.tick();
 
         assertThat(preparation.isCancelled()).isTrue();
         rig.returns(rig.call(), new InterruptedException());

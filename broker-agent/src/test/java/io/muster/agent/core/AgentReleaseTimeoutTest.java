@@ -56,6 +56,18 @@ class AgentReleaseTimeoutTest {
     }
 
     @Test
+    void aReplicaThatStillHangsIsNotReadyAndFailsToLeadIfItIsGrantedAgain() {
+        revoke();
+        rig.passWithLease(3_100);
+        assertThat(rig.heartbeats()).anyMatch(heartbeat -> heartbeat.getBecameUnreadyCount() > 0);
+
+        rig.apply(rig.log.change("orders", edit -> edit.releasing(NONE).leader(ME)));
+        rig.pass(10);
+
+        assertThat(rig.heartbeat().getFailedLeads(0).getReason()).contains("has not returned");
+    }
+
+    @Test
     void aResourceMayAllowMinutes() throws Exception {
         rig.apply(rig.log.alter("orders", FailurePolicy.newBuilder().setReleaseTimeoutMs(120_000)));
 

@@ -12,6 +12,7 @@ import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.PreparationHandle;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,11 +44,13 @@ class CallbackRunnerTest {
     private final CallbackRunner runner = new CallbackRunner(
             new Application(new Slow()),
             1,
+            true,
             clock::get,
             (kind, waitedNs, ranNs, failed) -> measured.add(kind + (failed ? " failed" : "")),
             LeadMarks.inMemory(),
             (callback, failure) -> returned.put(callback.id(), failure == null ? "ok" : failure.toString()));
     private final CompletableFuture<Integer> copy = new CompletableFuture<>();
+    private final List<Duration> timesLeft = new CopyOnWriteArrayList<>();
     private long nextId = 1;
 
     /** Blocks on resources named "slow", throws on those named "broken". */
@@ -67,9 +71,9 @@ class CallbackRunnerTest {
         }
 
         @Override
-        public CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
+        public @Nullable CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
             if (!preparation.partition().resource().equals("async")) {
-                return Workload.super.prepareAsync(preparation);
+                return null;
             }
             preparation.onCancel(() -> copy.completeExceptionally(new IOException("stopped")));
             began.add("copy");
@@ -83,6 +87,7 @@ class CallbackRunnerTest {
 
         @Override
         public void release(Ownership ownership, Duration timeLeft) throws Exception {
+            timesLeft.add(timeLeft);
             call("release", ownership.partition());
         }
 
@@ -141,7 +146,8 @@ class CallbackRunnerTest {
         Partition partition = new Partition(resource, resource.hashCode(), number);
         PreparationHandle preparation =
                 kind == CallbackKind.PREPARE ? new PreparationHandle(partition, each -> {}) : null;
-        Callback callback = new Callback(nextId++, kind, partition, new Named(partition), Duration.ZERO, preparation);
+        Callback callback =
+                new Callback(nextId++, kind, partition, new Named(partition), Duration.ofSeconds(5), preparation);
         runner.run(callback);
         return callback;
     }
@@ -246,6 +252,50 @@ class CallbackRunnerTest {
         copy.complete(1);
 
         assertThat(returned).containsEntry(call.id(), "ok");
+    }
+
+    @Test
+    void anAsynchronousPrepareHangsWhenItMakesNoProgress() {
+        PreparationHandle preparation =
+                Objects.requireNonNull(run(CallbackKind.PREPARE, "async", 0).preparation());
+        await().until(() -> began.size() == 1 && runner.running() == 0);
+        clock.addAndGet(11 * Lane.SLOW_AFTER_NS);
+        preparation.reportProgress(1, 2);
+        assertThat(runner.hung()).isZero();
+
+        clock.addAndGet(11 * Lane.SLOW_AFTER_NS);
+
+        assertThat(runner.hung()).isOne();
+    }
+
+    @Test
+    void aReleaseThatWaitedForAThreadHasLessTimeLeft() {
+        run(CallbackKind.RELEASE, "slow", 0);
+        run(CallbackKind.RELEASE, "slow", 1);
+        await().until(() -> began.size() == 1);
+
+        clock.addAndGet(2 * Lane.SLOW_AFTER_NS);
+
+        await().untilAsserted(
+                        () -> assertThat(timesLeft).containsExactly(Duration.ofSeconds(5), Duration.ofSeconds(3)));
+    }
+
+    @Test
+    void aProxyThatKnowsOnlyPrepareStillInterceptsIt() throws Exception {
+        Workload proxy = (Workload) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Workload.class}, (self, method, arguments) -> {
+                    began.add(method.getName());
+                    return null;
+                });
+        Partition partition = new Partition("orders", 1, 0);
+        PreparationHandle preparation = new PreparationHandle(partition, each -> {});
+
+        assertThat(new Application(proxy)
+                        .call(new Callback(1, CallbackKind.PREPARE, partition, null, Duration.ZERO, preparation))
+                        .get())
+                .isNull();
+
+        assertThat(began).endsWith("prepare");
     }
 
     @Test

@@ -102,7 +102,7 @@ final class BalanceDuty {
             return;
         }
         isAwaited = false;
-        Balance command = unthrottled.throttled(pace.nextRound(nowNs));
+        Balance command = unthrottled.throttled(pace.nextRound(committed.brokerCount(), nowNs));
         if (offset == balancedOffset
                 && clockMs < balancedUntilMs
                 && command.failing().equals(balancedWithFailing)

@@ -57,7 +57,7 @@ public final class Duties {
         this.commands = new DutyCommands(queue);
         this.failures = failures;
         this.fencing = new FencingDuty(commands, failures, settings, events);
-        this.pace = new BalancePace(nowNs);
+        this.pace = new BalancePace(failures::lateRenewalsNs, nowNs);
         this.releases =
                 new ReleaseDeadlines(commands, failures, () -> settings.get().releaseTimeoutMs(), pace, events);
         this.leaderless = new LeaderlessDuty(commands, nowNs);
@@ -132,7 +132,6 @@ public final class Duties {
         leaderless.run(committed, nowNs);
         resources.run(committed, nowNs);
         operations.run(committed, nowNs);
-        failures.lateRenewalNs().ifPresent(pace::strained);
         balance.run(committed, nowNs, clockMs);
     }
 

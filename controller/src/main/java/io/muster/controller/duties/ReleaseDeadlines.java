@@ -77,7 +77,8 @@ final class ReleaseDeadlines {
     }
 
     private void check(MetadataImage committed, int broker, long nowNs) {
-        List<Releases.Owed> missed = releases.takeMissed(broker, nowNs);
+        // What a fenced broker owes waits for its lease, which is not renewed.
+        List<Releases.Owed> missed = failures.isLive(broker) ? releases.takeMissed(broker, nowNs) : List.of();
         if (!missed.isEmpty()) {
             miss(committed, broker, missed, nowNs);
         }
@@ -93,7 +94,7 @@ final class ReleaseDeadlines {
                 states.get(0).name(),
                 missed.size() > 1 ? " and " + (missed.size() - 1) + " more" : "");
         late.add(broker);
-        pace.strained(nowNs);
+        pace.strained(broker, nowNs);
         failures.missedRelease(
                 broker, missed.stream().mapToLong(Releases.Owed::offset).max().orElseThrow());
         List<PartitionState> tokenFenced = states.stream()
@@ -134,7 +135,7 @@ final class ReleaseDeadlines {
         for (int broker : releases.brokers()) {
             if (!endingLeases.contains(broker)) {
                 long overNs = failures.leaseOverNs(broker, nowNs).orElse(Long.MAX_VALUE);
-                long due = Math.min(overNs, releases.nextDueNs(broker));
+                long due = failures.isLive(broker) ? Math.min(overNs, releases.nextDueNs(broker)) : overNs;
                 next = Math.min(next, Math.max(due, backOff.untilNs(broker, due)));
             }
         }

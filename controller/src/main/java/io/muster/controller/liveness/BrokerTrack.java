@@ -3,6 +3,7 @@ package io.muster.controller.liveness;
 import io.muster.log.v1.BrokerState;
 import io.muster.metadata.image.Broker;
 import io.muster.net.Reachability;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,9 @@ final class BrokerTrack {
     long requiredOffset;
     /** This controller has renewed its lease since the broker was last unfenced. */
     boolean renewed;
+
+    /** When its lease was last renewed so late that it had nearly or entirely run out; empty if it never was. */
+    volatile OptionalLong lateRenewalNs = OptionalLong.empty();
 
     /** Newest confirmed heartbeat. */
     long confirmedSequence;

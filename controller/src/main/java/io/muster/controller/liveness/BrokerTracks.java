@@ -6,7 +6,6 @@ import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.ImageDelta.BrokerChange;
 import io.muster.metadata.image.MetadataImage;
 import java.util.Arrays;
-import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -39,9 +38,6 @@ final class BrokerTracks {
     volatile long nextCheckNs;
 
     volatile MetadataImage image;
-    /** When a lease was last renewed so late that it had nearly or entirely run out; empty if none was in this term. */
-    volatile OptionalLong lateRenewalNs = OptionalLong.empty();
-
     /** Next look at the clocks; used by the decision loop only. */
     long nextScanNs;
 
@@ -60,7 +56,7 @@ final class BrokerTracks {
         for (Broker broker : image.brokers()) {
             // What a predecessor granted is not known, only that it is over within the longest session timeout that one
             // gave leases under, which the log shows; this controller's own may be shorter. A live broker need not
-            // catch up first: nothing was taken from it
+            // catch up first: no leased partition was taken from it
             // under an unbroken lease, and it uses a new lease only with a current image.
             boolean isLive = !broker.isFenced() && !broker.isFencing();
             BrokerTrack track = new BrokerTrack(broker, nowNs, inheritedLeasesOverNs, isLive ? 0 : image.nextOffset());

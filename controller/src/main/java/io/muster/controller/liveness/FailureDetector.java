@@ -1,7 +1,9 @@
 package io.muster.controller.liveness;
 
 import io.muster.controller.decide.handover.ExpiredLease;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -66,9 +68,17 @@ public final class FailureDetector {
         tracks.attention.set(true);
     }
 
-    /** When a lease was last renewed late; empty if none was in this term. */
-    public OptionalLong lateRenewalNs() {
-        return term.tracks().lateRenewalNs;
+    /** By broker, when its lease was last renewed late in this term. */
+    public Map<Integer, Long> lateRenewalsNs() {
+        Map<Integer, Long> late = new HashMap<>();
+        term.tracks().byId.forEach((id, track) -> track.lateRenewalNs.ifPresent(atNs -> late.put(id, atNs)));
+        return late;
+    }
+
+    /** True if the broker is unfenced or stopping. */
+    public boolean isLive(int broker) {
+        BrokerTrack track = term.tracks().byId.get(broker);
+        return track != null && track.isLive();
     }
 
     /** At least half of the live brokers with a session say that they have applied every batch below this; the largest number without any. */

@@ -31,7 +31,7 @@ final class LeaseGrants {
     private @Nullable Renewal confirm(BrokerTracks tracks, PendingHeartbeat heartbeat, long nowNs) {
         // Read after the heartbeat arrived: one that arrives after a change gets no lease of the length before it.
         LivenessSettings settings = inForce.get();
-        MetadataImage image = tracks.image;
+        MetadataImage image;
         BrokerTrack track = heartbeat.track();
         long leaseMs = 0;
         BrokerState state;
@@ -50,15 +50,17 @@ final class LeaseGrants {
             state = track.state;
             address = track.address.told;
             boolean knowsItsLosses = heartbeat.appliedOffset() >= track.requiredOffset;
-            if (track.isLive()
+            boolean isEligible = track.isLive()
                     && !track.fencingDecided
                     && !tracks.isWithheld(track)
                     && !track.mustLoseLease()
-                    && knowsItsLosses
-                    && isNoted(image, settings)) {
+                    && knowsItsLosses;
+            // Read last: the renewal's offset must include whatever was granted to others while leases were withheld.
+            image = tracks.image;
+            if (isEligible && isNoted(image, settings)) {
                 leaseMs = settings.leaseMs();
                 if (track.renewed && nowNs - (track.leaseEndNs - settings.leaseNs()) > settings.lateRenewalNs()) {
-                    tracks.lateRenewalNs = OptionalLong.of(nowNs);
+                    track.lateRenewalNs = OptionalLong.of(nowNs);
                 }
                 // Known to the controller before the broker can hear of it.
                 track.grant(heartbeat.arrivalNs(), settings);

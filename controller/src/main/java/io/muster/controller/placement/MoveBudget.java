@@ -29,6 +29,8 @@ public final class MoveBudget {
     private int room;
     private int roomWithoutLeader;
     private IntUnaryOperator tighter = NO_LIMIT;
+    /** Moves that {@link #tighter} has refused. */
+    private int refused;
 
     /**
      * @param all most moves and planned hand-overs under way at once
@@ -123,11 +125,12 @@ public final class MoveBudget {
         tighter = ofBroker;
         planning.run();
         tighter = NO_LIMIT;
-        room += setAside;
+        room += setAside + refused;
+        refused = 0;
     }
 
-    private boolean isBusy(int broker) {
-        return busy[broker] >= Math.min(perBroker, tighter.applyAsInt(brokers.id(broker)));
+    private boolean isThrottled(int broker) {
+        return broker >= 0 && busy[broker] >= tighter.applyAsInt(brokers.id(broker));
     }
 
     /** False when nothing more may begin. */
@@ -151,7 +154,13 @@ public final class MoveBudget {
      * @param from index of the broker that gives a replica; {@link ReplicaMoves#NOBODY} if one is added
      */
     boolean take(int from, int to) {
-        if (isStalled(to) || isBusy(to) || (from >= 0 && isBusy(from))) {
+        if (isThrottled(to) || isThrottled(from)) {
+            // It uses up room for now. Otherwise the planner would go on through every move that evenness wants.
+            room--;
+            refused++;
+            return false;
+        }
+        if (isStalled(to) || busy[to] >= perBroker || (from >= 0 && busy[from] >= perBroker)) {
             return false;
         }
         busy[to]++;

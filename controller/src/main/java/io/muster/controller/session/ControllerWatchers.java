@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The brokers that watch this voter for a change of controller, whether or not it leads. Thread-safe. */
 public final class ControllerWatchers {
@@ -26,10 +27,19 @@ public final class ControllerWatchers {
     public final class Watcher {
         private final WatchControllerRequest request;
         private final Consumer<ControllerNotice> sink;
+        private @Nullable ControllerNotice last;
 
         private Watcher(WatchControllerRequest request, Consumer<ControllerNotice> sink) {
             this.request = request;
             this.sink = sink;
+        }
+
+        /** Unread data would turn the FIN of a process that hangs and is killed into a reset, so only news is sent. */
+        private void tell(ControllerNotice notice) {
+            if (!notice.equals(last)) {
+                last = notice;
+                sink.accept(notice);
+            }
         }
 
         /** Its stream has ended. */
@@ -50,7 +60,7 @@ public final class ControllerWatchers {
         fins.opened(request.getBrokerId(), request.getIncarnation());
         Watcher watcher = new Watcher(request, sink);
         open.add(watcher);
-        sink.accept(current.get());
+        watcher.tell(current.get());
         return watcher;
     }
 
@@ -58,7 +68,7 @@ public final class ControllerWatchers {
     public synchronized void announce() {
         if (!open.isEmpty()) {
             ControllerNotice notice = current.get();
-            List.copyOf(open).forEach(watcher -> watcher.sink.accept(notice));
+            List.copyOf(open).forEach(watcher -> watcher.tell(notice));
         }
     }
 }

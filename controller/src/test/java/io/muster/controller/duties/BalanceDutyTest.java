@@ -12,6 +12,7 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.CreateResourceRequest;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,8 +22,8 @@ class BalanceDutyTest {
 
     private DutySettings settings = SETTINGS;
     private final CountingQueue queue = new CountingQueue(Balance.class);
-    private final BalanceDuty duty =
-            new BalanceDuty(new DutyCommands(queue), () -> settings, new FailingPrepares(), new BalancePace(0), 0);
+    private final BalanceDuty duty = new BalanceDuty(
+            new DutyCommands(queue), () -> settings, new FailingPrepares(), new BalancePace(Map::of, 0), 0);
 
     private int roundsWithin(MetadataImage image, long ms) {
         for (long now = 0; now <= ms; now += 5) {

@@ -7,31 +7,44 @@ import io.muster.controller.decide.balance.Throttle;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.CauseKind;
 import io.muster.rpc.v1.CreateResourceRequest;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class BalancePaceTest {
     private static final long SECOND = 1_000_000_000;
-    private final BalancePace pace = new BalancePace(0);
+    private final BalancePace pace = new BalancePace(Map::of, 0);
+
+    private Throttle at(long second) {
+        return pace.nextRound(5, second * SECOND);
+    }
 
     @Test
-    void strainPausesBalanceAndThenItSpeedsUp() {
-        assertThat(pace.nextRound(0)).isEqualTo(Throttle.NONE);
+    void strainOnSeveralBrokersPausesBalanceAndThenItSpeedsUp() {
+        assertThat(at(0)).isEqualTo(Throttle.NONE);
 
-        pace.strained(0);
+        pace.strained(1, 0);
+        pace.strained(2, 0);
 
-        assertThat(LongStream.range(0, 7)
-                        .mapToInt(second -> pace.nextRound(second * SECOND).changesMax()))
+        assertThat(LongStream.range(0, 7).mapToInt(second -> at(second).changesMax()))
                 .containsExactly(0, 0, 0, 4, 8, 16, 32);
-        assertThat(pace.nextRound(BalancePace.PAUSE_NS + BalancePace.RAMP_NS)).isEqualTo(Throttle.NONE);
+        assertThat(at((BalancePace.PAUSE_NS + BalancePace.RAMP_NS) / SECOND)).isEqualTo(Throttle.NONE);
+    }
+
+    @Test
+    void oneStrainedBrokerDelaysOnlyItsOwnChanges() {
+        pace.strained(1, 0);
+
+        assertThat(at(1)).isEqualTo(new Throttle(Integer.MAX_VALUE, Map.of(1, 0)));
     }
 
     @Test
     void strainWithoutEndAllowsAFewChanges() {
         int changes = 0;
         for (long second = 0; second <= 60; second++) {
-            pace.strained(second * SECOND);
-            changes += pace.nextRound(second * SECOND).changesMax();
+            pace.strained(1, second * SECOND);
+            pace.strained(2, second * SECOND);
+            changes += at(second).changesMax();
         }
 
         assertThat(changes).isEqualTo(2 * BalancePace.FIRST_STEP);

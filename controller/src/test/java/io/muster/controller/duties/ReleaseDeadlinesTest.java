@@ -8,6 +8,7 @@ import io.muster.controller.decide.membership.SetFence;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
+import io.muster.log.v1.ProofOfDeath;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Resource;
 import io.muster.rpc.v1.CreateResourceRequest;
@@ -232,6 +233,24 @@ class ReleaseDeadlinesTest {
         passWithHeartbeats(1200);
         assertThat(partition().leader()).isEqualTo(next.id);
         assertThat(old.renewals()).isGreaterThan(leases);
+    }
+
+    @Test
+    void tokenFencedWorkThatDeclinesProofOfDeathWaitsForTheLeaseOfADeadOwner() {
+        rig.ask(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("shards")
+                .setPartitions(2)
+                .setReplicas(2)
+                .setOwnership(OwnershipMode.TOKEN_FENCED)
+                .setProofOfDeath(ProofOfDeath.PROOF_OF_DEATH_NEVER)
+                .build()));
+        passWithHeartbeats(500);
+        old.die();
+
+        rig.pass(1500, next::beat);
+        assertThat(rig.log.image().work(old.id).releasingCount()).isOne();
+        rig.pass(700, next::beat);
+        assertThat(rig.log.image().work(old.id).releasingCount()).isZero();
     }
 
     @Test

@@ -262,6 +262,30 @@ public final class NetworkLab implements Places, AutoCloseable {
         return rejections.count(rejected(direction, port));
     }
 
+    /**
+     * A firewall on the node's own host answers every TCP packet from or to other nodes with a reset, until {@link #removeFirewall}.
+     *
+     * @param hooks "input", "output" or both
+     */
+    public void addFirewall(int node, List<String> hooks) {
+        StringBuilder script = new StringBuilder("add table ip wall");
+        for (String hook : hooks) {
+            script.append("; add chain ip wall %s { type filter hook %s priority 0; }".formatted(hook, hook))
+                    .append(
+                            "; add rule ip wall %s ip %s != { %s, %s, 127.0.0.1 } tcp flags & rst == 0 reject with tcp reset"
+                                    .formatted(
+                                            hook, hook.equals("input") ? "saddr" : "daddr", address(0), address(node)));
+        }
+        Shell.Result result = Shell.attempt(List.of("ip", "netns", "exec", namespace(node), "nft", script.toString()));
+        if (!result.ok()) {
+            throw new IllegalStateException(script + ": " + result.output());
+        }
+    }
+
+    public void removeFirewall(int node) {
+        Shell.run("ip netns exec " + namespace(node) + " nft delete table ip wall");
+    }
+
     private Rejections.Port rejected(Direction direction, int port) {
         return new Rejections.Port(address(direction.from()), address(direction.to()), port);
     }

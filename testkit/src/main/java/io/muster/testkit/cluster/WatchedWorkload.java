@@ -43,7 +43,7 @@ final class WatchedWorkload implements Workload {
     }
 
     @Override
-    public CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
+    public @Nullable CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
         return workload.prepareAsync(preparation);
     }
 

@@ -67,13 +67,11 @@ final class BalanceRound {
         int replacements = plan.moves().size();
         policies.add(plan);
         leaveSuspects(plan);
-        if (clockMs >= image.balancePausedUntilMs()) {
+        if (clockMs >= image.balancePausedUntilMs() && limits.throttle().changesMax() > 0) {
             budget.within(limits.throttle().changesMax(), limits.throttle()::of, () -> {
                 returnLeaders(plan);
                 keepPinned(plan);
-                if (limits.throttle().changesMax() > 0) {
-                    plan.even();
-                }
+                plan.even();
             });
         }
         emptyLeaving(plan);

@@ -3,11 +3,11 @@ package io.muster.controller.decide.balance;
 import java.util.Map;
 
 /**
- * Limits for the changes of one round of {@link Balance} that only even the cluster out. Repairs, drains and policy changes are not
- * limited by it.
+ * Limits for one round of {@link Balance}, on the changes that a pause of balance would stop. Drains and the replacement of lost replicas
+ * are not limited.
  *
  * @param changesMax most moves and hand-overs that the round may start for evenness
- * @param byBroker for brokers that have just returned: most moves, and most hand-overs, that each may take part in
+ * @param byBroker for brokers that are strained or have just returned: most moves, and most hand-overs, that each may take part in
  */
 public record Throttle(int changesMax, Map<Integer, Integer> byBroker) {
     /** No limits. */
