@@ -40,9 +40,9 @@ class FirewallIT {
                                     sink.address(),
                                     "--witness-interval",
                                     "50ms"),
-                            Map.of("fencing.flap.wait.ms", "0"),
+                            Map.of(),
                             lab)) {
-                cluster.setPatience(Duration.ofSeconds(120));
+                cluster.setPatience(Duration.ofMinutes(2));
                 cluster.nodes().forEach(NodeProcess::start);
                 cluster.awaitUnfenced(1, 2, 3);
                 cluster.create("orders", 12, 2);

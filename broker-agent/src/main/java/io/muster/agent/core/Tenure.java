@@ -1,7 +1,9 @@
 package io.muster.agent.core;
 
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -11,8 +13,9 @@ import java.util.function.BooleanSupplier;
 final class Tenure {
     private final LeaseClock clock;
     private final long graceNs;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
+    /** The application's threads that wait, each with the condition under which it goes on waiting. */
+    private final Map<CountDownLatch, BooleanSupplier> waiters = new ConcurrentHashMap<>();
+
     private volatile Lease lease;
     private volatile boolean ended;
 
@@ -33,18 +36,14 @@ final class Tenure {
 
     /** True if no lease can continue it any more. Once any thread has seen that, it stays so. */
     boolean isOver() {
-        if (ended || lease.holds()) {
-            return ended;
+        return ended || (!lease.holds() && endIfExpired());
+    }
+
+    private synchronized boolean endIfExpired() {
+        if (!lease.holds() && (graceNs == 0 || clock.getAsLong() - overNs() >= 0)) {
+            ended = true;
         }
-        lock.lock();
-        try {
-            if (!lease.holds() && (graceNs == 0 || clock.getAsLong() - overNs() >= 0)) {
-                ended = true;
-            }
-            return ended;
-        } finally {
-            lock.unlock();
-        }
+        return ended;
     }
 
     /** When it is over unless a lease continues it. */
@@ -54,17 +53,14 @@ final class Tenure {
 
     /** Continues it, unless it is over. Every ownership that the image no longer grants must be closed first. */
     boolean resume(Lease next) {
-        lock.lock();
-        try {
+        synchronized (this) {
             if (isOver()) {
                 return false;
             }
             lease = next;
-            changed.signalAll();
-            return true;
-        } finally {
-            lock.unlock();
         }
+        signal();
+        return true;
     }
 
     /** Ends it, and its lease. */
@@ -74,26 +70,23 @@ final class Tenure {
         signal();
     }
 
-    /** Waits while {@code isSuspended} is true, for at most {@code timeoutNs}. */
+    /** Waits while {@code isSuspended} is true, for at most {@code timeoutNs}. For the application's threads. */
     void await(BooleanSupplier isSuspended, long timeoutNs) throws InterruptedException {
-        lock.lockInterruptibly();
+        CountDownLatch over = new CountDownLatch(1);
+        waiters.put(over, isSuspended);
         try {
-            long leftNs = timeoutNs;
-            while (leftNs > 0 && isSuspended.getAsBoolean()) {
-                leftNs = changed.awaitNanos(leftNs);
-            }
+            var unused = isSuspended.getAsBoolean() && over.await(timeoutNs, TimeUnit.NANOSECONDS);
         } finally {
-            lock.unlock();
+            waiters.remove(over);
         }
     }
 
-    /** Has the waiting threads check again. */
+    /** Wakes the threads whose ownership is no longer suspended. */
     void signal() {
-        lock.lock();
-        try {
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        waiters.forEach((over, isSuspended) -> {
+            if (!isSuspended.getAsBoolean()) {
+                over.countDown();
+            }
+        });
     }
 }
