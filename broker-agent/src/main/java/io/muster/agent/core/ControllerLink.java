@@ -38,6 +38,10 @@ final class ControllerLink {
     private long brokerEpoch = -1;
     /** Of the controller of the last session, or of a later one that has announced itself. */
     private long controllerEpoch;
+    /** The epoch of the last announcement. */
+    private long announcedEpoch = -1;
+    /** Until then, an announcement is awaited and no other voter is asked. */
+    private long searchFromNs = Long.MIN_VALUE;
     /** The voter of the current attempt has announced since that it is the controller. */
     private boolean announcedMeanwhile;
     /** The last heartbeat, without its reports. */
@@ -85,6 +89,7 @@ final class ControllerLink {
 
     /** A voter says that it is the controller. If that is news, it is tried at once, whatever this broker is waiting for. */
     synchronized void announced(String endpoint, long epoch, long nowNs) {
+        announcedEpoch = epoch;
         if (epoch <= controllerEpoch) {
             return;
         }
@@ -103,7 +108,7 @@ final class ControllerLink {
         if (session.isOverdue(nowNs)) {
             lost(session.overdue(), true, "", nowNs);
         }
-        if (session.phase() == SessionPhase.CLOSED && nowNs >= finder.notBeforeNs()) {
+        if (session.phase() == SessionPhase.CLOSED && nowNs >= nextAttemptNs()) {
             session.open(finder.take(), nowNs);
         }
     }
@@ -111,7 +116,7 @@ final class ControllerLink {
     /** When {@link #tick} or a heartbeat is due; {@link Nanos#NEVER} for never. */
     synchronized long nextNs(boolean urgent) {
         long next = Math.min(session.deadlineNs(), session.nextHeartbeatNs(urgent));
-        return session.phase() == SessionPhase.CLOSED ? Math.min(next, finder.notBeforeNs()) : next;
+        return session.phase() == SessionPhase.CLOSED ? Math.min(next, nextAttemptNs()) : next;
     }
 
     private void lost(String reason, boolean tellController, String nextController, long nowNs) {
@@ -122,10 +127,21 @@ final class ControllerLink {
         }
         lastProblem = reason;
         // An attempt that began before the announcement may have come too early.
-        finder.hint(announcedMeanwhile ? session.endpoint() : nextController);
+        String next = announcedMeanwhile ? session.endpoint() : nextController;
         announcedMeanwhile = false;
+        if (isOpen() && announcedEpoch == controllerEpoch) {
+            // The controller may still be there. If not, its successor announces itself; hundreds of brokers that
+            // poll the voters meanwhile would slow the election down.
+            next = next.isEmpty() ? session.endpoint() : next;
+            searchFromNs = nowNs + Nanos.ofMillis(settings.rpcTimeoutMs()) * 3 / 2;
+        }
         session.close(tellController);
+        finder.hint(next);
         finder.failed(nowNs, brokerEpoch >= 0 ? MAX_PAUSE_REGISTERED_NS : MAX_PAUSE_JOINING_NS);
+    }
+
+    private long nextAttemptNs() {
+        return finder.hasHint() ? finder.notBeforeNs() : Math.max(finder.notBeforeNs(), searchFromNs);
     }
 
     // ---- the registration

@@ -40,6 +40,9 @@ final class Session {
     private long extendedToNs = Nanos.NEVER;
     private long intervalNs;
     private long sequence;
+    /** A heartbeat of this stream was confirmed. */
+    private boolean isConfirmed;
+
     private long lastHeartbeatNs;
     private long nextHeartbeatNs = Nanos.NEVER;
     /** The newest generation of the quorum that this broker knows of. */
@@ -147,6 +150,8 @@ final class Session {
 
     void registered(long heartbeatIntervalMs, long nowNs) {
         phase = SessionPhase.OPEN;
+        patience.answered(nowNs - phaseSinceNs);
+        isConfirmed = false;
         if (heartbeatIntervalMs > 0) {
             intervalNs = Nanos.ofMillis(heartbeatIntervalMs);
         }
@@ -215,6 +220,7 @@ final class Session {
             sentAtNs = sent.sequence() == confirmedSequence ? sent.atNs() : Nanos.NEVER;
         }
         if (sentAtNs != Nanos.NEVER) {
+            isConfirmed = true;
             patience.confirmed(nowNs - sentAtNs);
             Sent oldest = unanswered.peekFirst();
             deadlineNs = oldest == null ? Nanos.NEVER : oldest.atNs() + silence();
@@ -231,9 +237,9 @@ final class Session {
                 .orElse(Nanos.NEVER);
     }
 
-    /** How long heartbeats may stay unanswered before the stream is given up. */
+    /** How long heartbeats may stay unanswered before the stream is given up; longer at first, when a new controller has to serve everybody. */
     private long silence() {
-        return patience.answerNs() + intervalNs;
+        return (isConfirmed ? 1 : 3) * patience.answerNs() + intervalNs;
     }
 
     /**

@@ -2,7 +2,8 @@ package io.muster.agent.rpc;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
 import io.muster.client.transport.Channels;
 import io.muster.logging.SafeLogger;
 import io.muster.rpc.v1.ControllerNotice;
@@ -14,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
@@ -80,6 +82,20 @@ public final class ControllerWatch implements AutoCloseable {
         return others.values();
     }
 
+    /**
+     * A channel for a session with {@code endpoint}. If that voter has just announced that it is the controller, this is the connection
+     * of its watch, which saves the handshakes while the lease is running out. The watch then gets a new one.
+     */
+    public ManagedChannel channelForSession(String endpoint, long nowNs) {
+        ManagedChannel connected = takeOver(endpoint, nowNs);
+        return connected == null ? SessionClient.open(channels, endpoint) : connected;
+    }
+
+    private synchronized @Nullable ManagedChannel takeOver(String endpoint, long nowNs) {
+        Watch watch = watches.get(endpoint);
+        return watch == null ? null : watch.handOver(nowNs);
+    }
+
     @Override
     public synchronized void close() {
         closed = true;
@@ -87,10 +103,15 @@ public final class ControllerWatch implements AutoCloseable {
     }
 
     /** The watch of one endpoint. Its events come on gRPC's threads and take no lock. */
-    private final class Watch implements StreamObserver<ControllerNotice> {
+    private final class Watch implements ClientResponseObserver<WatchControllerRequest, ControllerNotice> {
         private final String endpoint;
         private @Nullable ManagedChannel channel;
+        private @Nullable ClientCallStreamObserver<WatchControllerRequest> call;
         private long openedNs;
+        /** When the voter became the controller while this stream was open; empty if it has not. */
+        private volatile OptionalLong announcedNs = OptionalLong.empty();
+
+        private volatile boolean hasAnswered;
         /** Who answered there last; -1 if nobody has. */
         private volatile int voterId = -1;
         /** The least time from the last attempt to the next, once the stream has ended; 0 while it is open. */
@@ -116,15 +137,32 @@ public final class ControllerWatch implements AutoCloseable {
 
         private void connect() {
             try {
-                channel = channels.to(endpoint)
-                        .executor(Runnable::run)
-                        .keepAliveTime(Channels.KEEP_ALIVE_S, TimeUnit.SECONDS)
-                        .keepAliveTimeout(Channels.KEEP_ALIVE_TIMEOUT_S, TimeUnit.SECONDS)
-                        .build();
+                hasAnswered = false;
+                announcedNs = OptionalLong.empty();
+                channel = SessionClient.open(channels, endpoint);
                 SessionServiceGrpc.newStub(channel).watchController(request, this);
             } catch (RuntimeException e) {
                 onError(e);
             }
+        }
+
+        @Nullable
+        ManagedChannel handOver(long nowNs) {
+            OptionalLong announced = announcedNs;
+            ManagedChannel connected = channel;
+            if (announced.isEmpty() || nowNs - announced.getAsLong() > RETRY_NS || retryNs != 0 || call == null) {
+                return null;
+            }
+            call.cancel("the session takes over this connection", null);
+            channel = null;
+            openedNs = nowNs;
+            retryNs = RETRY_NS;
+            return connected;
+        }
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<WatchControllerRequest> started) {
+            call = started;
         }
 
         void disconnect() {
@@ -138,7 +176,10 @@ public final class ControllerWatch implements AutoCloseable {
         public void onNext(ControllerNotice notice) {
             voterId = notice.getVoterId();
             voters = notice.getVotersMap();
+            boolean isChange = hasAnswered;
+            hasAnswered = true;
             if (notice.getControllerEpoch() > 0) {
+                announcedNs = isChange ? OptionalLong.of(System.nanoTime()) : OptionalLong.empty();
                 onController.accept(endpoint, notice.getControllerEpoch());
             }
         }

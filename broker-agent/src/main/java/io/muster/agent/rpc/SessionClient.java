@@ -9,6 +9,7 @@ import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionServiceGrpc;
 import io.muster.rpc.v1.SessionUp;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,13 +26,23 @@ public final class SessionClient implements AutoCloseable {
         void received(long stream, SessionDown message);
     }
 
-    private final Channels channels;
+    private final Function<String, ManagedChannel> channels;
     private final Events events;
     private @Nullable Stream current;
 
-    public SessionClient(Channels channels, Events events) {
+    /** @param channels gives a channel to an endpoint, which this client then owns */
+    public SessionClient(Function<String, ManagedChannel> channels, Events events) {
         this.channels = channels;
         this.events = events;
+    }
+
+    /** A new channel for a session or a watch. Events only enter a queue, so they may run on gRPC's own threads. */
+    static ManagedChannel open(Channels channels, String endpoint) {
+        return channels.to(endpoint)
+                .executor(Runnable::run)
+                .keepAliveTime(Channels.KEEP_ALIVE_S, TimeUnit.SECONDS)
+                .keepAliveTimeout(Channels.KEEP_ALIVE_TIMEOUT_S, TimeUnit.SECONDS)
+                .build();
     }
 
     /** Opens a stream and closes the previous one. */
@@ -78,12 +89,7 @@ public final class SessionClient implements AutoCloseable {
 
         void open() {
             try {
-                // Events only enter a queue, so they may run on gRPC's own threads.
-                ManagedChannel opened = channels.to(endpoint)
-                        .executor(Runnable::run)
-                        .keepAliveTime(Channels.KEEP_ALIVE_S, TimeUnit.SECONDS)
-                        .keepAliveTimeout(Channels.KEEP_ALIVE_TIMEOUT_S, TimeUnit.SECONDS)
-                        .build();
+                ManagedChannel opened = channels.apply(endpoint);
                 channel = opened;
                 var unused = SessionServiceGrpc.newStub(opened).session(this);
             } catch (RuntimeException e) {

@@ -109,7 +109,14 @@ public final class Agent implements AutoCloseable {
                 marks,
                 inbox::callbackReturned);
         this.health = new HealthProbe(application, System::nanoTime);
-        this.session = new SessionClient(channels, inbox);
+        WatchControllerRequest watching = WatchControllerRequest.newBuilder()
+                .setClusterId(settings.clusterId())
+                .setBrokerId(settings.nodeId())
+                .setIncarnation(settings.incarnation())
+                .build();
+        ControllerWatch watch =
+                new ControllerWatch(channels, watching, settings.bootstrapServers(), inbox::controllerAnnounced);
+        this.session = new SessionClient(endpoint -> watch.channelForSession(endpoint, System.nanoTime()), inbox);
         this.leaseEvents = new LeaseNotifier(application);
         this.feed = feeds.choose(inbox, this::follow);
         this.core = new AgentCore(
@@ -118,16 +125,7 @@ public final class Agent implements AutoCloseable {
                 new SplittableRandom(),
                 new Outputs(session, feed, application, runner, inbox),
                 new AgentListeners(listener, leaseEvents));
-        WatchControllerRequest watching = WatchControllerRequest.newBuilder()
-                .setClusterId(settings.clusterId())
-                .setBrokerId(settings.nodeId())
-                .setIncarnation(settings.incarnation())
-                .build();
-        this.timer = new SessionTimer(
-                core,
-                inbox,
-                clock,
-                new ControllerWatch(channels, watching, settings.bootstrapServers(), inbox::controllerAnnounced));
+        this.timer = new SessionTimer(core, inbox, clock, watch);
         this.leaseNs = core.leaseNs();
         this.releaseNs = core.releaseTime().toNanos();
         this.status = new AgentStatus(AgentState.JOINING, "not started", -1, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, "");

@@ -47,6 +47,23 @@ class AgentKeepsLeaseTest {
     }
 
     @Test
+    void whereControllersAnnounceThemselvesTheOtherVotersAreAskedOnlyAfterAWhile() {
+        String controller = rig.core.controller();
+        rig.core.controllerAnnounced(controller, 1, rig.nowNs);
+        rig.connects.clear();
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            rig.core.disconnected(rig.stream, "connection refused", rig.nowNs);
+            rig.tick();
+        }
+        rig.pass(700);
+        assertThat(rig.connects).containsExactly(controller);
+
+        rig.pass(100);
+        assertThat(rig.connects).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
     void theCurrentOrAFormerControllerEndsNoSession() {
         rig.core.controllerAnnounced("alias:1", 1, rig.nowNs);
         rig.tick();

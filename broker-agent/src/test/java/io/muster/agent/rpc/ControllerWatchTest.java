@@ -3,6 +3,8 @@ package io.muster.agent.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.muster.agent.script.Voters;
@@ -11,10 +13,12 @@ import io.muster.rpc.v1.SessionServiceGrpc;
 import io.muster.rpc.v1.WatchControllerRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +41,7 @@ class ControllerWatchTest {
     private final class Voter extends SessionServiceGrpc.SessionServiceImplBase {
         final AtomicInteger open = new AtomicInteger();
         private final ControllerNotice notice;
+        volatile @Nullable StreamObserver<ControllerNotice> last;
 
         Voter(String endpoint, int id, long epoch, Map<Integer, String> known) {
             notice = ControllerNotice.newBuilder()
@@ -52,6 +57,7 @@ class ControllerWatchTest {
             open.incrementAndGet();
             ((ServerCallStreamObserver<ControllerNotice>) notices).setOnCancelHandler(open::decrementAndGet);
             notices.onNext(notice);
+            last = notices;
         }
     }
 
@@ -73,6 +79,25 @@ class ControllerWatchTest {
         assertThat(announced).containsExactly("b:1 5");
         watch.close();
         await().until(() -> follower.open.get() + controller.open.get() == 0);
+    }
+
+    @Test
+    void aSessionWithANewControllerTakesOverTheConnectionOfItsWatch() {
+        Voter elected = new Voter("a:1", 1, 0, Map.of());
+        maintainUntil(() -> elected.last != null);
+        long beforeNs = System.nanoTime();
+        Objects.requireNonNull(elected.last)
+                .onNext(ControllerNotice.newBuilder().setControllerEpoch(2).build());
+        await().until(() -> !announced.isEmpty());
+
+        ManagedChannel channel = watch.channelForSession("a:1", beforeNs);
+        nowNs.set(beforeNs);
+
+        assertThat(channel.getState(false)).isEqualTo(ConnectivityState.READY);
+        await().until(() -> elected.open.get() == 0);
+        maintainUntil(() -> elected.open.get() == 1);
+        assertThat(channel.isShutdown()).isFalse();
+        channel.shutdownNow();
     }
 
     @Test

@@ -58,6 +58,11 @@ public final class ControllerFinder {
         }
     }
 
+    /** True if the next attempt follows a hint. */
+    public boolean hasHint() {
+        return !hint.isEmpty();
+    }
+
     /**
      * The attempt failed, or the session has ended.
      *

@@ -29,6 +29,8 @@ final class AddressChecks {
     private final Dialer dialer;
     private final Runnable wake;
     private final AtomicInteger inFlight = new AtomicInteger();
+    /** When the first checks so far would be done at the usual pace. */
+    private long queueEndNs = Long.MIN_VALUE;
 
     AddressChecks(Dialer dialer, Runnable wake) {
         this.dialer = dialer;
@@ -37,10 +39,16 @@ final class AddressChecks {
 
     /** A session was opened; called with the track locked. */
     void opened(BrokerTracks tracks, BrokerTrack track, long nowNs) {
-        track.address.nextCheckNs = nowNs;
+        track.address.nextCheckNs = firstCheckNs(nowNs);
         track.address.sinceNs = nowNs;
         track.address.failures = 0;
         tracks.nextCheckNs = BrokerTracks.earlier(tracks.nextCheckNs, nowNs);
+    }
+
+    /** At once, unless many sessions open together, as after a change of controller: their leases need the time more. */
+    private synchronized long firstCheckNs(long nowNs) {
+        queueEndNs = Math.max(queueEndNs, nowNs) + SHARE_NS;
+        return Math.max(nowNs, queueEndNs - MAX_CHECKS * SHARE_NS);
     }
 
     /** Starts what is due. */
