@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -233,23 +234,27 @@ class RehearsalTest {
 
     @Test
     void durableWorkIsLedAgainAfterARestore() {
-        List<String> trace = new ArrayList<>();
+        AtomicBoolean restored = new AtomicBoolean();
 
-        Rehearsal.of(Counters::new, Counter::new)
-                .durable()
-                .partitions(4)
-                .seeds(1, 4)
-                .duration(Duration.ofMinutes(8))
-                .trace(trace::add)
-                .check(RehearsalTest::nothingWrong)
-                .checkWhenWhole((cluster, store) -> {
-                    for (int partition = 0; partition < 4; partition++) {
-                        assertThat(cluster.ownersOf(partition)).hasSize(1);
-                    }
-                })
-                .run();
+        // Few seeds contain a restore, and which ones do changes with the simulator.
+        for (int seed = 1; seed <= 40 && !restored.get(); seed++) {
+            Rehearsal.of(Counters::new, Counter::new)
+                    .durable()
+                    .partitions(4)
+                    .seeds(seed, seed)
+                    .duration(Duration.ofMinutes(8))
+                    .trace(line ->
+                            restored.compareAndSet(false, line.contains("The quorum was recovered as generation")))
+                    .check(RehearsalTest::nothingWrong)
+                    .checkWhenWhole((cluster, store) -> {
+                        for (int partition = 0; partition < 4; partition++) {
+                            assertThat(cluster.ownersOf(partition)).hasSize(1);
+                        }
+                    })
+                    .run();
+        }
 
-        assertThat(trace).anyMatch(line -> line.contains("The quorum was recovered as generation"));
+        assertThat(restored).isTrue();
     }
 
     @Test
