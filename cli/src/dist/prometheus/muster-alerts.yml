@@ -241,7 +241,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} loses its quorum if one more voter fails"
-          description: "Without a majority no lease is renewed, and all work stops."
+          description: "Without a majority no lease is renewed, and all work that needs one stops."
           runbook: docs/runbooks/MusterQuorumAtRisk.md
       - alert: MusterNodeDown
         expr: up == 0 and on (job) last_over_time(muster_info[1h])

@@ -78,7 +78,7 @@ public interface Workload {
      * release timeout ({@code broker.release.timeout.ms} unless set), and then for at most one lease. Other partitions are not affected.
      *
      * @param ownership the one given to {@link #lead}
-     * @param timeLeft how long the cluster waits for this call; zero if the lease has already expired
+     * @param timeLeft how long the cluster waits for this call; zero if the lease or the release timeout has expired
      * @throws Exception is logged; the partition counts as released all the same
      */
     void release(Ownership ownership, Duration timeLeft) throws Exception;

@@ -149,6 +149,7 @@ class NemesisIT {
     private ProcessCluster cluster(NetworkLab lab, WitnessSink sink, Certificates certificates) {
         Map<String, String> settings = new HashMap<>();
         settings.put("quorum.election.timeout.ms", "1000");
+        settings.put("broker.lease.grace.ms", seed % 2 == 0 ? "10000" : "0");
         settings.put("snapshot.interval.batches", "100000");
         // whoever was killed often waits by itself: convergence must not take minutes for that
         settings.put("fencing.flap.wait.ms", "500");

@@ -28,6 +28,8 @@ final class ControllerLink {
     /** Shorter once the broker has registered: it may own work, and its lease is running. */
     private static final long MAX_PAUSE_REGISTERED_NS = Nanos.ofMillis(250);
 
+    private static final int SUCCESSOR_RETRIES = 2;
+
     private static final long REFUSED_PAUSE_NS = Nanos.ofMillis(500);
 
     private final AgentSettings settings;
@@ -42,8 +44,10 @@ final class ControllerLink {
     private long announcedEpoch = -1;
     /** Until then, an announcement is awaited and no other voter is asked. */
     private long searchFromNs = Long.MIN_VALUE;
-    /** The voter of the current attempt has announced since that it is the controller. */
-    private boolean announcedMeanwhile;
+    /** The voter that has announced itself last, and how often an attempt there is still repeated at once. */
+    private String successor = "";
+
+    private int successorRetries;
     /** The last heartbeat, without its reports. */
     private Heartbeat lastHeartbeat = Heartbeat.getDefaultInstance();
 
@@ -94,13 +98,14 @@ final class ControllerLink {
             return;
         }
         controllerEpoch = epoch;
-        announcedMeanwhile = false;
-        finder.succeeded();
+        successorRetries = 0;
         if (isOpen() || !endpoint.equals(session.endpoint())) {
+            finder.succeeded();
             lost("the controller of epoch " + epoch + " is at " + endpoint, true, endpoint, nowNs);
-        } else {
-            announcedMeanwhile = true;
         }
+        searchFromNs = Long.MIN_VALUE;
+        successor = endpoint;
+        successorRetries = SUCCESSOR_RETRIES;
     }
 
     /** Gives up a session that does not answer, and opens the next one when it is time. */
@@ -126,9 +131,13 @@ final class ControllerLink {
             LOG.debug("Broker {}: no session with {}: {}", me, session.endpoint(), reason);
         }
         lastProblem = reason;
-        // An attempt that began before the announcement may have come too early.
-        String next = announcedMeanwhile ? session.endpoint() : nextController;
-        announcedMeanwhile = false;
+        String next = nextController;
+        if (successorRetries > 0) {
+            // The attempt may have come too early, or the new controller is busy; the last one may hang.
+            successorRetries--;
+            next = successor;
+            finder.succeeded();
+        }
         if (isOpen() && announcedEpoch == controllerEpoch) {
             // The controller may still be there. If not, its successor announces itself; hundreds of brokers that
             // poll the voters meanwhile would slow the election down.
@@ -162,7 +171,7 @@ final class ControllerLink {
         }
         brokerEpoch = answer.getBrokerEpoch();
         controllerEpoch = answer.getControllerEpoch();
-        announcedMeanwhile = false;
+        successorRetries = 0;
         LOG.info(
                 "Broker {} epoch {}: session with the controller at {}, controller epoch {}",
                 me,

@@ -49,9 +49,9 @@ final class LeaseKeeper {
     }
 
     /** Takes a renewal for the heartbeat that was sent at {@code sentAtNs}. */
-    void renew(LeaseRenewal renewal, long sentAtNs, long nowNs) {
+    synchronized void renew(LeaseRenewal renewal, long sentAtNs, long nowNs) {
         long grantedNs = Nanos.ofMillis(renewal.getLeaseMs());
-        if (grantedNs > 0 && sentAtNs + grantedNs > nowNs && acceptsRenewals()) {
+        if (grantedNs > 0 && sentAtNs + grantedNs > nowNs && acceptsRenewals) {
             lengthNs = grantedNs;
             if (!extend(renewal, sentAtNs)) {
                 newest = new Lease(clock, sentAtNs + grantedNs, renewal.getCommittedOffset());
@@ -62,10 +62,6 @@ final class LeaseKeeper {
     /** Extends the newest lease if it is still valid. Any thread. */
     synchronized boolean extend(LeaseRenewal renewal, long sentAtNs) {
         return acceptsRenewals && newest.extend(sentAtNs + Nanos.ofMillis(renewal.getLeaseMs()));
-    }
-
-    private synchronized boolean acceptsRenewals() {
-        return acceptsRenewals;
     }
 
     /** The newest lease is the last. Any thread. */

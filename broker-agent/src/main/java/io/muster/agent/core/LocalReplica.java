@@ -56,6 +56,9 @@ final class LocalReplica {
     /** The ownership has outlasted the release timeout, and no lease covers it any more. */
     private boolean abandoned;
 
+    /** It has not ended for a while since then either. */
+    private boolean hung;
+
     /** The running call of {@code prepare}; null in other phases. */
     private @Nullable Callback preparing;
 
@@ -172,6 +175,7 @@ final class LocalReplica {
         }
         ownership = null;
         abandoned = false;
+        hung = false;
         return Optional.of(owned);
     }
 
@@ -192,6 +196,11 @@ final class LocalReplica {
     /** The hand-over no longer waits for what still runs under the ownership. */
     void abandon() {
         abandoned = true;
+    }
+
+    /** What runs under the abandoned ownership is not about to end, so a new grant should go to another broker. */
+    void markHung() {
+        hung = true;
     }
 
     // ---- the application
@@ -372,8 +381,8 @@ final class LocalReplica {
 
     /** The image says that the application can lead it, and it cannot; or a move waits for it, and {@code prepare} keeps failing. */
     boolean becameUnready() {
-        // If it was granted the partition again, that is a failure to lead, which never gives up its data.
-        boolean hangs = abandoned && leadEpoch == NONE;
+        // A durable replica stays ready: it has the data, perhaps the only copy.
+        boolean hangs = abandoned && !durable;
         return assigned
                 && (inReadySet
                         ? hangs || (phase == ReplicaPhase.NOT_READY && attempts.failures() > 0)
@@ -402,12 +411,12 @@ final class LocalReplica {
     /** {@code lead} has failed several times in a row, or the application has given the partition up, or still hangs in the last one. */
     boolean failsToLead() {
         boolean mayHaveFailed = phase == ReplicaPhase.STANDBY || phase == ReplicaPhase.RELEASING;
-        return leadEpoch != NONE && (abandoned || (mayHaveFailed && attempts.areHopeless()));
+        return leadEpoch != NONE && (hung || (mayHaveFailed && attempts.areHopeless()));
     }
 
     /** Why it {@link #failsToLead}. */
     String failureToLead() {
-        return abandoned ? "a call under its last ownership has not returned" : attempts.lastFailure();
+        return hung ? "a call under its last ownership has not returned" : attempts.lastFailure();
     }
 
     /** Several owners failed while leading this partition, and this broker leads it well. */

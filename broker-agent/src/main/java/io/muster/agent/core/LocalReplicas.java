@@ -64,7 +64,7 @@ final class LocalReplicas {
     /** Replicas whose open ownership stays valid without a lease. */
     private final Set<LocalReplica> outliving = new HashSet<>();
 
-    private final ReleaseTimeouts releaseTimeouts = new ReleaseTimeouts();
+    private final ReleaseTimeouts releaseTimeouts;
     private final Retries retries = new Retries();
     private final Reports reports = new Reports();
     private final LeadAdmission leadAdmission = new LeadAdmission();
@@ -92,6 +92,7 @@ final class LocalReplicas {
         this.standing = standing;
         this.outputs = outputs;
         this.listener = listener;
+        this.releaseTimeouts = new ReleaseTimeouts(me);
         this.assignments = new AssignmentReader(me);
         this.overlaps = new OverlapWatch(me, listener);
     }
@@ -292,7 +293,9 @@ final class LocalReplicas {
     /** Takes a slice of the steps that wait, and repeats the calls that are due. */
     void tick(long nowNs) {
         takeSteps(nowNs);
-        abandonOverdue(nowNs);
+        if (nowNs >= releaseTimeouts.nextNs()) {
+            convergeAll(releaseTimeouts.expire(nowNs), nowNs);
+        }
         if (standing.leaving() && owning.isEmpty() && !cancelledAll) {
             // Only now: an interrupt may close a file that a release still needs.
             cancelledAll = true;
@@ -304,20 +307,6 @@ final class LocalReplicas {
         }
         retries.takeDue(replica -> replicas.get(replica.partition()) == replica, nowNs)
                 .forEach(replica -> converge(replica, nowNs));
-    }
-
-    private void abandonOverdue(long nowNs) {
-        List<LocalReplica> overdue = releaseTimeouts.takeExpired(nowNs);
-        if (!overdue.isEmpty()) {
-            LOG.warn(
-                    "Broker {}: release or a guarded action of {}{} has outlasted the release timeout; the next owner"
-                            + " no longer waits for it. 'muster resources alter --release-timeout' allows more time.",
-                    me,
-                    overdue.get(0).partition(),
-                    overdue.size() > 1 ? " and " + (overdue.size() - 1) + " more" : "");
-            overdue.forEach(LocalReplica::abandon);
-            convergeAll(overdue, nowNs);
-        }
     }
 
     /** There is a lease again: starts what was granted meanwhile. */

@@ -1,5 +1,6 @@
 package io.muster.agent.core;
 
+import io.muster.logging.SafeLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,30 +17,48 @@ import java.util.TreeSet;
  * still runs. That is as safe as the end of the whole lease, and costs no other partition. Not thread-safe.
  */
 final class ReleaseTimeouts {
-    /** @param isOverdue the timeout has passed, and {@code dueNs} is the end of the last lease */
-    private record Timer(LocalReplica replica, OwnershipHandle ownership, long dueNs, long number, boolean isOverdue) {}
+    private static final SafeLogger LOG = SafeLogger.of(ReleaseTimeouts.class);
 
+    /** How long after the acknowledgement a call that still runs counts as hung. */
+    private static final long HUNG_AFTER_NS = 5_000_000_000L;
+
+    /** What a timer waits for. */
+    private enum Awaits {
+        TIMEOUT,
+        END_OF_LEASE,
+        HANG
+    }
+
+    private record Timer(LocalReplica replica, OwnershipHandle ownership, Awaits awaits, long dueNs, long number) {}
+
+    private final int me;
     private final Map<LocalReplica, Timer> byReplica = new HashMap<>();
     private final NavigableSet<Timer> timers =
             new TreeSet<>(Comparator.comparingLong(Timer::dueNs).thenComparingLong(Timer::number));
     private long count;
 
+    ReleaseTimeouts(int me) {
+        this.me = me;
+    }
+
     /** A hand-over waits for {@code ownership}. Does nothing if its timer runs. */
     void start(LocalReplica replica, OwnershipHandle ownership, long dueNs) {
         if (!byReplica.containsKey(replica)) {
-            add(new Timer(replica, ownership, dueNs, count++, false));
+            add(replica, ownership, Awaits.TIMEOUT, dueNs);
         }
     }
 
-    private void add(Timer timer) {
-        byReplica.put(timer.replica(), timer);
+    private void add(LocalReplica replica, OwnershipHandle ownership, Awaits awaits, long dueNs) {
+        Timer timer = new Timer(replica, ownership, awaits, dueNs, count++);
+        byReplica.put(replica, timer);
         timers.add(timer);
     }
 
     /** What is left of the replica's timeout; empty if no timer runs. */
     Optional<Duration> left(LocalReplica replica, long nowNs) {
         return Optional.ofNullable(byReplica.get(replica))
-                .map(timer -> Duration.ofNanos(timer.isOverdue() ? 0 : Math.max(0, timer.dueNs() - nowNs)));
+                .map(timer -> timer.awaits() == Awaits.TIMEOUT ? Math.max(0, timer.dueNs() - nowNs) : 0)
+                .map(Duration::ofNanos);
     }
 
     /** The ownership of the replica has ended. */
@@ -50,25 +69,49 @@ final class ReleaseTimeouts {
         }
     }
 
-    /** Removes and returns the replicas whose ownership is overdue and no longer covered by any lease. */
-    List<LocalReplica> takeExpired(long nowNs) {
-        List<LocalReplica> expired = new ArrayList<>();
+    /** Does what is due, and returns the replicas that have something to report now. */
+    List<LocalReplica> expire(long nowNs) {
+        List<LocalReplica> abandoned = new ArrayList<>();
+        List<LocalReplica> hung = new ArrayList<>();
         while (nextNs() <= nowNs) {
             Timer timer = timers.first();
-            stop(timer.replica());
+            LocalReplica replica = timer.replica();
             OwnershipHandle ownership = timer.ownership();
-            if (timer.isOverdue()) {
-                ownership.lease().end();
-                expired.add(timer.replica());
-            } else {
-                ownership.stopRenewals();
-                add(new Timer(timer.replica(), ownership, ownership.lease().untilNanos(), count++, true));
+            stop(replica);
+            switch (timer.awaits()) {
+                case TIMEOUT -> {
+                    ownership.stopRenewals();
+                    add(
+                            replica,
+                            ownership,
+                            Awaits.END_OF_LEASE,
+                            ownership.lease().untilNanos());
+                }
+                case END_OF_LEASE -> {
+                    ownership.lease().end();
+                    replica.abandon();
+                    abandoned.add(replica);
+                    add(replica, ownership, Awaits.HANG, nowNs + HUNG_AFTER_NS);
+                }
+                case HANG -> {
+                    replica.markHung();
+                    hung.add(replica);
+                }
             }
         }
-        return expired;
+        if (!abandoned.isEmpty()) {
+            LOG.warn(
+                    "Broker {}: release or a guarded action of {}{} has outlasted the release timeout; the next owner"
+                            + " no longer waits for it. 'muster resources alter --release-timeout' allows more time.",
+                    me,
+                    abandoned.get(0).partition(),
+                    abandoned.size() > 1 ? " and " + (abandoned.size() - 1) + " more" : "");
+        }
+        abandoned.addAll(hung);
+        return abandoned;
     }
 
-    /** When {@link #takeExpired} has something to do; {@link Nanos#NEVER} for never. */
+    /** When {@link #expire} has something to do; {@link Nanos#NEVER} for never. */
     long nextNs() {
         return timers.isEmpty() ? Nanos.NEVER : timers.first().dueNs();
     }

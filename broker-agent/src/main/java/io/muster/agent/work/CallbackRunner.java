@@ -108,8 +108,10 @@ public final class CallbackRunner implements AutoCloseable {
         }
         if (preparation.hasCancelActions()) {
             try {
-                preparation.cancelActionsEndWith(
-                        CompletableFuture.runAsync(() -> application.runCancelActions(preparation), threads));
+                CompletableFuture<?> actions =
+                        CompletableFuture.runAsync(() -> application.runCancelActions(preparation), threads);
+                preparation.cancelActionsEndWith(actions);
+                stages.add(preparation, actions, clock.getAsLong());
             } catch (RejectedExecutionException | OutOfMemoryError e) { // isCancelled still tells the application
                 LOG.warn("No thread could run the cancel actions of {}: {}", callback.partition(), e.toString());
             }

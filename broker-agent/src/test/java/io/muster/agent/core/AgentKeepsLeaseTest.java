@@ -64,6 +64,21 @@ class AgentKeepsLeaseTest {
     }
 
     @Test
+    void aNewControllerThatDoesNotAnswerIsTriedAgainBeforeTheLastOne() {
+        rig.connects.clear();
+        rig.core.controllerAnnounced("new:1", 2, rig.nowNs);
+        rig.tick();
+
+        rig.pass(1_600);
+
+        assertThat(rig.connects)
+                .hasSize(4)
+                .startsWith("new:1", "new:1", "new:1")
+                .last()
+                .isNotEqualTo("new:1");
+    }
+
+    @Test
     void theCurrentOrAFormerControllerEndsNoSession() {
         rig.core.controllerAnnounced("alias:1", 1, rig.nowNs);
         rig.tick();

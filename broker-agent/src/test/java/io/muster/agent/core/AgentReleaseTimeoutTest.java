@@ -9,6 +9,7 @@ import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
+import io.muster.rpc.v1.Heartbeat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -62,9 +63,27 @@ class AgentReleaseTimeoutTest {
         assertThat(rig.heartbeats()).anyMatch(heartbeat -> heartbeat.getBecameUnreadyCount() > 0);
 
         rig.apply(rig.log.change("orders", edit -> edit.releasing(NONE).leader(ME)));
-        rig.pass(10);
+        rig.passWithLease(4_000);
+        assertThat(rig.heartbeats()).allMatch(heartbeat -> heartbeat.getFailedLeadsCount() == 0);
+        rig.passWithLease(1_100);
 
-        assertThat(rig.heartbeat().getFailedLeads(0).getReason()).contains("has not returned");
+        assertThat(rig.heartbeats())
+                .flatExtracting(Heartbeat::getFailedLeadsList)
+                .anyMatch(failed -> failed.getReason().contains("has not returned"));
+    }
+
+    @Test
+    void aDurableReplicaThatHangsStaysReady() {
+        rig.apply(rig.log.create("ledger", StateKind.STATE_DURABLE, 1, ME, ME, 2));
+        rig.returnAll();
+        rig.returnAll();
+        rig.apply(rig.log.change("ledger", edit -> edit.leader(NONE).releasing(ME)));
+        assertThat(rig.log.at("ledger", 0).isReady(ME)).isTrue();
+
+        rig.passWithLease(10_000);
+
+        assertThat(hasAcknowledged()).isTrue();
+        assertThat(rig.heartbeats()).allMatch(heartbeat -> heartbeat.getBecameUnreadyCount() == 0);
     }
 
     @Test

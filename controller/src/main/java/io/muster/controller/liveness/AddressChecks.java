@@ -47,7 +47,7 @@ final class AddressChecks {
 
     /** At once, unless many sessions open together, as after a change of controller: their leases need the time more. */
     private synchronized long firstCheckNs(long nowNs) {
-        queueEndNs = Math.max(queueEndNs, nowNs) + SHARE_NS;
+        queueEndNs = Math.min(nowNs + INTERVAL_NS, Math.max(queueEndNs, nowNs) + SHARE_NS);
         return Math.max(nowNs, queueEndNs - MAX_CHECKS * SHARE_NS);
     }
 

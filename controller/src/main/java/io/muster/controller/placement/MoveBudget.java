@@ -154,7 +154,8 @@ public final class MoveBudget {
      * @param from index of the broker that gives a replica; {@link ReplicaMoves#NOBODY} if one is added
      */
     boolean take(int from, int to) {
-        if (isThrottled(to) || isThrottled(from)) {
+        boolean isDrain = from >= 0 && brokers.use(from) == BrokerUse.LEAVING;
+        if (!isDrain && (isThrottled(to) || isThrottled(from))) {
             // It uses up room for now. Otherwise the planner would go on through every move that evenness wants.
             room--;
             refused++;

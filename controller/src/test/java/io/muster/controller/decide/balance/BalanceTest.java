@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.handover.Departure;
+import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.StartOperationRequest;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +91,21 @@ class BalanceTest {
         decider.run(new Balance(1000, Decider.DELAY_MS).throttled(new Throttle(1000, Map.of(4, 4))));
 
         assertThat(decider.replicas(4)).isEqualTo(4);
+    }
+
+    @Test
+    void aThrottleDelaysNoDrain() {
+        decider.create("orders", 30, 2);
+        decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN)
+                .addBrokers(1)
+                .build()));
+
+        decider.run(new Balance(1000, Decider.DELAY_MS).throttled(new Throttle(1000, Map.of(1, 0, 2, 0))));
+
+        assertThat(decider.partitions())
+                .filteredOn(state -> state.hasReplica(1))
+                .allMatch(state -> state.isRemoving(1));
     }
 
     @Test

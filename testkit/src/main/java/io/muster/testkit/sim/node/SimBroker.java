@@ -341,7 +341,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         lapses++;
     }
 
-    /** How often this process has released partitions because its lease had expired. */
+    /** How often this process has released partitions because its lease had expired, or was fenced. */
     public long lapses() {
         return lapses;
     }
@@ -377,6 +377,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     @Override
     public void stateChanged(AgentState from, AgentState to, String because) {
         world.trace(() -> "broker " + id() + " " + from + " -> " + to + ": " + because);
+        lapses += to == AgentState.FENCED && from != AgentState.REGISTERING && from != AgentState.JOINING ? 1 : 0;
     }
 
     // ---- the feed

@@ -62,7 +62,7 @@ class MutantSimulationTest {
 
     static Stream<Arguments> mutants() {
         return Stream.of(
-                mutant("a replica counts late batches of an old term", 33, tampered(new InMemoryQuorum.Tampering() {
+                mutant("a replica counts late batches of an old term", 109, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public Slot read(int voter, Slot slot) {
                         return new Slot(slot.entry().getControllerEpoch(), slot.entry());
@@ -92,7 +92,7 @@ class MutantSimulationTest {
                                         .build();
                     }
                 })),
-                mutant("a snapshot forgets the phase of a hand-over", 2, tampered(new InMemoryQuorum.Tampering() {
+                mutant("a snapshot forgets the phase of a hand-over", 6, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public SnapshotChunk stored(SnapshotChunk chunk) {
                         PartitionChangesRecord rows = chunk.getPartitions();
@@ -140,20 +140,20 @@ class MutantSimulationTest {
                         return () -> stopped;
                     }
                 }),
-                mutant("an owner measures its lease by the wall clock", 107, new PlantedBugs() {
+                mutant("an owner measures its lease by the wall clock", 169, new PlantedBugs() {
                     @Override
                     public LongSupplier guardClock(LongSupplier clock, LongSupplier wallMs) {
                         long apartNs = clock.getAsLong() - wallMs.getAsLong() * 1_000_000;
                         return () -> wallMs.getAsLong() * 1_000_000 + apartNs;
                     }
                 }),
-                mutant("a node closes its port before its last guard", 125, new PlantedBugs() {
+                mutant("a node closes its port before its last guard", 217, new PlantedBugs() {
                     @Override
                     public boolean closesPortBeforeTheLastGuard() {
                         return true;
                     }
                 }),
-                mutant("storage skips the check of the token", 12, new PlantedBugs() {
+                mutant("storage skips the check of the token", 39, new PlantedBugs() {
                     @Override
                     public boolean storageChecksTokens() {
                         return false;
@@ -171,31 +171,31 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a deposed controller confirms by its own state for 1.5 s", 56, new PlantedBugs() {
+                mutant("a deposed controller confirms by its own state for 1.5 s", 88, new PlantedBugs() {
                     @Override
                     public long confirmsByReadForNs() {
                         return 1_500_000_000;
                     }
                 }),
-                mutant("work is granted on before the lease is over", 6, new PlantedBugs() {
+                mutant("work is granted on before the lease is over", 9, new PlantedBugs() {
                     @Override
                     public SessionDown down(SessionDown message) {
                         return withLease(message, 2900);
                     }
                 }),
-                mutant("a heartbeat is answered before anything confirms it", 56, new PlantedBugs() {
+                mutant("a heartbeat is answered before anything confirms it", 88, new PlantedBugs() {
                     @Override
                     public boolean answersWithoutBarrier() {
                         return true;
                     }
                 }),
-                mutant("leases are longer than the session timeout", 3, new PlantedBugs() {
+                mutant("leases are longer than the session timeout", 6, new PlantedBugs() {
                     @Override
                     public SessionDown down(SessionDown message) {
                         return withLease(message, 6000);
                     }
                 }),
-                mutant("silence counts as proof of death", 26, new PlantedBugs() {
+                mutant("silence counts as proof of death", 27, new PlantedBugs() {
                     @Override
                     public boolean silenceIsProof() {
                         return true;
@@ -206,13 +206,13 @@ class MutantSimulationTest {
                         return how == SessionEnd.UNKNOWN ? SessionEnd.BY_PEER : how;
                     }
                 }),
-                mutant("a firewall's resets are proof of death", 1, new PlantedBugs() {
+                mutant("a firewall's resets are proof of death", 34, new PlantedBugs() {
                     @Override
                     public SessionEnd sessionEnd(SessionEnd how) {
                         return how == SessionEnd.RESET ? SessionEnd.BY_PEER : how;
                     }
                 }),
-                mutant("a suspended owner resumes before it has caught up", 3, new PlantedBugs() {
+                mutant("a suspended owner resumes before it has caught up", 66, new PlantedBugs() {
                     @Override
                     public SessionDown down(SessionDown message) {
                         // The offset only says from where a new lease may be used; its generation must stay.
@@ -225,7 +225,7 @@ class MutantSimulationTest {
                                 : message;
                     }
                 }),
-                mutant("a refusal alone is proof of death", 68, new PlantedBugs() {
+                mutant("a refusal alone is proof of death", 79, new PlantedBugs() {
                     @Override
                     public SessionEnd sessionEnd(SessionEnd how) {
                         return SessionEnd.BY_PEER;
@@ -243,7 +243,7 @@ class MutantSimulationTest {
                         return SessionEnd.BY_PEER;
                     }
                 }),
-                mutant("an answer of another node is proof of death", 39, new PlantedBugs() {
+                mutant("an answer of another node is proof of death", 51, new PlantedBugs() {
                     @Override
                     public Dialled verified(Dialled met, List<String> claimed) {
                         return trusted(met, claimed, Dialled.Kind.ANSWERED);
@@ -269,13 +269,13 @@ class MutantSimulationTest {
                         return () -> clock.getAsLong() * 2;
                     }
                 }),
-                mutant("a lease outlives the sleep of its machine", 14, new PlantedBugs() {
+                mutant("a lease outlives the sleep of its machine", 36, new PlantedBugs() {
                     @Override
                     public boolean leasesOutliveSleep() {
                         return true;
                     }
                 }),
-                mutant("a new process of a directory takes over at once", 11, new PlantedBugs() {
+                mutant("a new process of a directory takes over at once", 14, new PlantedBugs() {
                     @Override
                     public boolean sameDirectoryTakesOver() {
                         return true;
@@ -291,14 +291,14 @@ class MutantSimulationTest {
                 mutant("nobody goes on with operations", 1, deciding(DecisionBugs.NEGLECTS_OPERATIONS)),
                 mutant("partitions do not follow the policy", 1, deciding(DecisionBugs.NEGLECTS_POLICIES)),
                 mutant("co-located partitions go elsewhere", 1, deciding(DecisionBugs.FORGETS_COLOCATION)),
-                mutant("what is to be apart stays together", 104, deciding(DecisionBugs.FORGETS_SEPARATION)),
-                mutant("a paused resource is led", 5, deciding(DecisionBugs.FORGETS_PAUSES)),
+                mutant("what is to be apart stays together", 137, deciding(DecisionBugs.FORGETS_SEPARATION)),
+                mutant("a paused resource is led", 9, deciding(DecisionBugs.FORGETS_PAUSES)),
                 mutant("an operation is done as soon as it begins", 1, deciding(DecisionBugs.ENDS_OPERATIONS_AT_ONCE)),
-                mutant("maintenance has no end", 4, deciding(DecisionBugs.FORGETS_THE_END)),
+                mutant("maintenance has no end", 8, deciding(DecisionBugs.FORGETS_THE_END)),
                 mutant("cordoned brokers get work", 1, deciding(DecisionBugs.ignores(BrokerUse.CORDONED))),
-                mutant("brokers in maintenance get leaderships", 4, deciding(DecisionBugs.ignores(BrokerUse.STANDBY))),
+                mutant("brokers in maintenance get leaderships", 8, deciding(DecisionBugs.ignores(BrokerUse.STANDBY))),
                 mutant("brokers that are drained get work", 3, deciding(DecisionBugs.ignores(BrokerUse.LEAVING))),
-                mutant("a snapshot forgets that an operation goes on", 2, tampered(new InMemoryQuorum.Tampering() {
+                mutant("a snapshot forgets that an operation goes on", 3, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public SnapshotChunk stored(SnapshotChunk chunk) {
                         return chunk.hasOperation()
@@ -315,19 +315,19 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a voter believes a directory that was put back", 4, new PlantedBugs() {
+                mutant("a voter believes a directory that was put back", 11, new PlantedBugs() {
                     @Override
                     public boolean believesAnyDirectory() {
                         return true;
                     }
                 }),
-                mutant("a voter is removed although the others do not answer", 51, new PlantedBugs() {
+                mutant("a voter is removed although the others do not answer", 71, new PlantedBugs() {
                     @Override
                     public boolean trustsSilentVoters() {
                         return true;
                     }
                 }),
-                mutant("starts are numbered by the clock, and nobody notes how far a voter was", 4, new PlantedBugs() {
+                mutant("starts are numbered by the clock, and nobody notes how far a voter was", 12, new PlantedBugs() {
                     @Override
                     public boolean numbersStartsByTheClock() {
                         return true;
@@ -345,15 +345,16 @@ class MutantSimulationTest {
     /** Each with the beginning of the message of the check that must find it. */
     static Stream<Arguments> mutantsOfOneCheck() {
         return Stream.of(
-                Arguments.of("a voter waits for all others before it takes part", 6, "invariant 14", new PlantedBugs() {
-                    @Override
-                    public boolean waitsForAllVoters() {
-                        return true;
-                    }
-                }),
+                Arguments.of(
+                        "a voter waits for all others before it takes part", 11, "invariant 14", new PlantedBugs() {
+                            @Override
+                            public boolean waitsForAllVoters() {
+                                return true;
+                            }
+                        }),
                 Arguments.of(
                         "a failed prepare empties the ready set",
-                        6,
+                        12,
                         "invariant 15: the last complete copy is forgotten",
                         deciding(DecisionBugs.EMPTIES_THE_READY_SET)),
                 Arguments.of(
@@ -366,7 +367,7 @@ class MutantSimulationTest {
                                 return true;
                             }
                         }),
-                Arguments.of("a prepare under an earlier leader still counts", 68, "invariant 16", new PlantedBugs() {
+                Arguments.of("a prepare under an earlier leader still counts", 264, "invariant 16", new PlantedBugs() {
                     @Override
                     public SessionUp up(SessionUp message) {
                         Heartbeat.Builder heartbeat = message.getHeartbeat().toBuilder();
@@ -376,7 +377,7 @@ class MutantSimulationTest {
                 }),
                 Arguments.of(
                         "an unclean election is not recorded",
-                        11,
+                        14,
                         "invariant 16",
                         deciding(DecisionBugs.HIDES_UNCLEAN_ELECTIONS)),
                 Arguments.of(
@@ -385,7 +386,23 @@ class MutantSimulationTest {
                         "invariant 17",
                         deciding(DecisionBugs.NEVER_REPLACES)),
                 Arguments.of("a late release costs its broker the lease", 1, "invariant 18", WITHHOLDS_LEASES),
-                Arguments.of("the repair after an overload costs leases", 1, "invariant 19", WITHHOLDS_LEASES));
+                Arguments.of(
+                        "a lease after a gap waits for a change that never comes",
+                        2,
+                        "invariant 19: 5 s",
+                        new PlantedBugs() {
+                            @Override
+                            public SessionDown down(SessionDown message) {
+                                LeaseRenewal.Builder renewal = message.getRenewal().toBuilder();
+                                return message.hasRenewal()
+                                        ? SessionDown.newBuilder()
+                                                .setRenewal(
+                                                        renewal.setCommittedOffset(renewal.getCommittedOffset() + 1))
+                                                .build()
+                                        : message;
+                            }
+                        }),
+                Arguments.of("the repair after an overload costs leases", 27, "invariant 19", WITHHOLDS_LEASES));
     }
 
     /** Random faults rarely combine a controller that has the longer timeout with a cut of its own broker, so this arranges it. */
