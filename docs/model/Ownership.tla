@@ -258,7 +258,7 @@ Elect(c) ==
                  IF ~IsWatched(b, image) THEN Off
                  ELSE IF Bug = (IF b \in image.live THEN "ClocksGoOn" ELSE "PredecessorForgotten") THEN Long ELSE 0]
           /\ acks' = {a \in acks : a[2] = image.epoch}
-    /\ owed' = [b \in Brokers |-> 
+    /\ owed' = [b \in Brokers |->
            IF up[b] /\ applied[b] < Len(log') /\ b \notin log'[Len(log')].live THEN Len(log') ELSE 0]
     /\ withheld' = {}
     /\ UNCHANGED <<usurped, process, message>>

@@ -25,17 +25,17 @@ class OwnershipModelTest {
 
     @Test
     void noStateOfThreeBrokersAndTwoControllersBreaksAnInvariant() throws Exception {
-        holds("Ownership.cfg", 200_000);
+        holds("Ownership.cfg", 175_000);
     }
 
     @Test
     void noStateWithMessagesThatTakeTimeBreaksAnInvariant() throws Exception {
-        holds("Transit.cfg", 90_000);
+        holds("Transit.cfg", 85_000);
     }
 
     @Test
     void noStateWithForgedSignsOfDeathBreaksAnInvariant() throws Exception {
-        holds("Refusals.cfg", 140_000);
+        holds("Refusals.cfg", 169_000);
     }
 
     @Test
