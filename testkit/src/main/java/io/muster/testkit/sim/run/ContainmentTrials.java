@@ -4,6 +4,8 @@ import io.muster.agent.Ownership;
 import io.muster.agent.core.AgentState;
 import io.muster.config.BrokerKeys;
 import io.muster.controller.decide.handover.MoveLeader;
+import io.muster.metadata.image.Broker;
+import io.muster.metadata.image.Losses;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.MovePartitionRequest;
@@ -19,9 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Invariants 18 and 19: one fault in a converged cluster, and what it costs. Not thread-safe. */
@@ -104,16 +109,19 @@ final class ContainmentTrials {
                 processes.add(processOf(node));
             }
         }
+        Set<Integer> lostEarlier = cluster.liveBrokers().stream()
+                .filter(id -> lossesOf(id).count() > 0)
+                .collect(Collectors.toSet());
         nemesis.count(FaultKind.CPU_STARVATION);
         processes.forEach(process -> process.cpu().starve(random.nextLong(10 * MS, 300 * MS)));
         cluster.runFor(20 * SECOND);
         processes.forEach(process -> process.cpu().heal());
 
         long deadlineNs = cluster.queue().nowNs() + RECOVERY_SECONDS * SECOND;
-        Optional<String> unserved = unserved();
+        Optional<String> unserved = unserved(lostEarlier);
         while (unserved.isPresent() && cluster.queue().nowNs() < deadlineNs) {
             cluster.runFor(50 * MS);
-            unserved = unserved();
+            unserved = unserved(lostEarlier);
         }
         cluster.invariants()
                 .judge(19, unserved.isEmpty(), RECOVERY_SECONDS + " s after an overload, " + unserved.orElse(""));
@@ -126,8 +134,12 @@ final class ContainmentTrials {
         judge(19, before, count(ContainmentTrials::gaps, NO_VICTIM), "the repair after an overload cost a lease");
     }
 
-    /** A broker without a lease, or a partition that could be led and has no valid ownership. */
-    private Optional<String> unserved() {
+    /**
+     * A broker without a lease, or a partition that could be led and has no valid ownership.
+     *
+     * @param lostEarlier brokers that earlier faults may have brought into the flapping back-off; they cannot lead while it lasts
+     */
+    private Optional<String> unserved(Set<Integer> lostEarlier) {
         MetadataImage image = cluster.invariants().image();
         for (int id : cluster.liveBrokers()) {
             SimBroker broker = brokerOf(id);
@@ -139,7 +151,13 @@ final class ContainmentTrials {
                 return Optional.of("broker " + id + " serves " + valid + " of " + leads + " partitions");
             }
         }
-        return cluster.invariants().notLed(cluster.liveBrokers());
+        Set<Integer> candidates = new TreeSet<>(cluster.liveBrokers());
+        candidates.removeIf(id -> lostEarlier.contains(id) && lossesOf(id).isWaiting(image.clockMs()));
+        return cluster.invariants().notLed(candidates);
+    }
+
+    private Losses lossesOf(int id) {
+        return cluster.invariants().image().broker(id).map(Broker::losses).orElse(Losses.NONE);
     }
 
     private static long gaps(SimBroker broker) {
