@@ -18,7 +18,7 @@ public final class Nemesis {
 
     /** The faults that it injects itself; the others result from these, or come from the application. */
     private static final List<FaultKind> STRIKES =
-            List.copyOf(EnumSet.complementOf(EnumSet.of(FaultKind.LOST_TAIL, FaultKind.CALLBACK_THROWS)));
+            List.copyOf(EnumSet.complementOf(EnumSet.of(FaultKind.CALLBACK_THROWS)));
 
     private final SimCluster cluster;
     private final long everyMs;
@@ -108,7 +108,11 @@ public final class Nemesis {
             case LOST_DATA_DISK -> disks.loseData();
             case RESTORE -> generations.restore();
             case RECOVERY -> generations.recover();
-            case LOST_TAIL, CALLBACK_THROWS -> false;
+            case LOST_TAIL -> {
+                quorum.loseNextTail();
+                yield false; // the quorum counts it when it happens
+            }
+            case CALLBACK_THROWS -> false;
         };
     }
 

@@ -38,6 +38,16 @@ final class QuorumFaults {
         return true;
     }
 
+    /** An entry is uncommitted for only a few milliseconds, so this waits for one, and then elects a voter that lacks it. */
+    void loseNextTail() {
+        int tail = quorum.memory().tailLength();
+        if (tail == 0) {
+            round.after(2 * MS, this::loseNextTail);
+        } else {
+            quorum.elect(victims.anyVoter(), random.nextInt(tail));
+        }
+    }
+
     boolean holdAppends() {
         int leader = quorum.leader();
         if (leader < 0) {
