@@ -310,6 +310,7 @@ final class ImageEditor {
         Resource resource = addResource(record, record.getResourceId());
         if (old != null && !old.policy().equals(resource.policy())) {
             partitions.adopt(resource);
+            altered.add(resource);
         }
         return resource;
     }

@@ -119,6 +119,23 @@ class ExcerptTest {
     }
 
     @Test
+    void namesAResourceWhosePolicyHasChanged() {
+        apply(cluster.resource("orders", new int[] {1, 2}));
+        Follower follower = new Follower(1);
+        follower.read();
+        Resource orders = cluster.image().resource("orders").orElseThrow();
+
+        Applied whole = apply(Record.newBuilder()
+                .setResourcePolicy(
+                        orders.policy().toRecord(orders.id()).toBuilder().setWeight(200))
+                .build());
+
+        assertThat(follower.read().get(0).delta().altered())
+                .hasSize(1)
+                .isEqualTo(whole.delta().altered());
+    }
+
+    @Test
     void comesInPiecesAndCountsWhenItIsWhole() {
         int[][] replicas = new int[2 * ExcerptWriter.PARTITIONS_PER_PIECE + 1][];
         Arrays.fill(replicas, new int[] {1, 2});
