@@ -62,7 +62,7 @@ class MutantSimulationTest {
 
     static Stream<Arguments> mutants() {
         return Stream.of(
-                mutant("a replica counts late batches of an old term", 109, tampered(new InMemoryQuorum.Tampering() {
+                mutant("a replica counts late batches of an old term", 137, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public Slot read(int voter, Slot slot) {
                         return new Slot(slot.entry().getControllerEpoch(), slot.entry());
@@ -92,7 +92,7 @@ class MutantSimulationTest {
                                         .build();
                     }
                 })),
-                mutant("a snapshot forgets the phase of a hand-over", 6, tampered(new InMemoryQuorum.Tampering() {
+                mutant("a snapshot forgets the phase of a hand-over", 12, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public SnapshotChunk stored(SnapshotChunk chunk) {
                         PartitionChangesRecord rows = chunk.getPartitions();
@@ -140,20 +140,20 @@ class MutantSimulationTest {
                         return () -> stopped;
                     }
                 }),
-                mutant("an owner measures its lease by the wall clock", 169, new PlantedBugs() {
+                mutant("an owner measures its lease by the wall clock", 213, new PlantedBugs() {
                     @Override
                     public LongSupplier guardClock(LongSupplier clock, LongSupplier wallMs) {
                         long apartNs = clock.getAsLong() - wallMs.getAsLong() * 1_000_000;
                         return () -> wallMs.getAsLong() * 1_000_000 + apartNs;
                     }
                 }),
-                mutant("a node closes its port before its last guard", 217, new PlantedBugs() {
+                mutant("a node closes its port before its last guard", 271, new PlantedBugs() {
                     @Override
                     public boolean closesPortBeforeTheLastGuard() {
                         return true;
                     }
                 }),
-                mutant("storage skips the check of the token", 39, new PlantedBugs() {
+                mutant("storage skips the check of the token", 58, new PlantedBugs() {
                     @Override
                     public boolean storageChecksTokens() {
                         return false;
@@ -171,7 +171,7 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a deposed controller confirms by its own state for 1.5 s", 88, new PlantedBugs() {
+                mutant("a deposed controller confirms by its own state for 1.5 s", 90, new PlantedBugs() {
                     @Override
                     public long confirmsByReadForNs() {
                         return 1_500_000_000;
@@ -183,13 +183,13 @@ class MutantSimulationTest {
                         return withLease(message, 2900);
                     }
                 }),
-                mutant("a heartbeat is answered before anything confirms it", 88, new PlantedBugs() {
+                mutant("a heartbeat is answered before anything confirms it", 90, new PlantedBugs() {
                     @Override
                     public boolean answersWithoutBarrier() {
                         return true;
                     }
                 }),
-                mutant("leases are longer than the session timeout", 6, new PlantedBugs() {
+                mutant("leases are longer than the session timeout", 7, new PlantedBugs() {
                     @Override
                     public SessionDown down(SessionDown message) {
                         return withLease(message, 6000);
@@ -206,13 +206,13 @@ class MutantSimulationTest {
                         return how == SessionEnd.UNKNOWN ? SessionEnd.BY_PEER : how;
                     }
                 }),
-                mutant("a firewall's resets are proof of death", 34, new PlantedBugs() {
+                mutant("a firewall's resets are proof of death", 38, new PlantedBugs() {
                     @Override
                     public SessionEnd sessionEnd(SessionEnd how) {
                         return how == SessionEnd.RESET ? SessionEnd.BY_PEER : how;
                     }
                 }),
-                mutant("a suspended owner resumes before it has caught up", 66, new PlantedBugs() {
+                mutant("a suspended owner resumes before it has caught up", 208, new PlantedBugs() {
                     @Override
                     public SessionDown down(SessionDown message) {
                         // The offset only says from where a new lease may be used; its generation must stay.
@@ -225,13 +225,13 @@ class MutantSimulationTest {
                                 : message;
                     }
                 }),
-                mutant("a refusal alone is proof of death", 79, new PlantedBugs() {
+                mutant("a refusal alone is proof of death", 103, new PlantedBugs() {
                     @Override
                     public SessionEnd sessionEnd(SessionEnd how) {
                         return SessionEnd.BY_PEER;
                     }
                 }),
-                mutant("a refusal at an address that was never verified is proof of death", 34, new PlantedBugs() {
+                mutant("a refusal at an address that was never verified is proof of death", 38, new PlantedBugs() {
                     @Override
                     public Dialled verified(Dialled met, List<String> claimed) {
                         return trusted(met, claimed, Dialled.Kind.REFUSED);
@@ -243,7 +243,7 @@ class MutantSimulationTest {
                         return SessionEnd.BY_PEER;
                     }
                 }),
-                mutant("an answer of another node is proof of death", 51, new PlantedBugs() {
+                mutant("an answer of another node is proof of death", 71, new PlantedBugs() {
                     @Override
                     public Dialled verified(Dialled met, List<String> claimed) {
                         return trusted(met, claimed, Dialled.Kind.ANSWERED);
@@ -269,13 +269,13 @@ class MutantSimulationTest {
                         return () -> clock.getAsLong() * 2;
                     }
                 }),
-                mutant("a lease outlives the sleep of its machine", 36, new PlantedBugs() {
+                mutant("a lease outlives the sleep of its machine", 51, new PlantedBugs() {
                     @Override
                     public boolean leasesOutliveSleep() {
                         return true;
                     }
                 }),
-                mutant("a new process of a directory takes over at once", 14, new PlantedBugs() {
+                mutant("a new process of a directory takes over at once", 17, new PlantedBugs() {
                     @Override
                     public boolean sameDirectoryTakesOver() {
                         return true;
@@ -321,7 +321,7 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a voter is removed although the others do not answer", 71, new PlantedBugs() {
+                mutant("a voter is removed although the others do not answer", 88, new PlantedBugs() {
                     @Override
                     public boolean trustsSilentVoters() {
                         return true;
@@ -367,7 +367,7 @@ class MutantSimulationTest {
                                 return true;
                             }
                         }),
-                Arguments.of("a prepare under an earlier leader still counts", 264, "invariant 16", new PlantedBugs() {
+                Arguments.of("a prepare under an earlier leader still counts", 509, "invariant 16", new PlantedBugs() {
                     @Override
                     public SessionUp up(SessionUp message) {
                         Heartbeat.Builder heartbeat = message.getHeartbeat().toBuilder();
@@ -377,7 +377,7 @@ class MutantSimulationTest {
                 }),
                 Arguments.of(
                         "an unclean election is not recorded",
-                        14,
+                        16,
                         "invariant 16",
                         deciding(DecisionBugs.HIDES_UNCLEAN_ELECTIONS)),
                 Arguments.of(
@@ -388,7 +388,7 @@ class MutantSimulationTest {
                 Arguments.of("a late release costs its broker the lease", 1, "invariant 18", WITHHOLDS_LEASES),
                 Arguments.of(
                         "a lease after a gap waits for a change that never comes",
-                        2,
+                        3,
                         "invariant 19: 5 s",
                         new PlantedBugs() {
                             @Override
@@ -402,7 +402,7 @@ class MutantSimulationTest {
                                         : message;
                             }
                         }),
-                Arguments.of("the repair after an overload costs leases", 27, "invariant 19", WITHHOLDS_LEASES));
+                Arguments.of("the repair after an overload costs leases", 42, "invariant 19", WITHHOLDS_LEASES));
     }
 
     /** Random faults rarely combine a controller that has the longer timeout with a cut of its own broker, so this arranges it. */
