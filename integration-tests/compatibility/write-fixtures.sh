@@ -86,6 +86,10 @@ fi
 if ((level >= 3)); then
     admin resources alter ledger --release-timeout 2m --serve-without-quorum on
 fi
+if ((level >= 4)); then
+    admin resources create log --partitions 2 --replicas 2 --state replicated --min-ready 2
+    answers+=("partitions list --under-replicated")
+fi
 touch changed
 await has_new_snapshot
 

@@ -174,6 +174,24 @@ groups:
           summary: "{{ $value }} partitions of {{ $labels.job }} have a replica that is not ready"
           description: "They have fewer standby replicas for a failover than configured."
           runbook: docs/runbooks/MusterReplicasNotReady.md
+      - alert: MusterUnderReplicated
+        expr: muster_partitions{state="under_replicated"} > 0 and on (instance) muster_controller_active == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} replicated partitions of {{ $labels.job }} are under-replicated"
+          description: "A follower is down or lags, so acknowledged writes have fewer copies than configured."
+          runbook: docs/runbooks/MusterUnderReplicated.md
+      - alert: MusterBelowMinReady
+        expr: muster_partitions{state="below_min_ready"} > 0 and on (instance) muster_controller_active == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} replicated partitions of {{ $labels.job }} have too few ready replicas"
+          description: "Their leaders acknowledge no writes."
+          runbook: docs/runbooks/MusterBelowMinReady.md
       - alert: MusterCallbacksHung
         expr: muster_agent_callbacks_hung > 0
         for: 1m

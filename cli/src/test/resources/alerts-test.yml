@@ -42,6 +42,15 @@ tests:
       - {series: 'muster_partitions{job="a",instance="2",state="leaderless"}', values: '3x100'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="MusterPartitionsLeaderless",alertstate="firing"})', eval_time: 2m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: refused writes alert before a missing follower does
+    interval: 5s
+    input_series:
+      - {series: 'muster_controller_active{job="a",instance="1"}', values: '1x100'}
+      - {series: 'muster_partitions{job="a",instance="1",state="under_replicated"}', values: '3x100'}
+      - {series: 'muster_partitions{job="a",instance="1",state="below_min_ready"}', values: '1x100'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 2m, exp_samples: [{labels: '{alertname="MusterBelowMinReady"}', value: 1}]}
+      - {expr: 'count(ALERTS{alertname="MusterUnderReplicated",alertstate="firing"})', eval_time: 6m, exp_samples: [{labels: '{}', value: 1}]}
   - name: one overlap is enough
     interval: 5s
     input_series:

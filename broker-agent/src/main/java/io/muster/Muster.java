@@ -3,6 +3,7 @@ package io.muster;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.agent.Workload;
 import io.muster.agent.core.AgentListener;
+import io.muster.agent.core.LocalData;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.error.ErrorCode;
@@ -136,6 +137,7 @@ public final class Muster implements RouteSource, AutoCloseable {
         private @Nullable MemberListener onState;
         private @Nullable MeterRegistry meters;
         private ExitHandler onFailure = ExitHandler.haltProcess(exit -> System.err.println("muster: " + exit.reason()));
+        private @Nullable DataDirectory data;
         private boolean shutdownHook = true;
 
         private Builder(@Nullable Path configFile) {
@@ -157,6 +159,15 @@ public final class Muster implements RouteSource, AutoCloseable {
          */
         public Builder formatIfBlank(String clusterId) {
             newClusterId = Objects.requireNonNull(clusterId, "the cluster id");
+            return this;
+        }
+
+        /**
+         * Names the directory of the application's data. The cluster then notices when that was lost, and no longer counts this
+         * broker's durable replicas as complete. Needs format level 4; before that, only a new {@code log.dir} shows a loss.
+         */
+        public Builder data(DataDirectory directory) {
+            data = Objects.requireNonNull(directory, "the data directory");
             return this;
         }
 
@@ -204,7 +215,10 @@ public final class Muster implements RouteSource, AutoCloseable {
                 StorageDirectory.format(config.logDir(), newClusterId, config.nodeId(), false);
             }
             AgentListener states = onState == null ? AgentListener.NONE : new StateTeller(onState);
-            MusterNode node = MusterNode.start(config, workload, new Host(onFailure, states, meters));
+            MusterNode node = MusterNode.start(
+                    config,
+                    workload,
+                    new Host(onFailure, states, meters, data == null ? directoryId -> LocalData.UNKNOWN : data::begin));
             if (shutdownHook) {
                 try {
                     node.closeAtShutdown();

@@ -1,8 +1,10 @@
 package io.muster;
 
+import io.muster.agent.LogPosition;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.Preparation;
+import io.muster.agent.ReplicaView;
 import io.muster.agent.Workload;
 import java.time.Duration;
 import java.util.Map;
@@ -115,6 +117,18 @@ public final class Workloads {
         }
 
         @Override
+        public void replicasChanged(ReplicaView view) throws Exception {
+            call(() -> workload.replicasChanged(view));
+        }
+
+        @Override
+        public @Nullable LogPosition position(Partition partition) throws Exception {
+            AtomicReference<@Nullable LogPosition> position = new AtomicReference<>();
+            call(() -> position.set(workload.position(partition)));
+            return position.get();
+        }
+
+        @Override
         public void drop(Partition partition) throws Exception {
             call(() -> workload.drop(partition));
         }
@@ -191,6 +205,16 @@ public final class Workloads {
         @Override
         public void release(Ownership ownership, Duration timeLeft) throws Exception {
             of(ownership.partition()).release(ownership, timeLeft);
+        }
+
+        @Override
+        public void replicasChanged(ReplicaView view) throws Exception {
+            of(view.partition()).replicasChanged(view);
+        }
+
+        @Override
+        public @Nullable LogPosition position(Partition partition) throws Exception {
+            return of(partition).position(partition);
         }
 
         @Override

@@ -106,4 +106,15 @@ public interface Ownership {
      * @throws IllegalArgumentException if the load is negative or not a number
      */
     default void reportLoad(double load) {}
+
+    /**
+     * The ready set of a partition of a replicated resource.
+     *
+     * @throws IllegalStateException if the resource is not replicated
+     */
+    default ReadySet readySet() {
+        throw new IllegalStateException(
+                "The resource " + partition().resource()
+                        + " is not replicated, so its leaders keep no ready set. Create it with ResourceSpec.replicated or '--state replicated'.");
+    }
 }

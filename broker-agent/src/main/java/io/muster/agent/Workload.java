@@ -31,6 +31,8 @@ public interface Workload {
      * data, or this broker is the leader. It is called again, without {@link #drop} in between, whenever a replica outside the ready set
      * may have missed writes: it was removed from the set, the leader changed, or this broker was fenced.
      *
+     * <p>For a replicated resource, only open the local data. The replica catches up after {@link #replicasChanged}, and its leader admits it.
+     *
      * <p>If the replica is no longer wanted meanwhile, the thread is interrupted ({@code broker.prepare.interrupt.enabled}).
      * {@link #drop} follows when the call has ended, unless this broker only stops.
      *
@@ -48,6 +50,26 @@ public interface Workload {
      * @throws Exception the same as a stage that completes exceptionally
      */
     default @Nullable CompletionStage<?> prepareAsync(Preparation preparation) throws Exception {
+        return null;
+    }
+
+    /**
+     * For a replicated resource: the leader, the replicas, their endpoints or the ready set have changed. Start, redirect or stop copying, and
+     * return. Called on every replica after {@link #prepare}, and before {@link #lead} at a new epoch; on a former leader, after {@link
+     * #release}. Changes during a call are merged into the next one, and a view may equal the last.
+     *
+     * @throws Exception is logged; the call is not repeated before the next change
+     */
+    default void replicasChanged(ReplicaView view) throws Exception {}
+
+    /**
+     * For a replicated resource: the end of this replica's log, for an unclean election. Called right after {@link #replicasChanged} when no
+     * ready replica can lead.
+     *
+     * @return null, as by default, if it is not known; replicas with a position are preferred
+     * @throws Exception is logged, and counts as null
+     */
+    default @Nullable LogPosition position(Partition partition) throws Exception {
         return null;
     }
 
@@ -85,6 +107,8 @@ public interface Workload {
 
     /**
      * This broker no longer has a replica of the partition: free what {@link #prepare} has built.
+     *
+     * <p>Also called at the start for a {@linkplain io.muster.DataDirectory#stored stored} partition that was moved or deleted meanwhile.
      *
      * <p>Not called for a durable replica that a restored or recovered quorum does not know of: its data may be the only copy.
      *

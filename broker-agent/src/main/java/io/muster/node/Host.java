@@ -2,7 +2,9 @@ package io.muster.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.agent.core.AgentListener;
+import io.muster.agent.core.LocalData;
 import io.muster.exit.ExitHandler;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param exitHandler called if the node fails
  * @param listener told of the agent's events, beside the node's own meters
  * @param meters gets all meters too; null if the program has no registry
+ * @param data opens the program's data, given the id of the locked {@code log.dir}
  */
 public record Host(
         ExitHandler exitHandler,
         AgentListener listener,
-        @Nullable MeterRegistry meters) {
+        @Nullable MeterRegistry meters,
+        Function<String, LocalData> data) {
     /** A program that only wants to know of failures. */
     public Host(ExitHandler exitHandler) {
-        this(exitHandler, AgentListener.NONE, null);
+        this(exitHandler, AgentListener.NONE, null, directoryId -> LocalData.UNKNOWN);
     }
 }

@@ -139,7 +139,7 @@ public final class MusterNode implements AutoCloseable {
             this.questions = new NodeQuestions(channels);
             String incarnation = UUID.randomUUID().toString();
             this.voter = config.isController() ? keep(voter()) : null;
-            this.agent = config.isBroker() ? agent(workload, incarnation, host.listener()) : null;
+            this.agent = config.isBroker() ? agent(workload, incarnation, host) : null;
             this.removal = voter == null || agent == null
                     ? null
                     : new BrokerRemoval(storage.identity(), voter, agent, shutdownTimeout());
@@ -187,7 +187,7 @@ public final class MusterNode implements AutoCloseable {
         return watch == null ? List.of() : watch.all();
     }
 
-    private Agent agent(Workload workload, String incarnation, AgentListener listener) {
+    private Agent agent(Workload workload, String incarnation, Host host) {
         AgentMetrics agentMetrics = new AgentMetrics(meters.registry());
         LeadMarks marks = keep(LeadMarks.in(storage.leadMarks()));
         AgentListener memory = new AgentListener() {
@@ -197,9 +197,14 @@ public final class MusterNode implements AutoCloseable {
             }
         };
         Agent made = new Agent(
-                NodeSettings.agent(config, storage, incarnation, marks.found()),
+                NodeSettings.agent(
+                        config,
+                        storage,
+                        incarnation,
+                        marks.found(),
+                        host.data().apply(storage.identity().directoryId())),
                 workload,
-                new AgentListeners(agentMetrics, new AgentListeners(memory, listener)),
+                new AgentListeners(agentMetrics, new AgentListeners(memory, host.listener())),
                 agentMetrics,
                 marks,
                 channels,

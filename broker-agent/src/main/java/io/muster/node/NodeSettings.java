@@ -1,6 +1,7 @@
 package io.muster.node;
 
 import io.muster.agent.core.AgentSettings;
+import io.muster.agent.core.LocalData;
 import io.muster.agent.core.UnfinishedLead;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
@@ -13,7 +14,11 @@ final class NodeSettings {
     private NodeSettings() {}
 
     static AgentSettings agent(
-            NodeConfig config, StorageDirectory storage, String incarnation, List<UnfinishedLead> diedLeading) {
+            NodeConfig config,
+            StorageDirectory storage,
+            String incarnation,
+            List<UnfinishedLead> diedLeading,
+            LocalData data) {
         StorageIdentity identity = storage.identity();
         HostPort advertised = config.advertisedListener();
         return AgentSettings.builder(identity.clusterId(), identity.nodeId(), incarnation, identity.directoryId())
@@ -26,6 +31,7 @@ final class NodeSettings {
                 .replicaLimit(HeapRoom.replicas(Runtime.getRuntime().maxMemory()))
                 .configured(config.settings())
                 .diedLeading(diedLeading)
+                .data(data)
                 .version(NodeVersion.CURRENT)
                 .build();
     }

@@ -4,9 +4,7 @@ import io.muster.client.locate.ControllerCall;
 import io.muster.client.transport.ErrorStatus;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.log.v1.FailurePolicy;
 import io.muster.rpc.v1.ChangeOptions;
-import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ListResourcesRequest;
 import io.muster.rpc.v1.ResourceInfo;
 import io.muster.text.Lengths;
@@ -20,14 +18,13 @@ final class EnsureResourceCall {
 
     private final String name;
     private final ResourceSpec spec;
-    private final FailurePolicy failures;
+
     private final ChangeOptions options;
     private final ControllerCall first;
 
     /** @param first an unused call; it sets the deadline */
-    EnsureResourceCall(
-            String name, ResourceSpec spec, FailurePolicy failures, ChangeOptions options, ControllerCall first) {
-        this.failures = failures;
+    EnsureResourceCall(String name, ResourceSpec spec, ChangeOptions options, ControllerCall first) {
+
         this.name = name;
         this.spec = spec;
         this.options = options;
@@ -89,14 +86,10 @@ final class EnsureResourceCall {
         return first.next()
                 .change(
                         with,
-                        (stub, sent) -> PolicyLevel.checked(stub, failures)
-                                .createResource(request().setOptions(sent).build()))
+                        (stub, sent) -> PolicyLevel.checked(stub, spec.failures())
+                                .createResource(
+                                        spec.toRequest(name).setOptions(sent).build()))
                 .getResource();
-    }
-
-    private CreateResourceRequest.Builder request() {
-        CreateResourceRequest.Builder request = spec.toRequest(name);
-        return failures.equals(FailurePolicy.getDefaultInstance()) ? request : request.setFailures(failures);
     }
 
     private Optional<ResourceInfo> find(ControllerCall call) {

@@ -114,7 +114,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Calls run on the client's own daemon threads. Functions that you add to a stage run there too, and
  * should not block for long.
  */
-public final class MusterAdmin implements AutoCloseable {
+public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     /** The default timeout of a call, including elections. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -174,14 +174,14 @@ public final class MusterAdmin implements AutoCloseable {
      * Creates a resource unless it exists. Safe to call from every node at every start.
      *
      * <p>An existing resource stays as it is: operators may have given it more partitions, other replicas, tags or properties. Only if it
-     * has fewer partitions than {@code spec}, or another state or ownership, this fails with FAILED_PRECONDITION.
+     * has fewer partitions than {@code spec}, or another state, ownership or replication, this fails with FAILED_PRECONDITION.
      *
      * <p>A new resource needs as many eligible brokers as it has replicas. While there are fewer, as in a cluster that is starting, this
      * waits. When the timeout expires, it fails with FAILED_PRECONDITION and the number of eligible brokers; nothing was created. Other
      * refusals, such as an invalid name or an exceeded limit, do not wait.
      */
     public CompletionStage<ResourceInfo> ensureResource(String name, ResourceSpec spec) {
-        return ensureResource(name, spec, FailurePolicy.getDefaultInstance());
+        return run(() -> new EnsureResourceCall(name, spec, by(ChangeOptions.getDefaultInstance()), call()).run());
     }
 
     /**
@@ -189,8 +189,7 @@ public final class MusterAdmin implements AutoCloseable {
      * without a quorum, and so on. The policy of an existing resource is not changed.
      */
     public CompletionStage<ResourceInfo> ensureResource(String name, ResourceSpec spec, FailurePolicy failures) {
-        return run(() ->
-                new EnsureResourceCall(name, spec, failures, by(ChangeOptions.getDefaultInstance()), call()).run());
+        return ensureResource(name, spec.failing(spec.failures().toBuilder().mergeFrom(failures)));
     }
 
     /**
@@ -205,6 +204,7 @@ public final class MusterAdmin implements AutoCloseable {
     }
 
     /** Gives a resource more partitions. Those that exist stay as they are. */
+    @Override
     public CompletionStage<CreateResourceReply> alterResource(AlterResourceRequest request) {
         return change(
                 request.getOptions(),
@@ -213,6 +213,7 @@ public final class MusterAdmin implements AutoCloseable {
     }
 
     /** Deletes a resource and its partitions. */
+    @Override
     public CompletionStage<ChangeReply> deleteResource(DeleteResourceRequest request) {
         return change(
                 request.getOptions(),
@@ -221,11 +222,13 @@ public final class MusterAdmin implements AutoCloseable {
     }
 
     /** All resources. */
+    @Override
     public CompletionStage<ListResourcesReply> listResources(ListResourcesRequest request) {
         return read(stub -> stub.listResources(request));
     }
 
     /** One resource and its partitions. */
+    @Override
     public CompletionStage<DescribeResourceReply> describeResource(DescribeResourceRequest request) {
         return read(stub -> stub.describeResource(request));
     }
@@ -249,6 +252,7 @@ public final class MusterAdmin implements AutoCloseable {
     }
 
     /** One partition: its leader and replicas, its ownership mode, and its last changes. */
+    @Override
     public CompletionStage<DescribePartitionReply> describePartition(DescribePartitionRequest request) {
         return read(stub -> stub.describePartition(request));
     }
@@ -259,6 +263,7 @@ public final class MusterAdmin implements AutoCloseable {
     }
 
     /** Moves the leadership of a partition to another of its replicas. */
+    @Override
     public CompletionStage<ChangeReply> movePartition(MovePartitionRequest request) {
         return change(
                 request.getOptions(),
@@ -267,6 +272,7 @@ public final class MusterAdmin implements AutoCloseable {
     }
 
     /** Lets the preferred replica of a partition lead, or one without its data, which is then given up. */
+    @Override
     public CompletionStage<ChangeReply> electLeader(ElectLeaderRequest request) {
         ElectLeaderRequest.Builder sent = request.toBuilder();
         boolean namesSeveral = request.getPartitionsCount() > 0 || request.getAllPartitions();
@@ -284,6 +290,7 @@ public final class MusterAdmin implements AutoCloseable {
     }
 
     /** Places a partition on given brokers and pins it there, or lets it move again. */
+    @Override
     public CompletionStage<ChangeReply> reassignPartition(ReassignPartitionRequest request) {
         return change(
                 request.getOptions(),
@@ -302,16 +309,19 @@ public final class MusterAdmin implements AutoCloseable {
     // ---- brokers
 
     /** All brokers, including fenced ones. */
+    @Override
     public CompletionStage<ListBrokersReply> listBrokers(ListBrokersRequest request) {
         return read(stub -> stub.listBrokers(request));
     }
 
     /** One broker and its partitions. */
+    @Override
     public CompletionStage<DescribeBrokerReply> describeBroker(DescribeBrokerRequest request) {
         return read(stub -> stub.describeBroker(request));
     }
 
     /** Fences a broker until an operator unfences it, or removes such a fence. */
+    @Override
     public CompletionStage<ChangeReply> setBrokerFence(SetBrokerFenceRequest request) {
         return change(
                 request.getOptions(),
@@ -328,6 +338,7 @@ public final class MusterAdmin implements AutoCloseable {
     }
 
     /** Cordons a broker, so that it keeps what it has and gets nothing new, or removes the cordon. */
+    @Override
     public CompletionStage<ChangeReply> setBrokerCordon(SetBrokerCordonRequest request) {
         return change(
                 request.getOptions(),
@@ -352,6 +363,7 @@ public final class MusterAdmin implements AutoCloseable {
     }
 
     /** Whether brokers can be stopped now, all together, without harm; if not, why. */
+    @Override
     public CompletionStage<CanStopReply> canStop(CanStopRequest request) {
         return read(stub -> stub.canStop(request));
     }
@@ -364,6 +376,7 @@ public final class MusterAdmin implements AutoCloseable {
     // ---- operations
 
     /** Begins an operation, such as a drain. Completes when it has begun; follow it with {@link #listOperations}. */
+    @Override
     public CompletionStage<OperationReply> startOperation(StartOperationRequest request) {
         return change(
                 request.getOptions(),
@@ -380,6 +393,7 @@ public final class MusterAdmin implements AutoCloseable {
     }
 
     /** Operations that go on, with their progress, and the last ones that have ended. */
+    @Override
     public CompletionStage<ListOperationsReply> listOperations(ListOperationsRequest request) {
         return read(stub -> stub.listOperations(request));
     }
@@ -494,6 +508,7 @@ public final class MusterAdmin implements AutoCloseable {
     }
 
     /** The voters and the metadata log. */
+    @Override
     public CompletionStage<DescribeQuorumReply> describeQuorum(DescribeQuorumRequest request) {
         return read(stub -> stub.describeQuorum(request));
     }

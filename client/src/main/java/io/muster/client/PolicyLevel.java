@@ -13,7 +13,7 @@ final class PolicyLevel {
 
     /** Returns {@code stub} if the cluster's format level can hold {@code policy}; fails like a refused call otherwise. */
     static AdminServiceBlockingStub checked(AdminServiceBlockingStub stub, FailurePolicy policy) {
-        if (policy.hasReleaseTimeoutMs() || policy.hasServeWithoutQuorum()) {
+        if (policy.hasReleaseTimeoutMs() || policy.hasServeWithoutQuorum() || policy.hasReplicated()) {
             int level = stub.describeFeatures(DescribeFeaturesRequest.getDefaultInstance())
                     .getFormatLevel();
             try {

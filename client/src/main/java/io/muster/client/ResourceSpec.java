@@ -1,14 +1,17 @@
 package io.muster.client;
 
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.ProofOfDeath;
 import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ResourceInfo;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * The wanted properties of a resource. Immutable.
@@ -21,6 +24,10 @@ import java.util.Map;
  * @param proofOfDeath whether the next owner is granted at once when the last one is proved dead
  * @param requiredTags only brokers with these tags may have replicas of it
  * @param properties what your application wants to know about it; Muster only keeps them, and {@code Ownership.resource()} has them
+ * @param failures what counts when brokers fail or stop, and whether the resource is replicated
+ * @param weight how heavy one of its partitions is, in hundredths; 0 for normal
+ * @param colocateWith the resource whose partitions its own are placed with; empty for none
+ * @param apartFrom the resource whose partitions its own are kept apart from; empty for none
  */
 public record ResourceSpec(
         int partitions,
@@ -29,10 +36,38 @@ public record ResourceSpec(
         OwnershipMode ownership,
         ProofOfDeath proofOfDeath,
         Map<String, String> requiredTags,
-        Map<String, String> properties) {
+        Map<String, String> properties,
+        FailurePolicy failures,
+        int weight,
+        String colocateWith,
+        String apartFrom) {
+
     public ResourceSpec {
         requiredTags = Map.copyOf(requiredTags);
         properties = Map.copyOf(properties);
+    }
+
+    /** With the cluster's failure policy, a normal weight, and no other resource to be placed by. */
+    public ResourceSpec(
+            int partitions,
+            int replicas,
+            StateKind stateKind,
+            OwnershipMode ownership,
+            ProofOfDeath proofOfDeath,
+            Map<String, String> requiredTags,
+            Map<String, String> properties) {
+        this(
+                partitions,
+                replicas,
+                stateKind,
+                ownership,
+                proofOfDeath,
+                requiredTags,
+                properties,
+                FailurePolicy.getDefaultInstance(),
+                0,
+                "",
+                "");
     }
 
     /** For work without state of its own. Leases keep two owners from acting at the same time. */
@@ -49,42 +84,108 @@ public record ResourceSpec(
 
     /** Its replicas hold state, and only a ready replica may lead. */
     public ResourceSpec durable() {
-        return new ResourceSpec(
-                partitions, replicas, StateKind.STATE_DURABLE, ownership, proofOfDeath, requiredTags, properties);
+        return with(request -> request.setStateKind(StateKind.STATE_DURABLE));
+    }
+
+    /**
+     * Its replicas hold state, and each leader keeps the ready set of its partition with {@code Ownership.readySet()}. Needs format level 4.
+     *
+     * @param minReady the ready replicas that a write needs, the leader included; 1 to {@link #replicas}
+     */
+    public ResourceSpec replicated(int minReady) {
+        return durable().failing(failures.toBuilder().setReplicated(true).setMinReady(minReady));
     }
 
     /** Its storage refuses lower leader epochs, so a new owner need not wait for the end of the old owner's lease. */
     public ResourceSpec tokenFenced() {
-        return new ResourceSpec(
-                partitions, replicas, stateKind, OwnershipMode.TOKEN_FENCED, proofOfDeath, requiredTags, properties);
+        return with(request -> request.setOwnership(OwnershipMode.TOKEN_FENCED));
+    }
+
+    /** {@linkplain #tokenFenced Token-fenced}, and an owner keeps serving while the quorum is unavailable. Needs format level 3. */
+    public ResourceSpec servedWithoutQuorum() {
+        return tokenFenced().failing(failures.toBuilder().setServeWithoutQuorum(true));
     }
 
     /** After an owner's death, its partitions always wait until its lease has ended. */
     public ResourceSpec withoutProofOfDeath() {
-        return new ResourceSpec(
-                partitions,
-                replicas,
-                stateKind,
-                ownership,
-                ProofOfDeath.PROOF_OF_DEATH_NEVER,
-                requiredTags,
-                properties);
+        return with(request -> request.setProofOfDeath(ProofOfDeath.PROOF_OF_DEATH_NEVER));
     }
 
     /** Only brokers with these tags may have replicas of it. */
     public ResourceSpec onBrokersWith(Map<String, String> tags) {
-        return new ResourceSpec(partitions, replicas, stateKind, ownership, proofOfDeath, tags, properties);
+        return with(request -> request.clearRequiredTags().putAllRequiredTags(tags));
     }
 
     /** Gives it one more property, or another value of one. */
     public ResourceSpec property(String name, String value) {
-        Map<String, String> more = new HashMap<>(properties);
-        more.put(name, value);
-        return new ResourceSpec(partitions, replicas, stateKind, ownership, proofOfDeath, requiredTags, more);
+        return with(request -> request.putProperties(name, value));
+    }
+
+    /** A broker may be stopped only if each partition keeps so many ready replicas. */
+    public ResourceSpec minReady(int count) {
+        return failing(failures.toBuilder().setMinReady(count));
+    }
+
+    /** If no ready replica of a durable partition can lead, another one does, and the newest data is given up. */
+    public ResourceSpec withUncleanElection() {
+        return failing(failures.toBuilder().setUncleanElection(true));
+    }
+
+    /** How long a lost broker is waited for before its replicas are replaced, instead of {@code replacement.delay.ms}. */
+    public ResourceSpec replacementDelay(Duration delay) {
+        return failing(failures.toBuilder().setReplacementDelayMs(millis(delay)));
+    }
+
+    /** How long an owner may take to release a partition, instead of {@code broker.release.timeout.ms}. Needs format level 3. */
+    public ResourceSpec releaseTimeout(Duration timeout) {
+        return failing(failures.toBuilder().setReleaseTimeoutMs(millis(timeout)));
+    }
+
+    /** How heavy one of its partitions is beside those of other resources, in hundredths: 100 is normal. */
+    public ResourceSpec weighing(int hundredths) {
+        return with(request -> request.setWeight(hundredths));
+    }
+
+    /** Each partition is on the brokers of the partition with the same number of {@code other}, and has the same leader. */
+    public ResourceSpec colocatedWith(String other) {
+        return with(request -> request.setColocateWith(other));
+    }
+
+    /** Each partition shares no broker with the partition with the same number of {@code other}, if there are enough brokers. */
+    public ResourceSpec keptApartFrom(String other) {
+        return with(request -> request.setApartFrom(other));
+    }
+
+    /** In a request, -1 would mean the cluster's value. */
+    private static long millis(Duration duration) {
+        if (duration.isNegative()) {
+            throw new IllegalArgumentException("The duration " + duration + " is negative.");
+        }
+        return TimeUnit.MILLISECONDS.convert(duration);
+    }
+
+    ResourceSpec failing(FailurePolicy.Builder policy) {
+        return with(request -> request.setFailures(policy));
+    }
+
+    private ResourceSpec with(UnaryOperator<CreateResourceRequest.Builder> change) {
+        CreateResourceRequest.Builder changed = change.apply(toRequest(""));
+        return new ResourceSpec(
+                partitions,
+                replicas,
+                changed.getStateKind(),
+                changed.getOwnership(),
+                changed.getProofOfDeath(),
+                changed.getRequiredTagsMap(),
+                changed.getPropertiesMap(),
+                changed.getFailures(),
+                changed.getWeight(),
+                changed.getColocateWith(),
+                changed.getApartFrom());
     }
 
     CreateResourceRequest.Builder toRequest(String name) {
-        return CreateResourceRequest.newBuilder()
+        CreateResourceRequest.Builder request = CreateResourceRequest.newBuilder()
                 .setName(name)
                 .setPartitions(partitions)
                 .setReplicas(replicas)
@@ -92,7 +193,11 @@ public record ResourceSpec(
                 .setOwnership(ownership)
                 .setProofOfDeath(proofOfDeath)
                 .putAllRequiredTags(requiredTags)
-                .putAllProperties(properties);
+                .putAllProperties(properties)
+                .setWeight(weight)
+                .setColocateWith(colocateWith)
+                .setApartFrom(apartFrom);
+        return failures.equals(FailurePolicy.getDefaultInstance()) ? request : request.setFailures(failures);
     }
 
     /**
@@ -106,6 +211,7 @@ public record ResourceSpec(
         }
         compare(differences, "state", found.getStateKind(), stateKind);
         compare(differences, "ownership", found.getOwnership(), ownership);
+        compare(differences, "replicated", found.getFailures().getReplicated(), failures.getReplicated());
         return differences;
     }
 

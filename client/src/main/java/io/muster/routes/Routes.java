@@ -1,5 +1,6 @@
 package io.muster.routes;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +20,36 @@ public interface Routes {
 
     /** The leader of a partition; empty if it has none now, or does not exist. */
     Optional<Leader> leaderOf(String resource, int partition);
+
+    /** The replicas of a partition, the preferred leader first; empty if it does not exist. */
+    default List<Replica> replicasOf(String resource, int partition) {
+        return List.of();
+    }
+
+    /** True if the resource exists and is replicated, so that its ready replicas have every acknowledged write. */
+    default boolean isReplicated(String resource) {
+        return false;
+    }
+
+    /**
+     * The partition of a key, as Kafka's default partitioner chooses it for a record with that key. Adding partitions to the resource
+     * moves keys.
+     *
+     * @return -1 if there is no such resource; {@link #leaderOf} is then empty
+     */
+    default int partitionOf(String resource, byte[] key) {
+        return partitionOf(key, partitionsOf(resource));
+    }
+
+    /** Like {@link #partitionOf(String, byte[])}, for the key in UTF-8. */
+    default int partitionOf(String resource, String key) {
+        return partitionOf(resource, key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The partition of a key among so many; -1 if there are none. */
+    static int partitionOf(byte[] key, int partitions) {
+        return partitions <= 0 ? -1 : (KeyHash.of(key) & Integer.MAX_VALUE) % partitions;
+    }
 
     /** All brokers that the cluster knows, fenced ones too, in order of node id. */
     List<Member> members();

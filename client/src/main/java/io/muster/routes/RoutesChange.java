@@ -10,8 +10,23 @@ import org.jspecify.annotations.Nullable;
  * @param leaders partitions that have another leader, or another epoch of the same one, and those that were created or deleted; in order
  *     of resource and number
  * @param members brokers that joined, left, or changed their state or addresses; in order of node id
+ * @param replicas partitions of replicated resources that were created, or have other replicas or another ready set; in order of resource
+ *     and number
  */
-public record RoutesChange(Routes routes, List<LeaderChange> leaders, List<MemberChange> members) {
+public record RoutesChange(
+        Routes routes, List<LeaderChange> leaders, List<MemberChange> members, List<ReplicasChange> replicas) {
+    /** Without changes of replicas. */
+    public RoutesChange(Routes routes, List<LeaderChange> leaders, List<MemberChange> members) {
+        this(routes, leaders, members, List.of());
+    }
+
+    /** The changes of replicas of this resource alone. */
+    public List<ReplicasChange> replicasOf(String resource) {
+        return replicas.stream()
+                .filter(change -> change.resource().equals(resource))
+                .toList();
+    }
+
     /** The changes of this resource alone. */
     public List<LeaderChange> leadersOf(String resource) {
         return leaders.stream()
@@ -42,4 +57,13 @@ public record RoutesChange(Routes routes, List<LeaderChange> leaders, List<Membe
      */
     public record MemberChange(
             int nodeId, @Nullable Member before, @Nullable Member after) {}
+
+    /**
+     * A replicated partition whose replicas or ready set have changed.
+     *
+     * @param resource its resource
+     * @param partition its number
+     * @param after its replicas now
+     */
+    public record ReplicasChange(String resource, int partition, List<Replica> after) {}
 }

@@ -1,6 +1,7 @@
 package io.muster.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.DataDirectory;
 import io.muster.Muster;
 import io.muster.Workloads;
 import io.muster.agent.Workload;
@@ -31,6 +32,8 @@ import org.springframework.core.env.Environment;
  * <p>An {@code ApplicationRunner} is the place to create resources. {@link MusterAdmin#ensureResource} waits within its timeout for the
  * brokers of a new cluster; if the nodes may start further apart, call {@link Muster#awaitBrokers} first.
  *
+ * <p>A {@link DataDirectory} bean names the data of durable and replicated resources.
+ *
  * <p>Properties: see {@link MemberProperties}. {@code muster.enabled=false} turns everything off, for tests.
  * {@code management.health.muster.enabled=false} leaves out the health.
  */
@@ -49,12 +52,14 @@ public class MusterAutoConfiguration {
             Environment environment,
             Map<String, Workload> workloads,
             ObjectProvider<MeterRegistry> meters,
+            ObjectProvider<DataDirectory> data,
             ExitHandler onFailure) {
         quietRatis(environment);
         Muster.Builder builder = MemberProperties.builder(environment)
                 .onFailure(onFailure)
                 .shutdownHook(false); // Spring's own closes the context, and that closes the member in its turn
         meters.ifUnique(builder::meterRegistry);
+        data.ifAvailable(builder::data);
         return builder.join(
                 workloads.size() == 1 ? workloads.values().iterator().next() : Workloads.byResource(workloads));
     }

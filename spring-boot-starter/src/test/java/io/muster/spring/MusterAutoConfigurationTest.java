@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.muster.DataDirectory;
 import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
@@ -118,6 +119,16 @@ class MusterAutoConfigurationTest {
 
     private void awaitEvent(String event) {
         await().atMost(SOON).until(() -> events.contains(event));
+    }
+
+    @Test
+    void aDataDirectoryBeanNamesTheData() {
+        applications
+                .withBean("work", Workload.class, () -> new Work("work"))
+                .withBean(DataDirectory.class, () -> DataDirectory.forced(dir))
+                .run(application -> assertThat(dir.resolve("muster-data.properties"))
+                        .content()
+                        .contains("id="));
     }
 
     @Test

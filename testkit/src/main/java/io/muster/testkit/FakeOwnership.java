@@ -2,7 +2,9 @@ package io.muster.testkit;
 
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
+import io.muster.agent.Ownership.Hold;
 import io.muster.agent.Partition;
+import io.muster.agent.ReadySet;
 import io.muster.agent.ResourceDetails;
 import io.muster.task.Waits;
 import java.time.Duration;
@@ -11,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An ownership for unit tests of a {@link io.muster.agent.Workload}, without a cluster. It is valid until the test ends it.
@@ -39,6 +42,8 @@ public final class FakeOwnership implements Ownership {
     private volatile String givenUpFor = "";
     private volatile Map<String, String> properties = Map.of();
 
+    private volatile @Nullable FakeReplicas replicas;
+
     private FakeOwnership(Partition partition, long epoch) {
         this.partition = partition;
         this.epoch = epoch;
@@ -50,7 +55,15 @@ public final class FakeOwnership implements Ownership {
     }
 
     /** The lease expires, or the partition is taken away: from now on, the ownership is not valid. Actions that are running go on. */
-    public synchronized void end() {
+    public void end() {
+        invalidate();
+        FakeReplicas replicated = replicas;
+        if (replicated != null) {
+            replicated.end();
+        }
+    }
+
+    private synchronized void invalidate() {
         endedNanos = System.nanoTime();
         valid = false;
         suspended = false;
@@ -60,7 +73,7 @@ public final class FakeOwnership implements Ownership {
     /** The lease expires within {@code broker.lease.grace.ms}: the ownership is not valid until {@link #resume}. */
     public synchronized void suspend() {
         if (valid) {
-            end();
+            invalidate();
             suspended = true;
         }
     }
@@ -84,6 +97,23 @@ public final class FakeOwnership implements Ownership {
             TimeUnit.NANOSECONDS.timedWait(this, deadlineNs - System.nanoTime());
         }
         return valid;
+    }
+
+    /**
+     * Makes the partition a replicated one, with this broker (node 1) and these followers in its ready set. Call it before {@code lead}.
+     *
+     * @return plays the controller and the clock
+     */
+    public FakeReplicas replicate(int minReady, int... followers) {
+        FakeReplicas made = new FakeReplicas(this, minReady, followers);
+        replicas = made;
+        return made;
+    }
+
+    @Override
+    public ReadySet readySet() {
+        FakeReplicas replicated = replicas;
+        return replicated == null ? Ownership.super.readySet() : replicated.readySet();
     }
 
     /** Guarded actions that are running, and holds that are open. */
@@ -121,7 +151,14 @@ public final class FakeOwnership implements Ownership {
     /** A resource with as many partitions as this one needs. */
     @Override
     public ResourceDetails resource() {
-        return new ResourceDetails(partition.resource(), partition.number() + 1, 1, false, Map.of(), properties);
+        FakeReplicas replicated = replicas;
+        return new ResourceDetails(
+                partition.resource(),
+                partition.number() + 1,
+                replicated == null ? 1 : replicated.count(),
+                replicated != null,
+                Map.of(),
+                properties);
     }
 
     @Override

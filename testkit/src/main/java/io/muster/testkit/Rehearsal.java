@@ -1,6 +1,7 @@
 package io.muster.testkit;
 
 import io.muster.agent.Workload;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.testkit.sim.run.SimSetup;
@@ -54,6 +55,7 @@ public final class Rehearsal<W> {
     private int replicas = 2;
     private StateKind state = StateKind.STATE_NONE;
     private OwnershipMode ownership = OwnershipMode.LEASED;
+    private final FailurePolicy.Builder failures = FailurePolicy.newBuilder();
     private final List<SimSetup.Work> others = new ArrayList<>();
     private boolean faults = true;
     private int threads = 1;
@@ -118,7 +120,7 @@ public final class Rehearsal<W> {
     /** Adds a resource, for a workload that serves several. It is otherwise like the first one. */
     public Rehearsal<W> resource(String name, int itsPartitions, int itsReplicas) {
         require(itsPartitions >= 1 && itsReplicas >= 1, "at least one partition and one replica are needed");
-        others.add(new SimSetup.Work(name, itsPartitions, itsReplicas, state, ownership));
+        others.add(new SimSetup.Work(name, itsPartitions, itsReplicas, state, ownership, failures.build()));
         return this;
     }
 
@@ -132,6 +134,23 @@ public final class Rehearsal<W> {
     public Rehearsal<W> fenced() {
         ownership = OwnershipMode.TOKEN_FENCED;
         return this;
+    }
+
+    /**
+     * Durable, and each leader keeps the ready set of its partition. Replicate through the world, between brokers that {@linkplain
+     * RehearsedBroker#reaches reach} each other. No acknowledged write may be lost in such a run: there is no restore, and no unclean election
+     * unless the {@linkplain RehearsedBroker#data data} of every complete replica was lost.
+     */
+    public Rehearsal<W> replicated(int minReady) {
+        require(minReady >= 1, "a write needs at least one ready replica");
+        failures.setReplicated(true).setMinReady(minReady);
+        return durable();
+    }
+
+    /** {@linkplain #fenced Fenced}, and an owner keeps serving while the quorum is unavailable. */
+    public Rehearsal<W> servedWithoutQuorum() {
+        failures.setServeWithoutQuorum(true);
+        return fenced();
     }
 
     /** Runs without faults, to check that the workload works at all. */
@@ -175,7 +194,8 @@ public final class Rehearsal<W> {
      */
     public RehearsalResult run() {
         List<SimSetup.Work> work = new ArrayList<>();
-        work.add(new SimSetup.Work(RehearsedCluster.RESOURCE, partitions, replicas, state, ownership));
+        work.add(
+                new SimSetup.Work(RehearsedCluster.RESOURCE, partitions, replicas, state, ownership, failures.build()));
         work.addAll(others);
         long count = lastSeed - firstSeed + 1;
         AtomicBoolean failed = new AtomicBoolean();

@@ -1,9 +1,13 @@
 package io.muster.testkit;
 
+import io.muster.agent.Partition;
+import io.muster.agent.core.LocalData;
 import io.muster.routes.Routes;
 import io.muster.testkit.sim.work.SimHost;
 import io.muster.testkit.sim.world.SimProcess.Turn;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 
@@ -65,6 +69,21 @@ public final class RehearsedBroker {
      */
     public void later(Duration delay, Runnable effect) {
         host.world().queue().after(delay.toNanos(), effect);
+    }
+
+    /** True while the network carries messages between this broker and another node, in both directions. */
+    public boolean reaches(int nodeId) {
+        return host.world().network().connected(nodeId(), nodeId);
+    }
+
+    /**
+     * Stands for {@code Muster.Builder.data}; call it while the workload is created.
+     *
+     * @param dataId must change whenever the world lets this broker lose writes
+     * @param stored the partitions that it has data of; the orphans among them are dropped
+     */
+    public void data(String dataId, Collection<Partition> stored) {
+        host.data().accept(new LocalData(dataId, List.copyOf(stored)));
     }
 
     /** Adds a line of the workload to the trace of the run. */

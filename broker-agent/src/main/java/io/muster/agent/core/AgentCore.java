@@ -15,6 +15,7 @@ import io.muster.rpc.v1.SessionDown;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -86,8 +87,11 @@ public final class AgentCore {
         this.lifecycle = new Lifecycle(me, listener);
         this.loads = new LoadMeter(settings.loadIntervalMs());
         this.leases = new LeaseKeeper(clock, settings, new LeaseEvents());
+        Host host = new Host();
         this.replicas = new LocalReplicas(
-                new Host(),
+                host,
+                new ReplicatedReplicas(host, controller::brokerEpoch, clock::getAsLong, outputs::complete),
+                settings.data().stored(),
                 Duration.ofMillis(settings.releaseTimeoutMs()),
                 new Standing(leases.tenure(), false, false, false, false, false),
                 outputs,
@@ -182,6 +186,7 @@ public final class AgentCore {
             leases.end();
         }
         controller.registered(answer, nowNs);
+        replicas.keepOrphansOf(Set.copyOf(answer.getLeaderlessResourcesList()));
         waitForReleases(answer.getReleaseTimeoutMs());
         replicas.reports().repeatAll();
         loads.repeatAll();

@@ -25,6 +25,9 @@ public interface AgentOutputs {
     /** A call of {@code prepare} was cancelled: end it early if possible. It is still answered with {@link AgentCore#callbackReturned}. */
     void cancel(Callback callback);
 
+    /** Complete stages that the application holds: run this soon, in order, and not on the core's thread. Called from any thread. */
+    void complete(Runnable stages);
+
     /** The feed has stopped although the controller is ahead: follow another voter. */
     void reopenFeed(String because);
 

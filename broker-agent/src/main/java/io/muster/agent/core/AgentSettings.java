@@ -33,6 +33,7 @@ import java.util.Map;
  * @param loadIntervalMs how long the loads that the application reports are averaged; milliseconds
  * @param refusalGraceMs how long a refusal that time may heal ("a live process has this node id") is retried; milliseconds
  * @param diedLeading what the last process on this storage was about to lead when it ended without having stopped
+ * @param data the application's data, as found at the start
  * @param maxCallbackThreads most threads for each {@link io.muster.agent.Workload} method while calls are quick
  * @param interruptsPrepare whether the thread of a cancelled {@code prepare} is interrupted
  * @param minFormatLevel lowest log level this software reads
@@ -62,6 +63,7 @@ public record AgentSettings(
         long loadIntervalMs,
         long refusalGraceMs,
         List<UnfinishedLead> diedLeading,
+        LocalData data,
         int maxCallbackThreads,
         boolean interruptsPrepare,
         int minFormatLevel,

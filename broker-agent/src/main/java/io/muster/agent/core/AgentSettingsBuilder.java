@@ -22,6 +22,7 @@ public final class AgentSettingsBuilder {
     private int port;
     private List<String> bootstrapServers = List.of();
     private List<UnfinishedLead> diedLeading = List.of();
+    private LocalData data = LocalData.UNKNOWN;
     private int replicaLimit;
     private String version = "";
     private Settings settings = Settings.DEFAULTS;
@@ -60,6 +61,12 @@ public final class AgentSettingsBuilder {
     /** What the last process on this storage was about to lead when it ended; none by default. */
     public AgentSettingsBuilder diedLeading(List<UnfinishedLead> value) {
         diedLeading = value;
+        return this;
+    }
+
+    /** The application's data; unknown by default. */
+    public AgentSettingsBuilder data(LocalData value) {
+        data = value;
         return this;
     }
 
@@ -106,6 +113,7 @@ public final class AgentSettingsBuilder {
                 settings.get(BrokerKeys.LOAD_INTERVAL_MS),
                 REFUSAL_GRACE_MS,
                 diedLeading,
+                data,
                 CALLBACK_THREADS_MAX,
                 settings.get(BrokerKeys.PREPARE_INTERRUPT),
                 LogCodec.FIRST_LEVEL,

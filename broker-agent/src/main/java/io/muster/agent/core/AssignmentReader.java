@@ -81,7 +81,7 @@ record AssignmentReader(int me) {
         return state != null && state.concerns(me);
     }
 
-    private static Assignment read(PartitionState state, MetadataImage image) {
+    static Assignment read(PartitionState state, MetadataImage image) {
         int strikes = image.suspect(state.slot()).map(Suspect::strikes).orElse(0);
         return new Assignment(
                 nameOf(state), state, strikes, Generation.isUnconfirmed(state, image.nextOffset()), false);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param ownership set for LEAD and RELEASE
  * @param timeLeft for RELEASE: how long the cluster waits for it; zero when the lease has expired
  * @param preparation set for PREPARE
+ * @param view set for REPLICAS_CHANGED
  */
 public record Callback(
         long id,
@@ -21,12 +22,25 @@ public record Callback(
         Partition partition,
         @Nullable Ownership ownership,
         Duration timeLeft,
-        @Nullable PreparationHandle preparation) {
+        @Nullable PreparationHandle preparation,
+        @Nullable ViewDelivery view) {
+    /** A call without a view. */
+    public Callback(
+            long id,
+            CallbackKind kind,
+            Partition partition,
+            @Nullable Ownership ownership,
+            Duration timeLeft,
+            @Nullable PreparationHandle preparation) {
+        this(id, kind, partition, ownership, timeLeft, preparation, null);
+    }
+
     /** This call as it is made after it has waited for a thread for so long. */
     public Callback after(Duration waited) {
         Duration left = timeLeft.minus(waited);
         return timeLeft.isZero()
                 ? this
-                : new Callback(id, kind, partition, ownership, left.isNegative() ? Duration.ZERO : left, preparation);
+                : new Callback(
+                        id, kind, partition, ownership, left.isNegative() ? Duration.ZERO : left, preparation, view);
     }
 }

@@ -9,5 +9,7 @@ public enum CallbackKind {
     /** {@link io.muster.agent.Workload#release}. */
     RELEASE,
     /** {@link io.muster.agent.Workload#drop}. */
-    DROP
+    DROP,
+    /** {@link io.muster.agent.Workload#replicasChanged}, and {@link io.muster.agent.Workload#position} with it. */
+    REPLICAS_CHANGED
 }

@@ -64,6 +64,9 @@ final class LocalReplica {
 
     private long closedAtNs;
 
+    /** Null unless the resource is replicated. */
+    private @Nullable Replication replication;
+
     LocalReplica(Partition partition) {
         this.partition = partition;
     }
@@ -83,7 +86,10 @@ final class LocalReplica {
         durable = state.resource().stateKind() == StateKind.STATE_DURABLE;
         leaderEpoch = state.leaderEpoch();
         assigned = state.hasReplica(me);
-        stale |= durable && !ready && (!assigned || inReadySet || leaderEpoch != preparedAtEpoch);
+        if (replication == null && state.resource().isReplicated()) {
+            replication = new Replication(partition);
+        }
+        stale |= copiesInPrepare() && !ready && (!assigned || inReadySet || leaderEpoch != preparedAtEpoch);
         // The batch that removes the replica may also grant the partition, which confirms nothing about this copy.
         unconfirmed = assignment.unconfirmed() || (unconfirmed && !assigned);
         inReadySet = ready;
@@ -93,9 +99,27 @@ final class LocalReplica {
         leadAt(state.leader() == me ? state.leaderEpoch() : NONE);
     }
 
+    /** A replicated partition catches up with its leader at any time instead. */
+    private boolean copiesInPrepare() {
+        return durable && replication == null;
+    }
+
+    /**
+     * The application had data of the partition when this process started.
+     *
+     * @param isKnownToImage false if the image may not know that the data is here
+     */
+    void foundStored(boolean isKnownToImage) {
+        built = true;
+        if (!assigned) {
+            durable = true;
+            unconfirmed = !isKnownToImage;
+        }
+    }
+
     /** This broker was fenced since the last image, or until this one. The leader has not kept the replica up to date meanwhile. */
     void brokerWasAway() {
-        stale |= durable && !inReadySet;
+        stale |= copiesInPrepare() && !inReadySet;
     }
 
     /** The next image comes from a log that has lost changes, perhaps the one that moved the data here. */
@@ -105,7 +129,7 @@ final class LocalReplica {
 
     /** The image has no such replica any more. */
     void unassign() {
-        stale |= durable;
+        stale |= copiesInPrepare();
         assigned = false;
         inReadySet = false;
         releasingEpoch = NONE;
@@ -119,7 +143,8 @@ final class LocalReplica {
      * @return true if it was forgotten now
      */
     boolean forgetInsteadOfDrop() {
-        boolean isIdle = ownership == null && (phase == ReplicaPhase.STANDBY || phase == ReplicaPhase.NOT_READY);
+        boolean isIdle =
+                ownership == null && !isTelling() && (phase == ReplicaPhase.STANDBY || phase == ReplicaPhase.NOT_READY);
         if (assigned || !unconfirmed || !built || !isIdle) {
             return false;
         }
@@ -209,6 +234,9 @@ final class LocalReplica {
      * The next call that brings the application nearer to what the image assigns; empty if there is none now, or one is running.
      */
     Optional<CallbackKind> nextCall(Standing standing, long nowNs) {
+        if (isTelling()) {
+            return Optional.empty();
+        }
         return switch (phase) {
             case NOT_READY -> {
                 if (!assigned) {
@@ -217,7 +245,10 @@ final class LocalReplica {
                 yield onlyIf(mayPrepare(standing) && attempts.isDue(nowNs), CallbackKind.PREPARE);
             }
             case STANDBY -> nextCallOfStandby(standing, nowNs);
-            case LEADING -> onlyIf(ownership != null && ownership.isClosed(), CallbackKind.RELEASE);
+            case LEADING ->
+                ownership != null && ownership.isClosed()
+                        ? Optional.of(CallbackKind.RELEASE)
+                        : onlyIf(owesView(standing), CallbackKind.REPLICAS_CHANGED);
             case PREPARING, STARTING, RELEASING, DROPPING -> Optional.empty();
         };
     }
@@ -233,6 +264,9 @@ final class LocalReplica {
         if (stale) {
             return onlyIf(mayPrepare(standing), CallbackKind.PREPARE);
         }
+        if (owesView(standing)) {
+            return Optional.of(CallbackKind.REPLICAS_CHANGED);
+        }
         boolean mayLead =
                 leadEpoch != NONE && standing.mayLead() && standing.tenure().holds() && attempts.isDue(nowNs);
         return onlyIf(mayLead, CallbackKind.LEAD);
@@ -243,8 +277,16 @@ final class LocalReplica {
      * which it would have to be repeated, unless the application may need it to become ready or healthy.
      */
     private boolean mayPrepare(Standing standing) {
-        boolean wouldBeRepeated = durable && !inReadySet && standing.awaitsUnfencing();
+        boolean wouldBeRepeated = copiesInPrepare() && !inReadySet && standing.awaitsUnfencing();
         return standing.registered() && !standing.leaving() && !unconfirmed && !wouldBeRepeated;
+    }
+
+    private boolean owesView(Standing standing) {
+        return replication != null && replication.owesView() && standing.registered();
+    }
+
+    private boolean isTelling() {
+        return replication != null && replication.isTelling();
     }
 
     private static Optional<CallbackKind> onlyIf(boolean holds, CallbackKind kind) {
@@ -283,10 +325,14 @@ final class LocalReplica {
                 stale = false;
                 preparedAtEpoch = leaderEpoch;
                 phase = ReplicaPhase.PREPARING;
+                if (replication != null) {
+                    replication.outdateView();
+                }
             }
             case LEAD -> phase = ReplicaPhase.STARTING;
             case RELEASE -> phase = ReplicaPhase.RELEASING;
             case DROP -> phase = ReplicaPhase.DROPPING;
+            case REPLICAS_CHANGED -> Objects.requireNonNull(replication).begin(Objects.requireNonNull(call.view()));
         }
     }
 
@@ -297,6 +343,10 @@ final class LocalReplica {
      * @return which call it was
      */
     CallbackKind returned(boolean done) {
+        if (replication != null && replication.isTelling()) {
+            replication.told();
+            return CallbackKind.REPLICAS_CHANGED;
+        }
         return switch (phase) {
             case PREPARING -> {
                 PreparationHandle preparation = preparation(Objects.requireNonNull(preparing));
@@ -345,6 +395,11 @@ final class LocalReplica {
         return ownership;
     }
 
+    @Nullable
+    Replication replication() {
+        return replication;
+    }
+
     /** When the ownership was closed. */
     long closedAtNs() {
         return closedAtNs;
@@ -376,7 +431,8 @@ final class LocalReplica {
 
     /** The application can lead it, and the image does not say so yet. */
     boolean becameReady() {
-        return assigned && !inReadySet && isPrepared();
+        boolean leaderDecides = replication != null && leaderEpoch > 0;
+        return assigned && !inReadySet && isPrepared() && !leaderDecides;
     }
 
     /** The image says that the application can lead it, and it cannot; or a move waits for it, and {@code prepare} keeps failing. */

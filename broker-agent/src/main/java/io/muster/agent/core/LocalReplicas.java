@@ -69,6 +69,12 @@ final class LocalReplicas {
     private final Reports reports = new Reports();
     private final LeadAdmission leadAdmission = new LeadAdmission();
     private final PrepareAdmission prepareAdmission = new PrepareAdmission();
+    private final ReplicatedReplicas replicated;
+
+    /** The partitions that the application had at the start, until an image with this process shows which are orphans. */
+    private List<Partition> stored;
+
+    private Set<Long> leaderlessResources = Set.of();
     private Standing standing;
     private long nextCallbackId = 1;
     /** The broker leaves, and its calls of {@code prepare} were cancelled. */
@@ -79,15 +85,20 @@ final class LocalReplicas {
     /**
      * @param host what ownerships need from the agent
      * @param releaseTime how long the cluster waits for {@code release} while the lease holds
+     * @param stored the partitions that the application has data of
      */
     LocalReplicas(
             OwnershipHandle.Host host,
+            ReplicatedReplicas replicated,
+            List<Partition> stored,
             Duration releaseTime,
             Standing standing,
             AgentOutputs outputs,
             AgentListener listener) {
         this.me = host.nodeId();
         this.host = host;
+        this.replicated = replicated;
+        this.stored = stored;
         this.releaseTime = releaseTime;
         this.standing = standing;
         this.outputs = outputs;
@@ -114,9 +125,39 @@ final class LocalReplicas {
             if (now.unfenced() && !standing.unfenced()) {
                 brokerWasAway();
             }
+            if (now.registered()) {
+                adoptStored();
+            }
             standing = now;
             convergeAll(List.copyOf(replicas.values()), nowNs);
         }
+    }
+
+    /** Orphans of these resources are left alone until the next start, because one may be the best copy of a partition. */
+    void keepOrphansOf(Set<Long> resourceIds) {
+        leaderlessResources = resourceIds;
+    }
+
+    /** A stored partition that the image does not assign here is dropped, unless the image is of a later generation or older than it. */
+    private void adoptStored() {
+        long nextOffset = host.image().nextOffset();
+        int kept = 0;
+        for (Partition partition : stored) {
+            if (leaderlessResources.contains(partition.resourceId()) && !replicas.containsKey(partition)) {
+                kept++;
+                continue;
+            }
+            replicas.computeIfAbsent(partition, LocalReplica::new)
+                    .foundStored(partition.resourceId() < nextOffset
+                            && Generation.of(partition.resourceId()) == Generation.of(nextOffset));
+        }
+        if (kept > 0) {
+            LOG.warn(
+                    "Broker {}: orphaned partitions are kept until the next start, because their resources have partitions without a leader: {}",
+                    me,
+                    kept);
+        }
+        stored = List.of();
     }
 
     /**
@@ -154,6 +195,7 @@ final class LocalReplicas {
         touched.forEach(missing::remove);
         for (LocalReplica replica : missing) {
             replica.unassign();
+            replicated.follow(replica, null);
             touched.add(replica);
         }
         stand(now, touched, nowNs);
@@ -164,7 +206,11 @@ final class LocalReplicas {
         while (due.size() > MAX_DUE_STEPS) {
             takeSteps(nowNs);
         }
-        stand(now, followAll(assignments.changes(applied)), nowNs);
+        List<Assignment> changes = assignments.changes(applied);
+        replicated
+                .withChangedBrokers(applied)
+                .forEach(state -> changes.add(AssignmentReader.read(state, applied.after())));
+        stand(now, followAll(changes), nowNs);
     }
 
     private List<LocalReplica> followAll(List<Assignment> some) {
@@ -183,6 +229,7 @@ final class LocalReplicas {
                 overlaps.check(replica.ownership(), state);
             }
             replica.follow(assignment, me);
+            replicated.follow(replica, state);
             touched.add(replica);
         }
         return touched;
@@ -208,7 +255,7 @@ final class LocalReplicas {
                 }
                 othersWaited = leadAdmission.ended(replica);
             }
-            case RELEASE, DROP -> ignore(replica, kind, failure);
+            case RELEASE, DROP, REPLICAS_CHANGED -> ignore(replica, kind, failure);
         }
         converge(replica, nowNs);
         if (othersWaited) {
@@ -293,6 +340,9 @@ final class LocalReplicas {
     /** Takes a slice of the steps that wait, and repeats the calls that are due. */
     void tick(long nowNs) {
         takeSteps(nowNs);
+        if (nowNs >= replicated.nextNs()) {
+            replicated.tick(nowNs).forEach(replica -> converge(replica, nowNs));
+        }
         if (nowNs >= releaseTimeouts.nextNs()) {
             convergeAll(releaseTimeouts.expire(nowNs), nowNs);
         }
@@ -329,8 +379,9 @@ final class LocalReplicas {
 
     /** When {@link #tick} has something to do; {@link Nanos#NEVER} for never. */
     long nextRetryNs() {
-        return Math.min(
+        long next = Math.min(
                 Math.min(due.sinceNs(), releaseTimeouts.nextNs()), Math.min(retries.nextNs(), leadAdmission.nextNs()));
+        return Math.min(next, replicated.nextNs());
     }
 
     // ---- the next step
@@ -377,6 +428,7 @@ final class LocalReplicas {
         } else {
             awaitingLease.remove(replica);
         }
+        replicated.schedule(replica);
         reports.update(replica, standing);
         retries.update(replica);
         prepareAdmission.update(replica);
@@ -420,6 +472,7 @@ final class LocalReplicas {
         return switch (kind) {
             case PREPARE -> prepareAdmission.admits(replica);
             case LEAD -> leadAdmission.admits(replica, nowNs);
+            case REPLICAS_CHANGED -> replicated.hasView(replica);
             case RELEASE, DROP -> true;
         };
     }
@@ -446,7 +499,8 @@ final class LocalReplicas {
                 clusterWaits
                         ? releaseTimeouts.left(replica, nowNs).orElse(replica.releaseTimeout(releaseTime))
                         : Duration.ZERO,
-                kind == CallbackKind.PREPARE ? new PreparationHandle(replica.partition(), reports::addProgress) : null);
+                kind == CallbackKind.PREPARE ? new PreparationHandle(replica.partition(), reports::addProgress) : null,
+                kind == CallbackKind.REPLICAS_CHANGED ? replicated.viewOf(replica) : null);
         replica.begin(call);
         byCallback.put(call.id(), replica);
         outputs.run(call);
@@ -456,6 +510,7 @@ final class LocalReplicas {
         OwnershipHandle ownership =
                 new OwnershipHandle(replica.partition(), replica.leadEpoch(), standing.tenure(), host);
         replica.own(ownership);
+        replicated.own(replica, ownership);
         owning.add(replica);
         open++;
         noteOutliving(replica);

@@ -2,7 +2,9 @@ package io.muster.agent.core;
 
 import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
+import io.muster.agent.Ownership.Hold;
 import io.muster.agent.Partition;
+import io.muster.agent.ReadySet;
 import io.muster.agent.ResourceDetails;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
@@ -44,6 +46,7 @@ public final class OwnershipHandle implements Ownership {
     private volatile boolean outlivesLease;
     private volatile @Nullable String givenUpFor;
     private volatile double load = Double.NaN;
+    private volatile @Nullable ReadySetHandle readySet;
 
     /** The agent that the ownership belongs to. Its methods are called from any thread. */
     interface Host {
@@ -53,7 +56,7 @@ public final class OwnershipHandle implements Ownership {
         /** The newest image. */
         MetadataImage image();
 
-        /** The application has given the ownership up, or it is closed and nothing will ever run under it again. */
+        /** The application has given the ownership up or wants its ready set changed, or it is closed and nothing will ever run under it again. */
         void changed(OwnershipHandle ownership);
 
         /** The application has reported a load for the first time. */
@@ -166,6 +169,22 @@ public final class OwnershipHandle implements Ownership {
         }
     }
 
+    @Override
+    public ReadySet readySet() {
+        ReadySet kept = readySet;
+        return kept == null ? Ownership.super.readySet() : kept;
+    }
+
+    /** Before {@code lead}, for a replicated resource. */
+    void keep(ReadySetHandle kept) {
+        readySet = kept;
+    }
+
+    @Nullable
+    ReadySetHandle keptReadySet() {
+        return readySet;
+    }
+
     /** Why the application has given it up; null if it has not. */
     @Nullable
     String givenUpFor() {
@@ -225,6 +244,10 @@ public final class OwnershipHandle implements Ownership {
         }
         word.getAndUpdate(w -> w | CLOSED);
         tenure.signal();
+        ReadySetHandle kept = readySet;
+        if (kept != null) {
+            kept.close();
+        }
     }
 
     /** For a closed ownership: later renewals of the broker's lease no longer cover its actions. */

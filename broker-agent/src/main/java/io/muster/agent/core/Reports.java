@@ -26,6 +26,7 @@ final class Reports {
     private final ReportList released = new ReportList();
     private final ReportList failing = new ReportList();
     private final ReportList led = new ReportList();
+    private final ReplicationReports replication = new ReplicationReports();
     private final ProgressReports progress = new ProgressReports();
 
     /** A call of {@code prepare} has reported progress for the first time. Any thread may call this. */
@@ -42,6 +43,7 @@ final class Reports {
         led.update(replica, standing.mayLead() && replica.leadsThoughSuspected());
         // A promise for good: the image has taken the leadership away, so no ownership can begin at this epoch again.
         released.update(replica, standing.registered() && replica.hasReleased());
+        replication.update(replica, standing);
     }
 
     boolean hasUnsent() {
@@ -49,7 +51,8 @@ final class Reports {
                 || unready.hasUnsent()
                 || released.hasUnsent()
                 || failing.hasUnsent()
-                || led.hasUnsent();
+                || led.hasUnsent()
+                || replication.hasUnsent();
     }
 
     void repeatAll() {
@@ -58,6 +61,7 @@ final class Reports {
         released.repeatAll();
         failing.repeatAll();
         led.repeatAll();
+        replication.repeatAll();
     }
 
     /** Adds the reports that are due, releases first: the next owners wait for them. */
@@ -80,6 +84,7 @@ final class Reports {
         for (LocalReplica replica : led.take(MAX_LEADS_PER_HEARTBEAT, nowNs)) {
             heartbeat.addLed(lead(replica));
         }
+        replication.fill(heartbeat, nowNs);
         progress.fill(heartbeat, nowNs);
     }
 

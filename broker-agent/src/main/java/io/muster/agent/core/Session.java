@@ -134,6 +134,7 @@ final class Session {
                 .setBrokerId(settings.nodeId())
                 .setIncarnation(settings.incarnation())
                 .setDirectoryId(settings.directoryId())
+                .setDataId(settings.data().id())
                 .setStartNumber(settings.startNumber())
                 .setHost(settings.host())
                 .setPort(settings.port())

@@ -34,6 +34,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +72,17 @@ public final class Agent implements AutoCloseable {
     private final SessionClient session;
     private final SessionTimer timer;
     private final LeaseNotifier leaseEvents;
+
+    /** Completes the stages of ready sets; its thread exists only while it is needed. Once the agent has ended, the caller does. */
+    private final ExecutorService stages = new ThreadPoolExecutor(
+            0,
+            1,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Threads.daemons("muster-ready-sets"),
+            (task, pool) -> task.run());
+
     private final Feed feed;
     private final Thread thread;
     private final CompletableFuture<Void> active = new CompletableFuture<>();
@@ -123,7 +138,7 @@ public final class Agent implements AutoCloseable {
                 settings,
                 clock,
                 new SplittableRandom(),
-                new Outputs(session, feed, application, runner, inbox),
+                new Outputs(session, feed, application, runner, stages, inbox),
                 new AgentListeners(listener, leaseEvents));
         this.timer = new SessionTimer(core, inbox, clock, watch);
         this.leaseNs = core.leaseNs();
@@ -246,6 +261,7 @@ public final class Agent implements AutoCloseable {
             inbox.close();
             health.close();
             runner.close();
+            stages.shutdown();
         } finally {
             stopped.complete(null);
             active.completeExceptionally(new MusterException(

@@ -8,9 +8,11 @@ import io.muster.agent.work.Application;
 import io.muster.agent.work.CallbackRunner;
 import io.muster.client.feed.Feed;
 import io.muster.rpc.v1.SessionUp;
+import java.util.concurrent.Executor;
 
 /** Passes the outputs of the core to the session, the feed and the callback threads. */
-record Outputs(SessionClient session, Feed feed, Application application, CallbackRunner runner, Inbox inbox)
+record Outputs(
+        SessionClient session, Feed feed, Application application, CallbackRunner runner, Executor stages, Inbox inbox)
         implements AgentOutputs {
     @Override
     public void connect(long stream, String endpoint) {
@@ -39,6 +41,11 @@ record Outputs(SessionClient session, Feed feed, Application application, Callba
     @Override
     public void cancel(Callback callback) {
         runner.cancel(callback);
+    }
+
+    @Override
+    public void complete(Runnable decided) {
+        stages.execute(decided);
     }
 
     @Override

@@ -100,6 +100,7 @@ public final class Application {
             case LEAD -> workload.lead(ownership(callback));
             case RELEASE -> workload.release(ownership(callback), callback.timeLeft());
             case DROP -> workload.drop(callback.partition());
+            case REPLICAS_CHANGED -> Objects.requireNonNull(callback.view()).tell(workload);
         }
         return CompletableFuture.completedFuture(null);
     }

@@ -125,10 +125,7 @@ record KafkaKey(List<String> names, Answer answer, String clause) {
             perResource("--partitions", "num.partitions"),
             perResource("--replicas", "default.replication.factor"),
             perResource("--unclean-election", "unclean.leader.election.enable"),
-            application(
-                    "only the application can refuse a write; with `muster resources create --min-ready`, `muster brokers "
-                            + "can-stop` says no while too few replicas are ready",
-                    "min.insync.replicas"),
+            perResource("--state replicated --min-ready", "min.insync.replicas"),
             notNeeded(
                     "resources are created only on request: `muster resources create`, `MusterAdmin.ensureResource`",
                     "auto.create.topics.enable"),
@@ -156,7 +153,7 @@ record KafkaKey(List<String> names, Answer answer, String clause) {
                     "num.recovery.threads.per.data.dir",
                     "background.threads"),
             application(
-                    "the application copies its data, and `Workload.prepare` returns when a replica is ready",
+                    "the application copies its data; the lag time is an argument of `ReadySet.track`",
                     "replica.*",
                     "num.replica.fetchers"),
             application(

@@ -63,7 +63,9 @@ final class RoutesStream {
             isBehind = true;
         } else if (isAll) {
             sendAll(source.get());
-        } else if (resource.isEmpty() || !change.leadersOf(resource).isEmpty()) {
+        } else if (resource.isEmpty()
+                || !change.leadersOf(resource).isEmpty()
+                || !change.replicasOf(resource).isEmpty()) {
             offset = newer;
             send(text("event: change\ndata: " + lines.apply(resource) + "\n\n"));
         }

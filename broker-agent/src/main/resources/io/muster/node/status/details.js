@@ -49,7 +49,8 @@ export function partitionPage(resource, partition) {
     card('partition', `Partition ${resource}/${partition}`, 'tall', answered(explanation, ({partition: p, leaderReason, movement}) => html`
       <p class="big">${p.leader < 0 ? 'No leader' : html`Led by broker ${brokerLink(p.leader)}`}</p>
       <p>${badge(p.leader < 0 ? 'bad' : 'good', words(p.phase))} leader epoch ${p.leaderEpoch}</p>
-      <p>Replicas: ${joined(p.replicas.map(id => html`${brokerLink(id)}${p.ready.includes(id) ? '' : ' (not ready)'}`))}</p>
+      <p>Replicas: ${joined(p.replicas.map(id => html`${brokerLink(id)}${p.ready.includes(id) ? '' : p.eligible?.includes(id) ? ' (not ready, eligible)' : ' (not ready)'}`))}</p>
+      ${p.minReady ? html`<p>A write needs ${p.minReady} ready. ${p.leader >= 0 && p.ready.length < p.minReady ? badge('bad', 'Writes are refused') : ''}</p>` : ''}
       ${p.leader < 0 ? html`<p>Waits for: ${words(p.waitsFor)} ${joined(p.waitsForBrokers.map(brokerLink))}</p>` : ''}
       ${list([p.reason, leaderReason, movement].filter(Boolean))}`),
     isParked ? action('Release', `muster partitions release ${resource}/${partition}`, 'ReleasePartition', {resource, partition}) : ''),

@@ -10,7 +10,8 @@ const CHANGES_SHOWN = 30;
 const RUN_MAX = 8;
 const TONES = ['bad', 'warn', 'good'];
 const TROUBLES = {
-  LEADERLESS: ['No leader', 'bad'], PARKED: ['Parked', 'bad'], UNSETTLED: ['Unsettled (moving)', 'warn'], NOT_READY: ['Replica not ready', 'warn']};
+  LEADERLESS: ['No leader', 'bad'], PARKED: ['Parked', 'bad'], UNSETTLED: ['Unsettled (moving)', 'warn'], NOT_READY: ['Replica not ready', 'warn'],
+  UNDER_REPLICATED: ['Under-replicated', 'warn'], BELOW_MIN_READY: ['Below minimum', 'bad']};
 
 export const overview = ({cluster, nodes}) => [
   controller(cluster), partitions(cluster), moves(cluster), brokers(cluster), load(cluster),

@@ -49,10 +49,15 @@ final class AgentRig implements AgentOutputs, AgentListener {
     }
 
     AgentRig(Settings configured) {
+        this(configured, LocalData.UNKNOWN);
+    }
+
+    AgentRig(Settings configured, LocalData data) {
         settings = AgentSettings.builder(LogScript.CLUSTER, ME, "inc-1", "dir-1")
                 .advertised("host1", 7001)
                 .bootstrapServers(List.of("a:1", "b:1", "c:1"))
                 .configured(configured)
+                .data(data)
                 .build();
         core = new AgentCore(settings, () -> nowNs, new SplittableRandom(7), this, this);
     }
@@ -84,6 +89,11 @@ final class AgentRig implements AgentOutputs, AgentListener {
     @Override
     public void cancel(Callback callback) {
         cancelled.add(callback);
+    }
+
+    @Override
+    public void complete(Runnable stages) {
+        stages.run();
     }
 
     @Override
@@ -180,12 +190,15 @@ final class AgentRig implements AgentOutputs, AgentListener {
                 .build());
     }
 
+    final List<Long> leaderlessResources = new ArrayList<>();
+
     void registered(long epoch) {
         down(SessionDown.newBuilder()
                 .setRegistered(Registered.newBuilder()
                         .setBrokerEpoch(epoch)
                         .setControllerEpoch(1)
                         .setHeartbeatIntervalMs(500)
+                        .addAllLeaderlessResources(leaderlessResources)
                         .setLeaseMs(2000))
                 .build());
     }

@@ -30,6 +30,9 @@ public final class LogScript {
     /** Of the resources to be created. */
     public OwnershipMode ownership = OwnershipMode.LEASED;
 
+    /** Of the resources to be created. */
+    public FailurePolicy failures = FailurePolicy.getDefaultInstance();
+
     /** Begins with the bootstrap batch. */
     public LogScript() {
         append(Record.newBuilder()
@@ -107,6 +110,7 @@ public final class LogScript {
                 .setReplicationFactor(replicas.length)
                 .setStateKind(kind)
                 .setOwnership(ownership)
+                .setFailures(failures)
                 .setFirstSlot(image.allocateSlots(partitions));
         for (int p = 0; p < partitions; p++) {
             for (int replica : replicas) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.Ownership.Hold;
 import io.muster.agent.Partition;
 import io.muster.agent.Preparation;
 import io.muster.agent.ResourceDetails;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -177,8 +179,8 @@ class CallbackRunnerTest {
     }
 
     @Test
-    void makesEveryKindOfCall() {
-        for (CallbackKind kind : CallbackKind.values()) {
+    void makesEveryKindOfCallOfAReplica() {
+        for (CallbackKind kind : EnumSet.complementOf(EnumSet.of(CallbackKind.REPLICAS_CHANGED))) {
             run(kind, "orders", 0);
         }
         await().until(() -> returned.size() == 4);

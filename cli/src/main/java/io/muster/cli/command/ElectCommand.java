@@ -44,7 +44,8 @@ final class ElectCommand extends ChangeCommand {
     @Option(
             names = "--to",
             paramLabel = "ID",
-            description = "With --unclean: the broker whose copy is used. Default: the controller chooses.")
+            description =
+                    "With --unclean: the broker whose copy is used. Default: the controller chooses; for a replicated resource, the one with the highest epoch and position. --dry-run lists them.")
     private @Nullable Integer to;
 
     @Override

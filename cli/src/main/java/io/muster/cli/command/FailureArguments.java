@@ -31,7 +31,7 @@ final class FailureArguments {
             paramLabel = "N|default",
             converter = Count.class,
             description =
-                    "Ready replicas that each partition must keep when 'muster brokers can-stop' says yes. default: of a"
+                    "Ready replicas that each partition must keep when 'muster brokers can-stop' says yes, and that a write to a replicated resource needs. default: of a"
                             + " durable resource all but one, at most 2; of others 0.")
     private @Nullable Integer minReady;
 

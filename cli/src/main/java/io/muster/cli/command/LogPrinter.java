@@ -223,6 +223,11 @@ abstract class LogPrinter implements Consumer<Item>, AutoCloseable {
             changed(line, "epoch", before.leaderEpoch(), after.leaderEpoch());
             changed(line, "replicas", Arrays.toString(before.replicas()), Arrays.toString(after.replicas()));
             changed(line, "ready", Arrays.toString(before.readyBrokers()), Arrays.toString(after.readyBrokers()));
+            changed(
+                    line,
+                    "eligible",
+                    Arrays.toString(before.brokersIn(before.eligibleMask())),
+                    Arrays.toString(after.brokersIn(after.eligibleMask())));
             changed(line, "releasing", name(before.releasing()), name(after.releasing()));
             changed(line, "next", name(before.target()), name(after.target()));
             changed(line, "phase", before.phase(), after.phase());

@@ -44,6 +44,12 @@ final class PartitionTable {
         if (p.getRemovingCount() > 0) {
             text.append(", removing ").append(nodes(p.getRemovingList()));
         }
+        if (p.getLeader() >= 0 && p.getReadyCount() < p.getMinReady()) {
+            text.append(", below its minimum of ").append(p.getMinReady());
+        }
+        if (p.getEligibleCount() > 0) {
+            text.append(", eligible ").append(nodes(p.getEligibleList()));
+        }
         String waits = waits(p);
         if (!waits.isEmpty()) {
             text.append(", ").append(waits);

@@ -17,6 +17,7 @@ import io.muster.rpc.v1.MovePartitionRequest;
 import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.PrepareProgress;
 import io.muster.rpc.v1.ReleasePartitionRequest;
+import io.muster.rpc.v1.ReplicaPosition;
 import java.io.PrintWriter;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -56,6 +57,11 @@ public final class PartitionsCommand extends GroupCommand {
         @Option(names = "--parked", description = "Only parked partitions.")
         private boolean parked;
 
+        @Option(
+                names = "--under-replicated",
+                description = "Only led partitions of replicated resources with fewer ready replicas than configured.")
+        private boolean underReplicated;
+
         private final Table<PartitionInfo> table = PartitionTable.empty();
 
         @Override
@@ -63,6 +69,7 @@ public final class PartitionsCommand extends GroupCommand {
             ListPartitionsRequest.Builder request = ListPartitionsRequest.newBuilder()
                     .setLeaderless(leaderless)
                     .setParked(parked)
+                    .setUnderReplicated(underReplicated)
                     .setWithEndpoints(isJson()); // few programs need them, and the table has no room
             if (resource != null) {
                 request.setResource(resource);
@@ -115,6 +122,16 @@ public final class PartitionsCommand extends GroupCommand {
                     .add("Phase", PartitionTable.phase(p))
                     .add("Replicas", PartitionTable.nodes(p.getReplicasList()))
                     .add("Ready", PartitionTable.nodes(p.getReadyList()));
+            if (p.getMinReady() > 0) {
+                facts.add("MinReady", p.getMinReady()).add("Eligible", PartitionTable.nodes(p.getEligibleList()));
+            }
+            if (reply.getPositionsCount() > 0) {
+                facts.add(
+                        "Positions",
+                        reply.getPositionsList().stream()
+                                .map(Describe::position)
+                                .collect(Collectors.joining(", ")));
+            }
             if (reply.getPreparingCount() > 0) {
                 facts.add(
                         "Preparing",
@@ -123,7 +140,9 @@ public final class PartitionsCommand extends GroupCommand {
                                 .collect(Collectors.joining(", ")));
             }
             facts.add("Ownership", Labels.show(reply.getOwnership()))
-                    .add("State", Labels.show(reply.getStateKind()))
+                    .add(
+                            "State",
+                            p.getMinReady() > 0 ? ResourcesCommand.State.replicated : Labels.show(reply.getStateKind()))
                     .print(out);
             out.println();
             if (reply.getChangesCount() > 0) {
@@ -133,6 +152,14 @@ public final class PartitionsCommand extends GroupCommand {
             if (reply.getChangesCount() < CHANGES && reply.getFirstOffset() > 0) {
                 out.println("Changes before offset " + reply.getFirstOffset() + " are no longer kept in the log.");
             }
+        }
+
+        private static String position(ReplicaPosition replica) {
+            return "broker " + replica.getBrokerId() + " ("
+                    + (replica.hasPosition()
+                            ? "epoch " + replica.getLastEpoch() + ", position " + replica.getPosition()
+                            : "unknown")
+                    + ")";
         }
 
         private static String progress(PrepareProgress progress) {

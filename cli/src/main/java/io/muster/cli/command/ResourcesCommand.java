@@ -37,9 +37,10 @@ import picocli.CommandLine.Parameters;
         })
 public final class ResourcesCommand extends GroupCommand {
     /** Whether replicas hold durable state, as typed. */
-    enum State {
+    public enum State {
         none(StateKind.STATE_NONE),
-        durable(StateKind.STATE_DURABLE);
+        durable(StateKind.STATE_DURABLE),
+        replicated(StateKind.STATE_DURABLE);
 
         private final StateKind kind;
 
@@ -77,7 +78,7 @@ public final class ResourcesCommand extends GroupCommand {
     }
 
     private static String state(ResourceInfo resource) {
-        return Labels.show(resource.getStateKind());
+        return resource.getFailures().getReplicated() ? State.replicated.name() : Labels.show(resource.getStateKind());
     }
 
     private static String ownership(ResourceInfo resource) {
@@ -105,10 +106,11 @@ public final class ResourcesCommand extends GroupCommand {
 
         @Option(
                 names = "--state",
-                paramLabel = "none|durable",
+                paramLabel = "none|durable|replicated",
                 defaultValue = "none",
                 description = "none: the work has no state, and any eligible broker may take over. durable: replicas "
-                        + "hold state, and only a ready replica may lead. Default: ${DEFAULT-VALUE}.")
+                        + "hold state, and only a ready replica may lead. replicated: durable, and each leader "
+                        + "keeps the ready set of its partition. Default: ${DEFAULT-VALUE}.")
         private State state = State.none;
 
         @Option(
@@ -188,6 +190,9 @@ public final class ResourcesCommand extends GroupCommand {
                     .putAllRequiredTags(tags)
                     .putAllProperties(properties);
             failures.policy().ifPresent(request::setFailures);
+            if (state == State.replicated) {
+                request.getFailuresBuilder().setReplicated(true);
+            }
             return admin.createResource(request.setOptions(change.toOptions()).build());
         }
 
@@ -268,6 +273,9 @@ public final class ResourcesCommand extends GroupCommand {
                     .add("RequiredTags", Labels.show(new TreeMap<>(r.getRequiredTagsMap())))
                     .add("Properties", Labels.show(new TreeMap<>(r.getPropertiesMap())));
             FailureArguments.show(r, facts);
+            if (r.getFailures().getReplicated()) {
+                facts.add("BelowMinReady", r.getBelowMinReady());
+            }
             facts.print(out);
             out.println();
             PartitionTable.print(reply.getPartitionsList(), out);

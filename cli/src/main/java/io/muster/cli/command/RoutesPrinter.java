@@ -6,10 +6,12 @@ import io.muster.cli.output.Times;
 import io.muster.client.follow.RoutesJson;
 import io.muster.routes.Leader;
 import io.muster.routes.Member;
+import io.muster.routes.Replica;
 import io.muster.routes.RouteSource;
 import io.muster.routes.RoutesChange;
 import io.muster.routes.RoutesChange.LeaderChange;
 import io.muster.routes.RoutesChange.MemberChange;
+import io.muster.routes.RoutesChange.ReplicasChange;
 import io.muster.routes.RoutesWatch;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -53,7 +55,8 @@ final class RoutesPrinter {
 
     private void print(RoutesChange change) {
         List<LeaderChange> leaders = resource.isEmpty() ? change.leaders() : change.leadersOf(resource);
-        if (!resource.isEmpty() && leaders.isEmpty()) {
+        List<ReplicasChange> replicas = resource.isEmpty() ? change.replicas() : change.replicasOf(resource);
+        if (!resource.isEmpty() && leaders.isEmpty() && replicas.isEmpty()) {
             return;
         }
         if (asJson) {
@@ -65,11 +68,22 @@ final class RoutesPrinter {
                 change.members().forEach(member -> rows.add(row(time, member)));
             }
             leaders.forEach(led -> rows.add(row(time, led, change)));
+            replicas.forEach(each -> rows.add(row(time, each)));
             table.print(out, rows);
         }
         if (out.checkError()) { // flushes, too
             ended.complete(ExitCodes.OUTPUT_CLOSED);
         }
+    }
+
+    private static Row row(String time, ReplicasChange change) {
+        List<Integer> all = change.after().stream().map(Replica::nodeId).toList();
+        List<Integer> ready = change.after().stream()
+                .filter(Replica::isReady)
+                .map(Replica::nodeId)
+                .toList();
+        String now = "replicas " + PartitionTable.nodes(all) + ", ready " + PartitionTable.nodes(ready);
+        return new Row(time, change.resource() + "/" + change.partition(), now, "", Map.of());
     }
 
     private static Row row(String time, MemberChange change) {

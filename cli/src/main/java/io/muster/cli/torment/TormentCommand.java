@@ -7,6 +7,7 @@ import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Narrator;
 import io.muster.cli.output.OutputFormat;
 import io.muster.client.ResourceSpec;
+import io.muster.metadata.image.Resource;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -82,6 +83,13 @@ public final class TormentCommand implements Callable<Integer> {
     private int replicas;
 
     @Option(
+            names = "--state",
+            paramLabel = "none|durable|replicated",
+            defaultValue = "none",
+            description = "The state of the resource, as in 'muster resources create'. Default: ${DEFAULT-VALUE}.")
+    private ResourcesCommand.State state = ResourcesCommand.State.none;
+
+    @Option(
             names = "--ownership",
             paramLabel = "leased|fenced",
             defaultValue = "leased",
@@ -137,7 +145,13 @@ public final class TormentCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        ResourceSpec work = ResourceSpec.of(partitions, replicas);
+        ResourceSpec stateless = ResourceSpec.of(partitions, replicas);
+        ResourceSpec work =
+                switch (state) {
+                    case none -> stateless;
+                    case durable -> stateless.durable();
+                    case replicated -> stateless.replicated(Resource.defaultMinReady(replicas));
+                };
         boolean isFenced = ownership == ResourcesCommand.Ownership.fenced;
         TormentSettings torment = new TormentSettings(
                 command,

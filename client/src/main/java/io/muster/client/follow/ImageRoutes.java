@@ -6,8 +6,10 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Resource;
 import io.muster.routes.Leader;
 import io.muster.routes.Member;
+import io.muster.routes.Replica;
 import io.muster.routes.Routes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,34 @@ record ImageRoutes(MetadataImage image) implements Routes {
         return image.resource(resource)
                 .flatMap(found -> image.partition(found.id(), partition))
                 .map(this::leaderOf);
+    }
+
+    @Override
+    public List<Replica> replicasOf(String resource, int partition) {
+        return image.resource(resource)
+                .flatMap(found -> image.partition(found.id(), partition))
+                .map(this::replicasOf)
+                .orElse(List.of());
+    }
+
+    List<Replica> replicasOf(PartitionState state) {
+        List<Replica> replicas = new ArrayList<>(state.replicaCount());
+        for (int id : state.replicas()) {
+            member(id).ifPresent(member -> replicas.add(new Replica(member, state.isReady(id))));
+        }
+        return Collections.unmodifiableList(replicas);
+    }
+
+    @Override
+    public boolean isReplicated(String resource) {
+        return image.resource(resource).filter(Resource::isReplicated).isPresent();
+    }
+
+    /** By the planned number of partitions, so that no key moves while a large resource is being created. */
+    @Override
+    public int partitionOf(String resource, byte[] key) {
+        return Routes.partitionOf(
+                key, image.resource(resource).map(Resource::planned).orElse(0));
     }
 
     /** The leader of a partition of this image; null for none. */

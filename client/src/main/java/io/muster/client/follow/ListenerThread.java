@@ -80,7 +80,10 @@ final class ListenerThread implements RoutesWatch {
             boolean isFirst = told.nextOffset() == 0;
             RoutesChange change = parts.difference(told, image);
             told = image;
-            if (isFirst || !change.leaders().isEmpty() || !change.members().isEmpty()) {
+            if (isFirst
+                    || !change.leaders().isEmpty()
+                    || !change.members().isEmpty()
+                    || !change.replicas().isEmpty()) {
                 return change;
             }
         }

@@ -3,10 +3,12 @@ package io.muster.client.follow;
 import com.google.gson.stream.JsonWriter;
 import io.muster.routes.Leader;
 import io.muster.routes.Member;
+import io.muster.routes.Replica;
 import io.muster.routes.Routes;
 import io.muster.routes.RoutesChange;
 import io.muster.routes.RoutesChange.LeaderChange;
 import io.muster.routes.RoutesChange.MemberChange;
+import io.muster.routes.RoutesChange.ReplicasChange;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -39,9 +41,13 @@ public final class RoutesJson {
         for (String name : resource.isEmpty() ? routes.resources() : List.of(resource)) {
             json.name(name).beginArray();
             int partitions = routes.partitionsOf(name);
+            boolean isReplicated = routes.isReplicated(name);
             for (int partition = 0; partition < partitions; partition++) {
                 json.beginObject().name("partition").value(partition);
                 leader(routes.leaderOf(name, partition).orElse(null), json);
+                if (isReplicated) {
+                    replicas(routes.replicasOf(name, partition), json);
+                }
                 json.endObject();
             }
             json.endArray();
@@ -67,6 +73,7 @@ public final class RoutesJson {
                 json.endObject();
             }
             json.endArray();
+            replicaChanges(resource.isEmpty() ? change.replicas() : change.replicasOf(resource), json);
             if (resource.isEmpty()) {
                 json.name("members").beginArray();
                 for (MemberChange member : change.members()) {
@@ -89,6 +96,34 @@ public final class RoutesJson {
         }
         json.value(leader.nodeId()).name("epoch").value(leader.epoch());
         place(leader.address(), leader.endpoints(), json);
+    }
+
+    private static void replicaChanges(List<ReplicasChange> changes, JsonWriter json) throws IOException {
+        if (changes.isEmpty()) {
+            return;
+        }
+        json.name("partitions").beginArray();
+        for (ReplicasChange change : changes) {
+            json.beginObject().name("resource").value(change.resource());
+            json.name("partition").value(change.partition());
+            replicas(change.after(), json);
+            json.endObject();
+        }
+        json.endArray();
+    }
+
+    private static void replicas(List<Replica> replicas, JsonWriter json) throws IOException {
+        json.name("replicas").beginArray();
+        for (Replica replica : replicas) {
+            json.beginObject()
+                    .name("node")
+                    .value(replica.nodeId())
+                    .name("ready")
+                    .value(replica.isReady());
+            place(replica.member().address(), replica.member().endpoints(), json);
+            json.endObject();
+        }
+        json.endArray();
     }
 
     private static void member(MemberChange change, JsonWriter json) throws IOException {

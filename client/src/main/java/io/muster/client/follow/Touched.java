@@ -11,7 +11,9 @@ import io.muster.routes.Member;
 import io.muster.routes.RoutesChange;
 import io.muster.routes.RoutesChange.LeaderChange;
 import io.muster.routes.RoutesChange.MemberChange;
+import io.muster.routes.RoutesChange.ReplicasChange;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -69,7 +71,26 @@ final class Touched {
                 members.add(new MemberChange(id, was, is));
             }
         }
-        return new RoutesChange(now, leaders, members);
+        return new RoutesChange(now, leaders, members, replicaChanges(old, now));
+    }
+
+    private List<ReplicasChange> replicaChanges(ImageRoutes old, ImageRoutes now) {
+        List<ReplicasChange> changes = new ArrayList<>();
+        slots.stream().forEach(slot -> {
+            PartitionState is = at(now.image(), slot);
+            if (is != null && is.resource().isReplicated() && !hasSameReplicas(at(old.image(), slot), is)) {
+                changes.add(new ReplicasChange(is.resource().name(), is.partition(), now.replicasOf(is)));
+            }
+        });
+        changes.sort(Comparator.comparing(ReplicasChange::resource).thenComparingInt(ReplicasChange::partition));
+        return changes;
+    }
+
+    private static boolean hasSameReplicas(@Nullable PartitionState was, PartitionState is) {
+        return was != null
+                && was.resource().id() == is.resource().id()
+                && was.readyMask() == is.readyMask()
+                && Arrays.equals(was.replicas(), is.replicas());
     }
 
     private static void compare(ImageRoutes old, ImageRoutes now, int slot, List<LeaderChange> changes) {

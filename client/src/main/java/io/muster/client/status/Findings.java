@@ -160,6 +160,18 @@ final class Findings {
                         these + "been parked, because one owner after another failed.",
                         "muster partitions list --parked",
                         "MusterPartitionsParked");
+            case UNDER_REPLICATED ->
+                add(
+                        WARNING,
+                        these + "fewer ready replicas than configured: a follower is down or lags.",
+                        "muster partitions list --under-replicated",
+                        "MusterUnderReplicated");
+            case BELOW_MIN_READY ->
+                add(
+                        CRITICAL,
+                        these + "fewer ready replicas than the minimum, so writes are refused.",
+                        "muster partitions list --under-replicated",
+                        "MusterBelowMinReady");
             case NOT_READY -> {
                 if (nowMs - trouble.getSinceMs() > NOT_READY_MS_MAX) {
                     add(

@@ -84,6 +84,24 @@ class FindingsTest {
     }
 
     @Test
+    void aMissingFollowerWarnsAndRefusedWritesAreCritical() {
+        cluster.addTroublesBuilder()
+                .setKind(PartitionTrouble.Kind.UNDER_REPLICATED)
+                .setCount(5)
+                .setSinceMs(NOW_MS);
+        assertThat(runbooks()).containsExactly("MusterUnderReplicated");
+        assertThat(Findings.judge(report, failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.WARNING);
+
+        cluster.addTroublesBuilder()
+                .setKind(PartitionTrouble.Kind.BELOW_MIN_READY)
+                .setCount(1)
+                .setSinceMs(NOW_MS);
+
+        assertThat(runbooks()).contains("MusterBelowMinReady");
+        assertThat(Findings.judge(report, failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.CRITICAL);
+    }
+
+    @Test
     void anOldAnswerIsNotJudged() {
         cluster.setFencingHold("held");
         failure = new MusterException(ErrorCode.NOT_CONTROLLER, "none");

@@ -7,6 +7,7 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.decide.handover.ChangeReadySets;
 import io.muster.controller.decide.handover.ExpiredLease;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.decide.handover.ReportReady;
@@ -19,12 +20,15 @@ import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.PartitionRefs;
+import io.muster.rpc.v1.ReadyChange;
 import io.muster.rpc.v1.Released;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PrimitiveIterator;
+import java.util.TreeMap;
 
 /**
  * A copy of an image on which commands are decided as the controller decides them. Its brokers do at once what they are asked, and as
@@ -109,6 +113,7 @@ final class ScratchCluster {
     boolean goOn() {
         boolean changed = release();
         changed |= makeReady();
+        changed |= admit();
         changed |= balance(settings().get(ControllerKeys.REPLACEMENT_DELAY_MS)) > 0;
         return decide(new AdvanceOperations(ALL)) > 0 || changed;
     }
@@ -142,6 +147,38 @@ final class ScratchCluster {
                     .build());
         }
         return released;
+    }
+
+    /** The leaders of replicated partitions admit their live followers. */
+    private boolean admit() {
+        Map<Integer, List<ReadyChange>> byLeader = new TreeMap<>();
+        image.sets().notReady().forEachRemaining((int slot) -> {
+            PartitionState state = image.partitionAt(slot);
+            if (state.resource().isReplicated() && state.leader() != PartitionState.NONE) {
+                admission(state)
+                        .ifPresent(change -> byLeader.computeIfAbsent(state.leader(), id -> new ArrayList<>())
+                                .add(change));
+            }
+        });
+        long before = image.nextOffset();
+        byLeader.forEach((id, changes) ->
+                decide(new ChangeReadySets(id, image.broker(id).orElseThrow().epoch(), changes)));
+        return image.nextOffset() > before;
+    }
+
+    private Optional<ReadyChange> admission(PartitionState state) {
+        ReadyChange.Builder change = ReadyChange.newBuilder()
+                .setResourceId(state.resource().id())
+                .setPartition(state.partition())
+                .setLeaderEpoch(state.leaderEpoch())
+                .setVersion(state.version());
+        for (int id : state.brokersIn(~state.readyMask())) {
+            image.broker(id)
+                    .filter(Broker::isUnfenced)
+                    .ifPresent(broker ->
+                            change.addAdmittedBuilder().setBrokerId(id).setBrokerEpoch(broker.epoch()));
+        }
+        return change.getAdmittedCount() == 0 ? Optional.empty() : Optional.of(change.build());
     }
 
     /** Live brokers make their replicas ready. */

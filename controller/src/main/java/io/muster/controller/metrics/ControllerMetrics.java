@@ -155,6 +155,8 @@ public final class ControllerMetrics implements ControllerEvents {
         partitions(controller, "unsettled", i -> i.sets().unsettledCount());
         partitions(controller, "not_preferred", i -> i.sets().notPreferredCount());
         partitions(controller, "not_ready", i -> i.sets().notReadyCount());
+        partitions(controller, "under_replicated", i -> i.sets().underReplicatedCount());
+        partitions(controller, "below_min_ready", i -> i.sets().belowMinReadyCount());
         partitions(controller, "parked", i -> i.parkedCount());
         partitions(controller, "suspected", i -> i.suspectCount());
         gauge("muster.resources", "Resources", controller, u -> u.image().resourceCount());
@@ -174,7 +176,8 @@ public final class ControllerMetrics implements ControllerEvents {
                 .tag("state", state)
                 .description(
                         "Partitions: all; without a leader; without one because their resource is paused; in a hand-over or move; led by another than the first"
-                                + " replica; with a replica that is not ready; parked, because owner after owner"
+                                + " replica; with a replica that is not ready; replicated, with fewer ready replicas than wanted;"
+                                + " replicated, with too few ready replicas for a write; parked, because owner after owner"
                                 + " failed to lead it or died of it (alert on it: it is not served until 'muster"
                                 + " partitions release'); suspected of that, parked ones included")
                 .register(registry);

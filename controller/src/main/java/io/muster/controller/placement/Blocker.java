@@ -69,6 +69,14 @@ public enum Blocker {
                         && !(state.resource().policy().failures().getUncleanElection() && image.mayBeLed(state)));
     }
 
+    /**
+     * True if no replica may be dropped until the partition has a leader again. Without a leader, the ready set of a replicated partition
+     * also holds replicas on fenced brokers, so it does not show which copies are left.
+     */
+    public static boolean keepsReplicas(PartitionState state) {
+        return state.resource().isReplicated() && state.leader() == PartitionState.NONE && state.leaderEpoch() > 0;
+    }
+
     /** What is wrong with the partition and what an operator can do, as a clause; empty for {@link #NONE}. */
     public String explain(PartitionState state) {
         String elect = "'muster partitions elect " + state.name() + " --unclean";

@@ -2,6 +2,7 @@ package io.muster.controller.placement;
 
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.Resource;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -42,10 +43,13 @@ public final class LeaderChoice {
         return ready(state, PartitionState.NONE);
     }
 
-    /** As {@link #ready(PartitionState)}, but never {@code except}. One that should lead nothing now is the last choice. */
+    /** As {@link #ready(PartitionState)}, but never {@code except}. One that should lead nothing now comes after the others, and an eligible one last. */
     public int ready(PartitionState state, int except) {
         int next = readyAndFree(state, except);
-        return next != PartitionState.NONE ? next : best(state, state.readyMask(), except, Question.LEAD_IN_NEED);
+        next = next != PartitionState.NONE ? next : best(state, state.readyMask(), except, Question.LEAD_IN_NEED);
+        return next != PartitionState.NONE || state.eligibleMask() == 0
+                ? next
+                : evenInNeed(state, state.eligibleMask(), except);
     }
 
     /** As {@link #ready(PartitionState, int)}, but none that should lead nothing now. */
@@ -64,9 +68,12 @@ public final class LeaderChoice {
         return isDurable(state) ? PartitionState.NONE : anybody(state, except);
     }
 
-    /** The replica of a durable partition that may lead though it is not ready, if its resource allows that. */
+    /** The replica of a durable partition that may lead though it is not ready, if its resource allows that. A replicated one waits for the positions of its replicas. */
     public int unclean(PartitionState state, int except) {
-        return state.resource().policy().failures().getUncleanElection() ? fullest(state, except) : PartitionState.NONE;
+        Resource resource = state.resource();
+        return resource.policy().failures().getUncleanElection() && !resource.isReplicated()
+                ? fullest(state, except)
+                : PartitionState.NONE;
     }
 
     /** A replica that is being added has no data or only a part, so it is the last choice. Data counts for more than a cordon or a drain. */

@@ -223,6 +223,7 @@ final class AdminReads {
             DescribePartitionReply.Builder described = DescribePartitionReply.newBuilder()
                     .setPartition(View.partition(image, state))
                     .addAllPreparing(controller.preparing(image, state))
+                    .addAllPositions(controller.positions(image, state))
                     .setOwnership(resource.ownership())
                     .setStateKind(resource.stateKind())
                     .setOffset(image.nextOffset());

@@ -7,7 +7,6 @@ import io.muster.controller.decide.cluster.FinalizeLevel;
 import io.muster.controller.decide.cluster.LiftHold;
 import io.muster.controller.decide.cluster.SetRevocation;
 import io.muster.controller.decide.cluster.SetSettings;
-import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.decide.handover.MoveLeader;
 import io.muster.controller.decide.handover.ReassignPartition;
 import io.muster.controller.decide.membership.SetFence;
@@ -142,7 +141,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void electLeader(ElectLeaderRequest request, StreamObserver<ChangeReply> reply) {
-        changes.change(new AdminChange<>(new ElectLeader(request), request.getOptions(), ChangeReply.class), reply);
+        changes.change(new AdminChange<>(controller.election(request), request.getOptions(), ChangeReply.class), reply);
     }
 
     @Override

@@ -26,6 +26,7 @@ final class PartitionEffects {
             differ(effects, "leader", name(old.leader()), name(now.leader()));
             differ(effects, "epoch", Long.toString(old.leaderEpoch()), Long.toString(now.leaderEpoch()));
             differ(effects, "ready", list(old.readyBrokers()), list(now.readyBrokers()));
+            differ(effects, "eligible", of(old, old.eligibleMask()), of(now, now.eligibleMask()));
             differ(effects, "replicas", list(old.replicas()), list(now.replicas()));
             differ(effects, "adding", of(old, old.addingMask()), of(now, now.addingMask()));
             differ(effects, "removing", of(old, old.removingMask()), of(now, now.removingMask()));

@@ -116,7 +116,8 @@ final class PartitionListing {
             boolean onBroker = !request.hasBroker() || state.hasReplica(request.getBroker());
             boolean leaderless = !request.getLeaderless() || state.leader() == PartitionState.NONE;
             boolean parked = !request.getParked() || image.isParked(state.slot());
-            if (onBroker && leaderless && parked) {
+            boolean underReplicated = !request.getUnderReplicated() || state.isUnderReplicated();
+            if (onBroker && leaderless && parked && underReplicated) {
                 return state;
             }
         }

@@ -173,8 +173,12 @@ public final class StatusService extends StatusServiceGrpc.StatusServiceImplBase
         }
         int pausedNow = Troubles.paused(image);
         for (Kind kind : Troubles.KINDS) {
+            int count = Troubles.count(image, kind, pausedNow);
+            if (count == 0 && Troubles.OF_REPLICATED.contains(kind)) {
+                continue;
+            }
             PartitionTrouble.Builder trouble =
-                    status.addTroublesBuilder().setKind(kind).setCount(Troubles.count(image, kind, pausedNow));
+                    status.addTroublesBuilder().setKind(kind).setCount(count);
             if (trouble.getCount() > 0) {
                 trouble.setSinceMs(since.getOrDefault(kind, image.timestampMs()))
                         .addAllExamples(Troubles.examples(image, kind));

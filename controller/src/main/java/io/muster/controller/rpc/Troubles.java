@@ -10,6 +10,7 @@ import io.muster.rpc.v1.PartitionTrouble.Kind;
 import java.util.Iterator;
 import java.util.List;
 import java.util.PrimitiveIterator;
+import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.stream.Stream;
@@ -17,7 +18,12 @@ import java.util.stream.StreamSupport;
 
 /** Finds the partitions that need attention, at a cost that does not depend on the number of all. Stateless. */
 final class Troubles {
-    static final List<Kind> KINDS = List.of(Kind.LEADERLESS, Kind.PARKED, Kind.UNSETTLED, Kind.NOT_READY);
+    static final List<Kind> KINDS = List.of(
+            Kind.LEADERLESS, Kind.PARKED, Kind.UNSETTLED, Kind.NOT_READY, Kind.UNDER_REPLICATED, Kind.BELOW_MIN_READY);
+
+    /** Sent only if a partition has them: the status page of an earlier version does not know them. */
+    static final Set<Kind> OF_REPLICATED = Set.of(Kind.UNDER_REPLICATED, Kind.BELOW_MIN_READY);
+
     private static final int EXAMPLES = 3;
     /** A paused resource may have a million partitions without a leader, and none of them is an example. */
     private static final int SEARCHED = 50_000;
@@ -30,6 +36,8 @@ final class Troubles {
             case LEADERLESS -> leaderless(image, paused);
             case PARKED -> image.parkedCount();
             case UNSETTLED -> image.sets().unsettledCount();
+            case UNDER_REPLICATED -> image.sets().underReplicatedCount();
+            case BELOW_MIN_READY -> image.sets().belowMinReadyCount();
             default -> image.sets().notReadyCount();
         };
     }
@@ -63,6 +71,8 @@ final class Troubles {
                                 .filter(state -> image.mayBeLed(state) && !state.isHandingOver());
                     case PARKED -> at(image, image.sets().leaderless()).filter(state -> image.isParked(state.slot()));
                     case UNSETTLED -> at(image, image.sets().unsettled());
+                    case UNDER_REPLICATED -> at(image, image.sets().underReplicated());
+                    case BELOW_MIN_READY -> at(image, image.sets().belowMinReady());
                     default -> at(image, image.sets().notReady());
                 };
         return found.limit(EXAMPLES).map(state -> View.partition(image, state)).toList();

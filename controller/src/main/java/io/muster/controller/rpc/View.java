@@ -75,6 +75,7 @@ public final class View {
             info.setPlannedPartitions(resource.planned());
         }
         return info.setLeaderless(image.sets().leaderlessIn(resource))
+                .setBelowMinReady(image.sets().belowMinReadyIn(resource))
                 .setUnderReplicated(underReplicated.getOrDefault(resource.id(), 0))
                 .build();
     }
@@ -122,6 +123,10 @@ public final class View {
         Waits.describe(image, state, info);
         addAll(state.replicas(), info::addReplicas);
         addAll(state.readyBrokers(), info::addReady);
+        if (state.resource().isReplicated()) {
+            info.setMinReady(state.resource().minReady());
+            addAll(state.brokersIn(state.eligibleMask()), info::addEligible);
+        }
         addAll(state.brokersIn(state.addingMask()), info::addAdding);
         addAll(state.brokersIn(state.removingMask()), info::addRemoving);
         return info.build();

@@ -3,6 +3,7 @@ package io.muster.controller.runtime;
 import io.muster.controller.confirm.Appends;
 import io.muster.controller.confirm.StrictReads;
 import io.muster.controller.decide.Command;
+import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.duties.Duties;
 import io.muster.controller.liveness.DeathSigns;
@@ -16,6 +17,7 @@ import io.muster.controller.session.ControllerStatus;
 import io.muster.controller.session.ControllerWatchers;
 import io.muster.controller.session.PreparingReplicas;
 import io.muster.controller.session.ReportBudget;
+import io.muster.controller.session.ReportedPositions;
 import io.muster.controller.session.SessionContext;
 import io.muster.controller.session.SessionPeer;
 import io.muster.controller.submit.Submitter;
@@ -28,8 +30,10 @@ import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.MetadataLog;
 import io.muster.rpc.v1.ControllerNotice;
+import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.PrepareProgress;
+import io.muster.rpc.v1.ReplicaPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +64,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     private final SessionContext sessions;
     private final ControllerWatchers watchers;
     private final PreparingReplicas preparing = new PreparingReplicas();
+    private final ReportedPositions positions = new ReportedPositions();
     private final FailingPrepares failingPrepares = new FailingPrepares();
     private volatile Leadership leadership = Leadership.NONE;
     private volatile IntFunction<Optional<String>> endpointOf =
@@ -115,7 +120,8 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 this,
                 new ReportBudget(),
                 failingPrepares,
-                preparing);
+                preparing,
+                positions);
         this.watchers = new ControllerWatchers(
                 () -> voters.get().setControllerEpoch(epoch).build(), liveness.fins());
     }
@@ -225,6 +231,22 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     /** The replicas of a partition that are being prepared and report their progress. */
     public List<PrepareProgress> preparing(MetadataImage image, PartitionState partition) {
         return preparing.of(image, partition, environment.nanoClock().getAsLong());
+    }
+
+    /** The positions that the replicas of a replicated partition have reported, the best first. */
+    public List<ReplicaPosition> positions(MetadataImage image, PartitionState partition) {
+        return positions.of(image, partition, environment.nanoClock().getAsLong());
+    }
+
+    /** The election that an operator asks for, with the positions that are known now. */
+    public ElectLeader election(ElectLeaderRequest request) {
+        MetadataImage image = image();
+        long nowNs = environment.nanoClock().getAsLong();
+        return new ElectLeader(
+                request,
+                image.resource(request.getResource())
+                        .map(resource -> positions.of(image, resource, nowNs))
+                        .orElse(List.of()));
     }
 
     /** An operation as it stands, with the progress of the replicas that it waits for. */

@@ -3,6 +3,7 @@ package io.muster.controller.session;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.membership.AnnounceEndpoints;
 import io.muster.controller.decide.membership.FenceBroker;
+import io.muster.controller.decide.membership.RecordDataId;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.StopBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
@@ -13,9 +14,12 @@ import io.muster.controller.submit.Errors;
 import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.StateKind;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.RemovedBroker;
+import io.muster.metadata.image.Resource;
 import io.muster.rpc.v1.Farewell;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
@@ -23,14 +27,17 @@ import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.Register;
 import io.muster.rpc.v1.Registered;
 import io.muster.rpc.v1.Registration;
+import io.muster.rpc.v1.ReplicaPosition;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionRefused;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.text.OneLine;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -56,6 +63,7 @@ public final class BrokerSession implements RenewalSink {
     private boolean registering;
     private int broker = -1;
     private String incarnation = "";
+    private String dataId = "";
     private volatile String version = "";
     private volatile boolean enforcesReleaseTimeout;
     private volatile long epoch = -1;
@@ -116,6 +124,7 @@ public final class BrokerSession implements RenewalSink {
         registering = true;
         broker = record.getBrokerId();
         incarnation = record.getIncarnation();
+        dataId = record.getDataId();
         version = OneLine.of(record.getVersion(), VERSION_CHARS_MAX);
         enforcesReleaseTimeout = register.getEnforcesReleaseTimeout();
         if (!context.controller().isActive()) {
@@ -210,9 +219,19 @@ public final class BrokerSession implements RenewalSink {
                         .setBrokerEpoch(newEpoch)
                         .setControllerEpoch(context.controller().epoch())
                         .setHeartbeatIntervalMs(settings.heartbeatIntervalMs())
+                        .addAllLeaderlessResources(leaderlessResources())
                         .setLeaseMs(settings.leaseMs())
                         .setReleaseTimeoutMs(settings.releaseTimeoutMs()))
                 .build());
+    }
+
+    private List<Long> leaderlessResources() {
+        MetadataImage image = context.controller().image();
+        return StreamSupport.stream(image.resources().spliterator(), false)
+                .filter(resource -> resource.stateKind() == StateKind.STATE_DURABLE
+                        && image.sets().leaderlessIn(resource) > 0)
+                .map(Resource::id)
+                .toList();
     }
 
     /** The process says itself that it owns nothing any more and never will again: nothing has to be proved. */
@@ -253,7 +272,11 @@ public final class BrokerSession implements RenewalSink {
         }
         context.failingPrepares().report(context.controller().image(), broker, heartbeat.getBecameUnreadyList(), nowNs);
         context.progress().report(broker, heartbeat.getPreparingList(), nowNs);
-        boolean room = r.ready(heartbeat.getBecameReadyList(), heartbeat.getBecameUnreadyList())
+        List<ReplicaPosition> candidates = context.positions()
+                .report(context.controller().image(), broker, e, heartbeat.getPositionsList(), nowNs);
+        boolean room = r.readyChanges(heartbeat.getReadyChangesList())
+                && r.elect(candidates)
+                && r.ready(heartbeat.getBecameReadyList(), heartbeat.getBecameUnreadyList())
                 && r.released(heartbeat.getReleasedList())
                 && r.leads(heartbeat.getFailedLeadsList(), heartbeat.getLedList())
                 && r.loads(heartbeat.getLoadsList());
@@ -267,6 +290,10 @@ public final class BrokerSession implements RenewalSink {
 
     /** What the heartbeat asks for the broker's state. */
     private void wishes(Heartbeat heartbeat, long e) {
+        RecordDataId data = new RecordDataId(broker, e, dataId);
+        if (data.isNeeded(context.controller().image())) {
+            changeState(data);
+        }
         if (heartbeat.hasEndpoints() && heartbeatsToSkip == 0) {
             changeState(
                     new AnnounceEndpoints(broker, e, heartbeat.getEndpoints().getEndpointsMap()));

@@ -3,6 +3,8 @@ package io.muster.controller.session;
 import com.google.protobuf.MessageLite;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.balance.ReportLoads;
+import io.muster.controller.decide.handover.ChangeReadySets;
+import io.muster.controller.decide.handover.ElectByPosition;
 import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.handover.ReportReleased;
 import io.muster.controller.decide.suspicion.Parking;
@@ -14,11 +16,14 @@ import io.muster.logging.SafeLogger;
 import io.muster.rpc.v1.LeadReport;
 import io.muster.rpc.v1.LoadReport;
 import io.muster.rpc.v1.PartitionRefs;
+import io.muster.rpc.v1.ReadyChange;
 import io.muster.rpc.v1.Released;
+import io.muster.rpc.v1.ReplicaPosition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +51,7 @@ final class ReportQueue {
     private boolean closed;
 
     /** @param bytes as they came */
-    private record Report(Command<Boolean> command, long bytes) {}
+    private record Report(Command<?> command, long bytes) {}
 
     ReportQueue(int broker, long epoch, Supplier<Parking> parking, Submitter submitter, ReportBudget budget) {
         this.broker = broker;
@@ -78,11 +83,21 @@ final class ReportQueue {
         return loads.isEmpty() || add(new ReportLoads(broker, epoch, loads), size(loads));
     }
 
+    /** False if too many wait. */
+    boolean readyChanges(List<ReadyChange> changes) {
+        return changes.isEmpty() || add(new ChangeReadySets(broker, epoch, changes), size(changes));
+    }
+
+    /** False if too many wait. */
+    boolean elect(List<ReplicaPosition> candidates) {
+        return candidates.isEmpty() || add(new ElectByPosition(candidates), size(candidates));
+    }
+
     private static long size(List<? extends MessageLite> parts) {
         return parts.stream().mapToLong(MessageLite::getSerializedSize).sum();
     }
 
-    private synchronized boolean add(Command<Boolean> report, long size) {
+    private synchronized boolean add(Command<?> report, long size) {
         boolean isFirst = bytes == 0;
         boolean fits = waiting.size() < MAX_WAITING && bytes + size <= MAX_WAITING_BYTES && budget.hasRoom();
         if (closed || !(isFirst || fits)) {
@@ -112,7 +127,19 @@ final class ReportQueue {
             next = merged();
             underWay = next;
         }
-        submitter.submit(next.command()).whenComplete((done, error) -> arrived(next, error));
+        CompletionStage<?> decided = next.command() instanceof ChangeReadySets changes
+                ? submitter.submit(changes).thenAccept(this::logMalformed)
+                : submitter.submit(next.command());
+        decided.whenComplete((done, error) -> arrived(next, error));
+    }
+
+    /** Stale changes are normal. */
+    private void logMalformed(List<ChangeReadySets.Refusal> refusals) {
+        refusals.stream()
+                .filter(refusal -> refusal.code() != ErrorCode.STALE_EPOCH)
+                .findFirst()
+                .ifPresent(refusal ->
+                        LOG.warn("Broker {} epoch {}: refused a change of a ready set: {}", broker, epoch, refusal));
     }
 
     /** Takes the first report and all that can be joined to it without changing their order. */
@@ -135,10 +162,18 @@ final class ReportQueue {
             }
             return new Report(new ReportReady(broker, epoch, List.copyOf(all), List.of()), size);
         }
+        if (first.command() instanceof ChangeReadySets changes) {
+            List<ReadyChange> all = new ArrayList<>(changes.changes());
+            while (next() instanceof ChangeReadySets more) {
+                size += waiting.removeFirst().bytes();
+                all.addAll(more.changes());
+            }
+            return new Report(new ChangeReadySets(broker, epoch, all), size);
+        }
         return first;
     }
 
-    private @Nullable Command<Boolean> next() {
+    private @Nullable Command<?> next() {
         Report next = waiting.peekFirst();
         return next == null ? null : next.command();
     }

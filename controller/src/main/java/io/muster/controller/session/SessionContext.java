@@ -18,7 +18,8 @@ public record SessionContext(
         ControllerStatus controller,
         ReportBudget reportBudget,
         FailingPrepares failingPrepares,
-        PreparingReplicas progress) {
+        PreparingReplicas progress,
+        ReportedPositions positions) {
     SessionSettings settings() {
         return inForce.get();
     }

@@ -14,6 +14,7 @@ import java.util.Map;
  * @param epoch the offset at which this incarnation was registered; every message of the broker carries it
  * @param incarnation random UUID of the process start
  * @param directoryId random UUID of the storage directory
+ * @param dataId identifies the application's data; empty if the application names none
  * @param startNumber rises with every process start on that directory
  * @param host host name or address for other nodes
  * @param port port of the gRPC listener; also the port that is probed for proof of death
@@ -37,6 +38,7 @@ public record Broker(
         long epoch,
         String incarnation,
         String directoryId,
+        String dataId,
         long startNumber,
         String host,
         int port,
@@ -127,6 +129,7 @@ public record Broker(
                 epoch,
                 r.getIncarnation(),
                 r.getDirectoryId(),
+                r.getDataId(),
                 r.getStartNumber(),
                 r.getHost(),
                 r.getPort(),
@@ -152,6 +155,7 @@ public record Broker(
                 .setBrokerId(id)
                 .setIncarnation(incarnation)
                 .setDirectoryId(directoryId)
+                .setDataId(dataId)
                 .setStartNumber(startNumber)
                 .setHost(host)
                 .setPort(port)
@@ -197,6 +201,7 @@ public record Broker(
                 epoch,
                 incarnation,
                 directoryId,
+                dataId,
                 startNumber,
                 host,
                 port,

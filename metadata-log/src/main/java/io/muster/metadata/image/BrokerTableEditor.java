@@ -3,6 +3,7 @@ package io.muster.metadata.image;
 import static io.muster.metadata.image.InvariantViolation.check;
 
 import io.muster.log.v1.Batch;
+import io.muster.log.v1.BrokerDataRecord;
 import io.muster.log.v1.BrokerEndpointsRecord;
 import io.muster.log.v1.BrokerRecord;
 import io.muster.log.v1.BrokerRemovedRecord;
@@ -119,6 +120,12 @@ final class BrokerTableEditor {
                 .clearEndpoints()
                 .putAllEndpoints(record.getEndpointsMap())
                 .build()));
+    }
+
+    void data(BrokerDataRecord record) {
+        Broker broker = current(record.getBrokerId(), record.getBrokerEpoch());
+        put(Broker.restored(
+                broker.toRecord().toBuilder().setDataId(record.getDataId()).build()));
     }
 
     void cordon(CordonRecord record) {

@@ -1,6 +1,7 @@
 package io.muster.metadata.image;
 
 import static io.muster.log.v1.PartitionChangesRecord.ADDING_MASKS_FIELD_NUMBER;
+import static io.muster.log.v1.PartitionChangesRecord.ELIGIBLE_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.LEADERS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.LEADER_EPOCHS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.READY_MASKS_FIELD_NUMBER;
@@ -9,6 +10,7 @@ import static io.muster.log.v1.PartitionChangesRecord.REMOVING_MASKS_FIELD_NUMBE
 import static io.muster.log.v1.PartitionChangesRecord.REPLICAS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.REPLICA_COUNTS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.TARGETS_FIELD_NUMBER;
+import static io.muster.log.v1.PartitionChangesRecord.VERSIONS_FIELD_NUMBER;
 import static io.muster.metadata.image.InvariantViolation.check;
 
 import io.muster.log.v1.PartitionChangesRecord;
@@ -20,6 +22,7 @@ final class ChangeColumns {
     /** Columns that {@code constant_columns} may name. */
     static final int MAY_BE_CONSTANT = 1 << LEADERS_FIELD_NUMBER
             | 1 << READY_MASKS_FIELD_NUMBER
+            | 1 << ELIGIBLE_MASKS_FIELD_NUMBER
             | 1 << RELEASING_FIELD_NUMBER
             | 1 << TARGETS_FIELD_NUMBER
             | 1 << REPLICAS_FIELD_NUMBER
@@ -56,6 +59,8 @@ final class ChangeColumns {
         checkLength(record.getAddingMasksCount(), ADDING_MASKS_FIELD_NUMBER, "adding_masks");
         checkLength(record.getRemovingMasksCount(), REMOVING_MASKS_FIELD_NUMBER, "removing_masks");
         checkLength(record.getLeaderEpochsCount(), LEADER_EPOCHS_FIELD_NUMBER, "leader_epochs");
+        checkLength(record.getEligibleMasksCount(), ELIGIBLE_MASKS_FIELD_NUMBER, "eligible_masks");
+        checkLength(record.getVersionsCount(), VERSIONS_FIELD_NUMBER, "versions");
         check(
                 isConstant(REPLICAS_FIELD_NUMBER) == isConstant(REPLICA_COUNTS_FIELD_NUMBER),
                 "only one of replicas and replica_counts is constant");
@@ -139,7 +144,8 @@ final class ChangeColumns {
     PartitionState applyTo(PartitionState old, long offset) {
         int leader = record.getLeadersCount() == 0 ? old.leader() : record.getLeaders(in(LEADERS_FIELD_NUMBER));
         boolean granted = leader != old.leader() && leader != PartitionState.NONE;
-        return state(old.resource(), old, leader, granted ? offset : old.leaderEpoch());
+        return state(old.resource(), old, leader, granted ? offset : old.leaderEpoch())
+                .withReplication(eligible(old), offset);
     }
 
     /** The whole state from a snapshot row. */
@@ -153,11 +159,20 @@ final class ChangeColumns {
                         && record.getReplicaCountsCount() == rows
                         && record.getAddingMasksCount() == rows
                         && record.getRemovingMasksCount() == rows
-                        && record.getLeaderEpochsCount() == rows,
+                        && record.getLeaderEpochsCount() == rows
+                        && (!resource.isReplicated()
+                                || (record.getVersionsCount() == rows && record.getEligibleMasksCount() == rows)),
                 "a snapshot row lacks columns");
         PartitionState nothing =
                 new PartitionState(resource, resource.partitionAt(slot), new int[0], -1, 0, 0, 0, 0, -1, -1);
-        return state(resource, nothing, record.getLeaders(row), record.getLeaderEpochs(row));
+        return state(resource, nothing, record.getLeaders(row), record.getLeaderEpochs(row))
+                .withReplication(eligible(nothing), record.getVersionsCount() == 0 ? 0 : record.getVersions(row));
+    }
+
+    private int eligible(PartitionState old) {
+        return record.getEligibleMasksCount() == 0
+                ? old.eligibleMask()
+                : record.getEligibleMasks(in(ELIGIBLE_MASKS_FIELD_NUMBER));
     }
 
     private int[] newReplicas() {

@@ -1,6 +1,7 @@
 package io.muster.metadata.image;
 
 import static io.muster.log.v1.PartitionChangesRecord.ADDING_MASKS_FIELD_NUMBER;
+import static io.muster.log.v1.PartitionChangesRecord.ELIGIBLE_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.LEADERS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.READY_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.RELEASING_FIELD_NUMBER;
@@ -40,6 +41,7 @@ final class ChangeWriter {
         boolean newReplicas = hasNewReplicas(before, after);
         changed |= bit(LEADERS_FIELD_NUMBER, before.leader() != after.leader())
                 | bit(READY_MASKS_FIELD_NUMBER, newReplicas || before.readyMask() != after.readyMask())
+                | bit(ELIGIBLE_MASKS_FIELD_NUMBER, before.eligibleMask() != after.eligibleMask())
                 | bit(RELEASING_FIELD_NUMBER, before.releasing() != after.releasing())
                 | bit(TARGETS_FIELD_NUMBER, before.target() != after.target())
                 | bit(REPLICAS_FIELD_NUMBER, newReplicas)
@@ -56,6 +58,7 @@ final class ChangeWriter {
                     || (newReplicas && !Arrays.equals(one.sharedReplicas(), after.sharedReplicas()));
             varied |= bit(LEADERS_FIELD_NUMBER, one.leader() != after.leader())
                     | bit(READY_MASKS_FIELD_NUMBER, one.readyMask() != after.readyMask())
+                    | bit(ELIGIBLE_MASKS_FIELD_NUMBER, one.eligibleMask() != after.eligibleMask())
                     | bit(RELEASING_FIELD_NUMBER, one.releasing() != after.releasing())
                     | bit(TARGETS_FIELD_NUMBER, one.target() != after.target())
                     | bit(REPLICAS_FIELD_NUMBER, otherLists)
@@ -118,6 +121,9 @@ final class ChangeWriter {
         }
         if ((columns & (1 << READY_MASKS_FIELD_NUMBER)) != 0) {
             record.addReadyMasks(after.readyMask());
+        }
+        if ((columns & (1 << ELIGIBLE_MASKS_FIELD_NUMBER)) != 0) {
+            record.addEligibleMasks(after.eligibleMask());
         }
         if ((columns & (1 << RELEASING_FIELD_NUMBER)) != 0) {
             record.addReleasing(after.releasing());

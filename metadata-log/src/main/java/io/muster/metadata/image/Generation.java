@@ -131,6 +131,9 @@ public final class Generation {
                 .leader(PartitionState.NONE)
                 .releasing(PartitionState.NONE)
                 .target(PartitionState.NONE);
+        for (int id : state.brokersIn(state.eligibleMask())) {
+            edit.eligible(id, false); // writes may have resumed since
+        }
         // Durable state is where it was. Anything else has to be made ready again.
         if (state.resource().stateKind() != StateKind.STATE_DURABLE) {
             for (int id : state.readyBrokers()) {

@@ -137,6 +137,7 @@ final class ImageEditor {
                         timestampMs);
             case BROKER_ID_FREED -> brokers.freeId(record.getBrokerIdFreed().getBrokerId());
             case BROKER_ENDPOINTS -> brokers.endpoints(record.getBrokerEndpoints());
+            case BROKER_DATA -> brokers.data(record.getBrokerData());
             case CORDON -> brokers.cordon(record.getCordon());
             case BROKER_TRAITS -> brokers.traits(record.getBrokerTraits());
             case OPERATION -> operations = operations.apply(record.getOperation(), batch, clockMs);
@@ -276,7 +277,8 @@ final class ImageEditor {
             }
             int leader = seats.leaders() == 0 ? replicas[0] : seats.leader().applyAsInt(n);
             PartitionState state = new PartitionState(
-                    resource, from + n, replicas, leader, leader == NONE ? 0 : offset, ready, 0, 0, NONE, NONE);
+                            resource, from + n, replicas, leader, leader == NONE ? 0 : offset, ready, 0, 0, NONE, NONE)
+                    .withReplication(0, offset);
             checkPartition(state);
             partitions.insert(state);
         }
@@ -442,9 +444,14 @@ final class ImageEditor {
             }
         }
         require(
-                ((state.readyMask() | state.addingMask() | state.removingMask()) & ~all) == 0,
+                ((state.readyMask() | state.eligibleMask() | state.addingMask() | state.removingMask()) & ~all) == 0,
                 state,
                 "invariant 6: it names replicas it does not have");
+        require(
+                state.eligibleMask() == 0
+                        || (state.isBelowMinReady() && (state.eligibleMask() & state.readyMask()) == 0),
+                state,
+                "invariant 20: only a replica outside a ready set that is below its minimum is eligible");
         if (state.leader() != NONE) {
             require(state.isReady(state.leader()), state, "invariant 6: its leader is not ready");
             require(!state.isHandingOver(), state, "a leader was granted before the last one released");

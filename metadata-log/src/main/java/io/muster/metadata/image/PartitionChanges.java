@@ -53,7 +53,7 @@ public final class PartitionChanges {
     private int bytes(Row row) {
         int replicas = row.after.replicaCount();
         // A mask has seven replicas in each byte.
-        int masks = 3 * (replicas / 7 + 1);
+        int masks = (row.after.resource().isReplicated() ? 4 : 3) * (replicas / 7 + 1);
         int list = row.before.sharedReplicas() == row.after.sharedReplicas() ? 1 : 1 + replicas * idBytes;
         return SLOT_BYTES + 3 * idBytes + masks + list;
     }
@@ -190,6 +190,13 @@ public final class PartitionChanges {
                 .addLeaderEpochs(state.leaderEpoch());
         for (int broker : state.sharedReplicas()) {
             record.addReplicas(broker);
+        }
+        if (state.resource().isReplicated() || record.getVersionsCount() > 0) {
+            // Logs of earlier format levels have no such resource, and must not get these columns.
+            while (record.getVersionsCount() < record.getSlotDeltasCount() - 1) {
+                record.addEligibleMasks(0).addVersions(0);
+            }
+            record.addEligibleMasks(state.eligibleMask()).addVersions(state.version());
         }
     }
 }

@@ -15,6 +15,8 @@ public final class PartitionEdit {
     private int removing;
     private int releasing;
     private int target;
+    private int eligible;
+    private long version;
 
     PartitionEdit(PartitionState before) {
         this.before = before;
@@ -25,6 +27,8 @@ public final class PartitionEdit {
         this.removing = before.removingMask();
         this.releasing = before.releasing();
         this.target = before.target();
+        this.eligible = before.eligibleMask();
+        this.version = before.version();
     }
 
     /** Grants leadership to {@code broker}; {@link PartitionState#NONE} removes the leader. */
@@ -35,6 +39,17 @@ public final class PartitionEdit {
 
     public PartitionEdit ready(int broker, boolean isReady) {
         ready = with(ready, broker, isReady);
+        return this;
+    }
+
+    public PartitionEdit eligible(int broker, boolean isEligible) {
+        eligible = with(eligible, broker, isEligible);
+        return this;
+    }
+
+    /** Gives a replicated partition a new version, even if nothing else changes. */
+    public PartitionEdit nextVersion() {
+        version = PartitionState.NEXT_VERSION;
         return this;
     }
 
@@ -58,24 +73,27 @@ public final class PartitionEdit {
         return this;
     }
 
-    /** Sets a new replica list. Brokers that stay in the list remain ready, adding or removing. */
+    /** Sets a new replica list. Brokers that stay in the list remain ready, eligible, adding or removing. */
     public PartitionEdit replicas(int... newReplicas) {
         if (newReplicas.length == 0) {
             throw new IllegalArgumentException("the last replica cannot be taken from " + before);
         }
         int newReady = 0;
+        int newEligible = 0;
         int newAdding = 0;
         int newRemoving = 0;
         for (int i = 0; i < newReplicas.length; i++) {
             int old = position(replicas, newReplicas[i]);
             if (old != NONE) {
                 newReady |= ((ready >>> old) & 1) << i;
+                newEligible |= ((eligible >>> old) & 1) << i;
                 newAdding |= ((adding >>> old) & 1) << i;
                 newRemoving |= ((removing >>> old) & 1) << i;
             }
         }
         replicas = newReplicas.clone();
         ready = newReady;
+        eligible = newEligible;
         adding = newAdding;
         removing = newRemoving;
         return this;
@@ -100,16 +118,17 @@ public final class PartitionEdit {
     /** The edited state. A new leader gets the epoch of its grant only when the batch is applied. */
     public PartitionState build() {
         return new PartitionState(
-                before.resource(),
-                before.partition(),
-                replicas,
-                leader,
-                before.leaderEpoch(),
-                ready,
-                adding,
-                removing,
-                releasing,
-                target);
+                        before.resource(),
+                        before.partition(),
+                        replicas,
+                        leader,
+                        before.leaderEpoch(),
+                        ready,
+                        adding,
+                        removing,
+                        releasing,
+                        target)
+                .withReplication(eligible, version);
     }
 
     private int with(int mask, int broker, boolean on) {

@@ -16,6 +16,8 @@ public final class PartitionSets {
             new RoaringBitmap(),
             new RoaringBitmap(),
             new RoaringBitmap(),
+            new RoaringBitmap(),
+            new RoaringBitmap(),
             PersistentTreeMap.empty(),
             PartitionLoads.EMPTY);
 
@@ -24,6 +26,8 @@ public final class PartitionSets {
     final RoaringBitmap notPreferred;
     final RoaringBitmap notReady;
     final RoaringBitmap wrongSize;
+    final RoaringBitmap underReplicated;
+    final RoaringBitmap belowMinReady;
     final PersistentTreeMap<Integer, PinRecord> pins;
     private final PartitionLoads loads;
 
@@ -33,6 +37,8 @@ public final class PartitionSets {
             RoaringBitmap notPreferred,
             RoaringBitmap notReady,
             RoaringBitmap wrongSize,
+            RoaringBitmap underReplicated,
+            RoaringBitmap belowMinReady,
             PersistentTreeMap<Integer, PinRecord> pins,
             PartitionLoads loads) {
         this.pins = pins;
@@ -42,6 +48,8 @@ public final class PartitionSets {
         this.notPreferred = notPreferred;
         this.notReady = notReady;
         this.wrongSize = wrongSize;
+        this.underReplicated = underReplicated;
+        this.belowMinReady = belowMinReady;
     }
 
     /** Partitions without a leader, those in a hand-over included. */
@@ -67,6 +75,28 @@ public final class PartitionSets {
     /** Partitions that have, or will have after their move, more or fewer replicas than their resource wants since its policy changed. */
     public PrimitiveIterator.OfInt wrongSize() {
         return new BrokerWork.SlotIterator(wrongSize.getIntIterator());
+    }
+
+    /** See {@link PartitionState#isUnderReplicated}. */
+    public PrimitiveIterator.OfInt underReplicated() {
+        return new BrokerWork.SlotIterator(underReplicated.getIntIterator());
+    }
+
+    /** See {@link PartitionState#isBelowMinReady}. */
+    public PrimitiveIterator.OfInt belowMinReady() {
+        return new BrokerWork.SlotIterator(belowMinReady.getIntIterator());
+    }
+
+    public int underReplicatedCount() {
+        return underReplicated.getCardinality();
+    }
+
+    public int belowMinReadyCount() {
+        return belowMinReady.getCardinality();
+    }
+
+    public int belowMinReadyIn(Resource resource) {
+        return count(belowMinReady, resource);
     }
 
     public boolean isAnyOfWrongSize() {

@@ -16,6 +16,8 @@ final class PartitionSetsEdit {
     private static final int NOT_PREFERRED = 4;
     private static final int NOT_READY = 8;
     private static final int WRONG_SIZE = 16;
+    private static final int UNDER_REPLICATED = 32;
+    private static final int BELOW_MIN_READY = 64;
 
     private final PartitionSets before;
     private @Nullable RoaringBitmap leaderless;
@@ -23,6 +25,8 @@ final class PartitionSetsEdit {
     private @Nullable RoaringBitmap notPreferred;
     private @Nullable RoaringBitmap notReady;
     private @Nullable RoaringBitmap wrongSize;
+    private @Nullable RoaringBitmap underReplicated;
+    private @Nullable RoaringBitmap belowMinReady;
     private PersistentTreeMap<Integer, PinRecord> pins;
     private PartitionLoads loads;
     /** Slots that this batch freed. */
@@ -62,6 +66,12 @@ final class PartitionSetsEdit {
         if ((changed & WRONG_SIZE) != 0) {
             wrongSize = flip(wrongSize, before.wrongSize, slot, now & WRONG_SIZE);
         }
+        if ((changed & UNDER_REPLICATED) != 0) {
+            underReplicated = flip(underReplicated, before.underReplicated, slot, now & UNDER_REPLICATED);
+        }
+        if ((changed & BELOW_MIN_READY) != 0) {
+            belowMinReady = flip(belowMinReady, before.belowMinReady, slot, now & BELOW_MIN_READY);
+        }
     }
 
     void pin(PinRecord record) {
@@ -82,7 +92,9 @@ final class PartitionSetsEdit {
                 | (state.isHandingOver() || state.isMoving() ? UNSETTLED : 0)
                 | (led && state.leader() != state.replica(0) ? NOT_PREFERRED : 0)
                 | (state.isFullyReady() && state.replicaCount() >= wanted ? 0 : NOT_READY)
-                | (state.finalReplicaCount() == wanted ? 0 : WRONG_SIZE);
+                | (state.finalReplicaCount() == wanted ? 0 : WRONG_SIZE)
+                | (state.isUnderReplicated() ? UNDER_REPLICATED : 0)
+                | (state.isBelowMinReady() ? BELOW_MIN_READY : 0);
     }
 
     private static RoaringBitmap flip(@Nullable RoaringBitmap copy, RoaringBitmap original, int slot, int member) {
@@ -102,6 +114,8 @@ final class PartitionSetsEdit {
                 notPreferred == null ? before.notPreferred : notPreferred,
                 notReady == null ? before.notReady : notReady,
                 wrongSize == null ? before.wrongSize : wrongSize,
+                underReplicated == null ? before.underReplicated : underReplicated,
+                belowMinReady == null ? before.belowMinReady : belowMinReady,
                 pins,
                 freed.isEmpty() ? loads : loads.without(freed));
     }

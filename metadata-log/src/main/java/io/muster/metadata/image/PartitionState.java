@@ -10,13 +10,16 @@ import java.util.stream.IntStream;
  *
  * <p>Sets of replicas are bit masks over the replica list, so a partition has at most {@link #MAX_REPLICAS} replicas.
  */
-public final class PartitionState {
+public sealed class PartitionState {
     /** No broker. */
     public static final int NONE = -1;
     /** Most replicas of one partition. */
     public static final int MAX_REPLICAS = 31;
     /** Most replicas while one is being replaced by another. */
     public static final int MAX_REPLICAS_IN_A_MOVE = MAX_REPLICAS + 1;
+
+    /** The version of a replicated partition in a decision that changes it; the batch gives it its offset. */
+    static final long NEXT_VERSION = -1;
 
     private final Resource resource;
     private final int[] replicas;
@@ -50,6 +53,43 @@ public final class PartitionState {
         this.removing = removing;
         this.releasing = releasing;
         this.target = target;
+    }
+
+    /** Only partitions of replicated resources pay for these fields. */
+    private static final class Replicated extends PartitionState {
+        private final int eligible;
+        private final long version;
+
+        Replicated(PartitionState s, int eligible, long version) {
+            super(
+                    s.resource,
+                    s.partition,
+                    s.replicas,
+                    s.leader,
+                    s.leaderEpoch,
+                    s.ready,
+                    s.adding,
+                    s.removing,
+                    s.releasing,
+                    s.target);
+            this.eligible = eligible;
+            this.version = version;
+        }
+
+        @Override
+        public int eligibleMask() {
+            return eligible;
+        }
+
+        @Override
+        public long version() {
+            return version;
+        }
+    }
+
+    /** This state with the fields of a replicated partition, if it is one. */
+    PartitionState withReplication(int eligible, long version) {
+        return resource.isReplicated() ? new Replicated(this, eligible, version) : this;
     }
 
     /**
@@ -111,7 +151,7 @@ public final class PartitionState {
         return releasing == broker || hasReplica(broker);
     }
 
-    /** True if both are the same to {@code broker}: it does not matter to it which of the other replicas are ready. */
+    /** True if both are the same to {@code broker}: which of the other replicas are ready matters only through the {@link #version}. */
     public boolean isSameTo(int broker, PartitionState other) {
         return isReady(broker) == other.isReady(broker) && isSameButForReadiness(other);
     }
@@ -142,6 +182,31 @@ public final class PartitionState {
     /** Mask of the replicas that may lead. */
     public int readyMask() {
         return ready;
+    }
+
+    /** Mask of the replicas that are not ready but have every acknowledged write; 0 unless the resource is replicated. */
+    public int eligibleMask() {
+        return 0;
+    }
+
+    /** The offset of the last change of a replicated partition; otherwise 0. */
+    public long version() {
+        return 0;
+    }
+
+    /** True if the replica is ready or eligible, so that it can lead without loss. */
+    public boolean isComplete(int broker) {
+        return isIn(ready | eligibleMask(), broker);
+    }
+
+    /** True if it is replicated and led, and has fewer ready replicas than wanted. */
+    public boolean isUnderReplicated() {
+        return resource.isReplicated() && leader != NONE && readyCount() < resource.replicationFactor();
+    }
+
+    /** True if it is replicated and led, and has too few ready replicas to acknowledge a write. */
+    public boolean isBelowMinReady() {
+        return resource.isReplicated() && leader != NONE && readyCount() < resource.minReady();
     }
 
     public int addingMask() {
@@ -228,10 +293,11 @@ public final class PartitionState {
         return replicas.length - Integer.bitCount(removing);
     }
 
-    /** The same state of a partition of the same resource with another policy. */
+    /** The same partition with another policy. If a lower minimum lets writes resume, the eligible replicas will miss them. */
     PartitionState of(Resource altered) {
         return new PartitionState(
-                altered, partition, replicas, leader, leaderEpoch, ready, adding, removing, releasing, target);
+                        altered, partition, replicas, leader, leaderEpoch, ready, adding, removing, releasing, target)
+                .withReplication(readyCount() < altered.minReady() ? eligibleMask() : 0, version());
     }
 
     /** Starts an edit of this state. */
@@ -245,7 +311,10 @@ public final class PartitionState {
 
     @Override
     public boolean equals(Object o) {
-        return o instanceof PartitionState other && ready == other.ready && isSameButForReadiness(other);
+        return o instanceof PartitionState other
+                && ready == other.ready
+                && eligibleMask() == other.eligibleMask()
+                && isSameButForReadiness(other);
     }
 
     private boolean isSameButForReadiness(PartitionState other) {
@@ -257,6 +326,7 @@ public final class PartitionState {
                 && removing == other.removing
                 && releasing == other.releasing
                 && target == other.target
+                && version() == other.version()
                 && Arrays.equals(replicas, other.replicas);
     }
 
@@ -269,6 +339,7 @@ public final class PartitionState {
     public String toString() {
         return resource.name() + "/" + partition + "{replicas=" + Arrays.toString(replicas) + ", ready="
                 + Arrays.toString(readyBrokers()) + ", leader=" + leader + "@" + leaderEpoch + ", phase=" + phase()
+                + (eligibleMask() == 0 ? "" : ", eligible=" + Arrays.toString(brokersIn(eligibleMask())))
                 + (releasing == NONE ? "" : ", releasing=" + releasing) + (target == NONE ? "" : ", target=" + target)
                 + "}";
     }

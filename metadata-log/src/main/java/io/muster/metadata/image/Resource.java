@@ -62,6 +62,24 @@ public record Resource(
         return ownership() == OwnershipMode.TOKEN_FENCED && policy.failures().getServeWithoutQuorum();
     }
 
+    /** True if the leaders of its partitions keep their ready sets. */
+    public boolean isReplicated() {
+        return policy.failures().getReplicated();
+    }
+
+    /** Ready replicas that a stop must leave, and that a write to a replicated resource needs. */
+    public int minReady() {
+        if (policy.failures().hasMinReady()) {
+            return policy.failures().getMinReady();
+        }
+        return stateKind == StateKind.STATE_DURABLE ? defaultMinReady(replicationFactor()) : 0;
+    }
+
+    /** Of durable state one replica may be missing, but not a second one. */
+    public static int defaultMinReady(int replicas) {
+        return Math.max(1, Math.min(2, replicas - 1));
+    }
+
     public int slotOf(int partition) {
         return slots.slotOf(partition);
     }

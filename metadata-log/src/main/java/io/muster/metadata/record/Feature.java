@@ -15,7 +15,9 @@ public enum Feature {
     RELEASE_TIMEOUT(3, "a resource can have its own release timeout ('muster resources alter --release-timeout')"),
     SERVE_WITHOUT_QUORUM(
             3,
-            "token-fenced resources can be served without a quorum ('muster resources alter --serve-without-quorum')");
+            "token-fenced resources can be served without a quorum ('muster resources alter --serve-without-quorum')"),
+    REPLICATION(4, "leaders can keep the ready sets of a resource ('muster resources create --state replicated')"),
+    DATA_ID(4, "the controller notices a broker whose data was lost or replaced (Muster.Builder.data)");
 
     private final int level;
     private final String meaning;
@@ -35,6 +37,11 @@ public enum Feature {
         return meaning;
     }
 
+    /** True if a log of this format level has it. */
+    public boolean isIn(int formatLevel) {
+        return formatLevel >= level;
+    }
+
     /** Checks that a log of this format level can hold {@code policy}; throws like {@link #require}. */
     public static void requireFor(FailurePolicy policy, int formatLevel) {
         if (policy.hasReleaseTimeoutMs()) {
@@ -42,6 +49,9 @@ public enum Feature {
         }
         if (policy.hasServeWithoutQuorum()) {
             SERVE_WITHOUT_QUORUM.require(formatLevel);
+        }
+        if (policy.hasReplicated()) {
+            REPLICATION.require(formatLevel);
         }
     }
 
@@ -51,7 +61,7 @@ public enum Feature {
      * @throws MusterException FAILED_PRECONDITION with what to do if it does not
      */
     public void require(int formatLevel) {
-        if (formatLevel < level) {
+        if (!isIn(formatLevel)) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "This needs format level " + level + " and the cluster is at " + formatLevel

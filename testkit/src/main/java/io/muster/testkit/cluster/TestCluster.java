@@ -1,5 +1,6 @@
 package io.muster.testkit.cluster;
 
+import io.muster.DataDirectory;
 import io.muster.Muster;
 import io.muster.agent.Workload;
 import io.muster.client.Answers;
@@ -29,6 +30,7 @@ import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A real cluster in the JVM of a test: members with ports on the loopback address, and a temporary directory that {@link #close} deletes.
@@ -73,6 +75,7 @@ public final class TestCluster implements AutoCloseable {
     private final String clusterId = UUID.randomUUID().toString();
     private final Map<String, String> settings = new HashMap<>(DEFAULTS);
     private final Map<Integer, IntFunction<? extends Workload>> workloads = new HashMap<>();
+    private @Nullable IntFunction<DataDirectory> data;
     private final Map<Integer, TestMember> members = new TreeMap<>();
     private final MusterAdmin admin;
 
@@ -117,6 +120,12 @@ public final class TestCluster implements AutoCloseable {
         return this;
     }
 
+    /** Names the data of the members that start from now on. It is called for each start, after the node's workload has been made. */
+    public TestCluster data(IntFunction<DataDirectory> directories) {
+        data = directories;
+        return this;
+    }
+
     /**
      * Starts all nodes and waits until they are active.
      *
@@ -143,7 +152,9 @@ public final class TestCluster implements AutoCloseable {
         if (before != null && before.isRunning()) {
             throw new IllegalStateException("Node " + id + " is running. Kill or stop it before it starts again.");
         }
-        TestMember member = new TestMember(config(id), workload.apply(id));
+        Workload made = workload.apply(id);
+        TestMember member =
+                new TestMember(data == null ? config(id) : config(id).data(data.apply(id)), made);
         members.put(id, member);
         workloads.put(id, workload);
         return member.muster();

@@ -1,8 +1,10 @@
 package io.muster.testkit.cluster;
 
+import io.muster.agent.LogPosition;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.Preparation;
+import io.muster.agent.ReplicaView;
 import io.muster.agent.Workload;
 import java.time.Duration;
 import java.util.Comparator;
@@ -67,6 +69,16 @@ final class WatchedWorkload implements Workload {
     public void release(Ownership ownership, Duration timeLeft) throws Exception {
         led.remove(ownership.partition());
         workload.release(ownership, timeLeft);
+    }
+
+    @Override
+    public void replicasChanged(ReplicaView view) throws Exception {
+        workload.replicasChanged(view);
+    }
+
+    @Override
+    public @Nullable LogPosition position(Partition partition) throws Exception {
+        return workload.position(partition);
     }
 
     @Override

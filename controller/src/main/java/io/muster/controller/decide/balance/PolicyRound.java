@@ -54,7 +54,7 @@ final class PolicyRound {
         PrimitiveIterator.OfInt slots = image.sets().wrongSize();
         while (slots.hasNext()) {
             PartitionState state = transitions.now(slots.nextInt());
-            if (!isAtRest(state)) {
+            if (!isAtRest(state) || Blocker.keepsReplicas(state)) {
                 continue;
             }
             if (transitions.isFull()) {
@@ -107,6 +107,9 @@ final class PolicyRound {
         int b = brokers.indexOf(other);
         if (state.isReady(id) != state.isReady(other)) {
             return !state.isReady(id);
+        }
+        if (state.isComplete(id) != state.isComplete(other)) {
+            return !state.isComplete(id);
         }
         int crowding = Integer.compare(inRackOf(state, id), inRackOf(state, other));
         if (crowding != 0) {

@@ -43,7 +43,8 @@ public final class Departure {
             }
             int slot = slots.nextInt();
             PartitionState state = image.partitionAt(slot);
-            if (hasPart(state) || (owner == FormerOwner.DATA_GONE && state.leader() == PartitionState.NONE)) {
+            if (hasPart(state)
+                    || (owner.hasLostData() && (state.leader() == PartitionState.NONE || state.isComplete(broker)))) {
                 transitions.take(transitions.now(slot), broker, owner);
             }
         }
@@ -66,7 +67,8 @@ public final class Departure {
             int next = isLost && !state.isHandingOver() && image.mayBeLed(state)
                     ? transitions.lostCopies().bestRemaining(state)
                     : PartitionState.NONE;
-            if (next != PartitionState.NONE) {
+            // Among running replicas of a replicated partition, ElectByPosition chooses.
+            if (next != PartitionState.NONE && !(state.resource().isReplicated() && state.hasReplica(next))) {
                 transitions.lostCopies().electUnclean(state, next);
                 found = true;
             }

@@ -13,13 +13,26 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.MovePartitionRequest;
+import io.muster.rpc.v1.ReplicaPosition;
+import java.util.List;
 
 /**
  * Lets the preferred replica of a partition lead, as {@link MoveLeader} does, or holds an {@link UncleanElection}.
  *
  * @param request which partition, and whether its data may be lost
+ * @param positions what the replicas of a replicated resource have reported
  */
-public record ElectLeader(ElectLeaderRequest request) implements AdminCommand<ChangeReply> {
+public record ElectLeader(ElectLeaderRequest request, List<ReplicaPosition> positions)
+        implements AdminCommand<ChangeReply> {
+    public ElectLeader {
+        positions = List.copyOf(positions);
+    }
+
+    /** Without reported positions. */
+    public ElectLeader(ElectLeaderRequest request) {
+        this(request, List.of());
+    }
+
     @Override
     public String name() {
         return "elect-leader";
@@ -28,7 +41,7 @@ public record ElectLeader(ElectLeaderRequest request) implements AdminCommand<Ch
     @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         if (request.getUnclean()) {
-            return new UncleanElection(image, request, context).decide();
+            return new UncleanElection(image, request, positions, context).decide();
         }
         if (request.hasTo() || request.getAllPartitions() || request.getPartitionsCount() > 0) {
             throw new MusterException(

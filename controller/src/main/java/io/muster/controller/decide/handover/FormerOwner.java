@@ -8,6 +8,13 @@ public enum FormerOwner {
     PROVED_DEAD,
     /** It may still act until it has released or its lease is over. */
     MAY_STILL_ACT,
+    /** Its lease is over and its data may lack writes, although it may still be the best copy. */
+    DATA_INCOMPLETE,
     /** Its lease is over and its data is gone. */
-    DATA_GONE
+    DATA_GONE;
+
+    /** True if its replicas can no longer be trusted to have every acknowledged write. */
+    boolean hasLostData() {
+        return this == DATA_INCOMPLETE || this == DATA_GONE;
+    }
 }

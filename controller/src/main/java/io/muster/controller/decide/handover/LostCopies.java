@@ -26,13 +26,22 @@ final class LostCopies {
         this.adoption = adoption;
     }
 
+    /** The partition without what its replica on broker {@code id} has lost. */
+    PartitionState after(FormerOwner owner, PartitionState s, int id) {
+        if (owner == FormerOwner.DATA_INCOMPLETE) {
+            changes.put(s.edit().ready(id, false).eligible(id, false));
+            return changes.get(s.slot());
+        }
+        return owner == FormerOwner.DATA_GONE ? forget(s, id) : s;
+    }
+
     /**
      * The replica is empty or unusable, even if it was the last ready one. If no other is known to have the data, it counts as being
      * added, so that an unclean election prefers the others.
      */
-    PartitionState forget(PartitionState s, int id) {
+    private PartitionState forget(PartitionState s, int id) {
         MetadataImage image = transitions.image();
-        PartitionEdit edit = s.edit().ready(id, false);
+        PartitionEdit edit = s.edit().ready(id, false).eligible(id, false);
         Blocker blocker = Blocker.of(image, edit.build());
         if (blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && s.replicaCount() > 1) {
             if (!s.isRemoving(id)) {
@@ -47,10 +56,10 @@ final class LostCopies {
 
     /**
      * The application cannot prepare a ready replica, which leaves the ready set and hands over. The last ready one stays, and its
-     * {@code prepare} is retried, unless the resource prefers an unclean election. Returns false if nothing changes.
+     * {@code prepare} is retried, unless an eligible replica can lead or the resource prefers an unclean election. Returns false if nothing changes.
      */
     boolean unready(PartitionState s, int id) {
-        if (s.dependsOn(id) && (s.leader() != id || choice.unclean(s, id) == NONE)) {
+        if (s.dependsOn(id) && (s.leader() != id || (choice.ready(s, id) == NONE && choice.unclean(s, id) == NONE))) {
             return false;
         }
         if (s.leader() == id) {

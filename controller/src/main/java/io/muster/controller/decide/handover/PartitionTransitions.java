@@ -15,6 +15,7 @@ import io.muster.metadata.image.PartitionChanges;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.PrimitiveIterator;
@@ -76,13 +77,14 @@ public final class PartitionTransitions {
         return neighbours.anchor(state);
     }
 
-    /** Records a new state of a partition, as far as {@link LastCopy} allows it. */
+    /** Records a new state of a partition, as far as {@link LastCopy} and {@link EligibleReplicas} allow it. */
     public void put(PartitionState state) {
         changes.put(protect(state));
     }
 
     private PartitionState protect(PartitionState next) {
-        return LastCopy.protect(image, changes.get(next.slot()), next);
+        PartitionState before = changes.get(next.slot());
+        return EligibleReplicas.remember(image, before, LastCopy.protect(image, before, next));
     }
 
     /** Partitions that changed. */
@@ -97,8 +99,7 @@ public final class PartitionTransitions {
 
     /** Takes from a broker what it has of a partition. It leaves the ready set, unless it has the {@link LastCopy}. */
     void take(PartitionState state, int id, FormerOwner owner) {
-        PartitionState s =
-                owner == FormerOwner.DATA_GONE && state.hasReplica(id) ? lostCopies.forget(state, id) : state;
+        PartitionState s = state.hasReplica(id) ? lostCopies.after(owner, state, id) : state;
         if (s.isAdding(id) && !state.isAdding(id)) {
             return; // its broker is just registering, and must not be taken for the lost target of a move
         }
@@ -297,7 +298,7 @@ public final class PartitionTransitions {
     }
 
     private PartitionEdit give(PartitionState s, PartitionEdit edit, int next) {
-        if (s.resource().stateKind() == StateKind.STATE_DURABLE && !s.isReady(next)) {
+        if (s.resource().stateKind() == StateKind.STATE_DURABLE && !s.isComplete(next)) {
             tally.unclean(s);
             LostCopies.clearReady(s, edit);
         }
@@ -341,13 +342,16 @@ public final class PartitionTransitions {
     /** Records a new state after the next step of its move, if it is in one and the step can be taken. */
     public void settle(PartitionState wanted) {
         PartitionState state = protect(wanted);
-        if (!state.isMoving() || state.isHandingOver() || Blocker.blocksMoves(image, state)) {
+        if (!state.isMoving()
+                || state.isHandingOver()
+                || Blocker.blocksMoves(image, state)
+                || Blocker.keepsReplicas(state)) {
             put(state);
             return;
         }
         PartitionState s = withoutLostTargets(state);
         boolean allReady = (s.addingMask() & ~s.readyMask()) == 0;
-        if (!s.isMoving() || !allReady) {
+        if (!s.isMoving() || !allReady || waitsForMinimum(s)) {
             put(s);
         } else if (isParked(s)) {
             put(finish(s));
@@ -357,6 +361,23 @@ public final class PartitionTransitions {
         } else {
             put(finish(s));
         }
+    }
+
+    /**
+     * True if the end of the move would leave a replicated partition below its minimum, and a replica that stays can still catch up. A move
+     * does not wait for a fenced broker, because that one is not replaced during the move; it continues in the batch after the fence.
+     */
+    private boolean waitsForMinimum(PartitionState s) {
+        int staying = s.readyMask() & ~s.removingMask();
+        return s.resource().isReplicated()
+                && s.leader() != NONE
+                && staying != s.readyMask()
+                && Integer.bitCount(staying) < s.resource().minReady()
+                && Arrays.stream(FinalReplicas.of(s))
+                        .anyMatch(id -> !s.isReady(id)
+                                && image.broker(id)
+                                        .filter(broker -> !broker.isFenced())
+                                        .isPresent());
     }
 
     /** Drops what is to be removed; if the leader is to be removed, takes leadership from it first. */

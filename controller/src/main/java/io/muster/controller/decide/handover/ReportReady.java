@@ -128,6 +128,9 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
     }
 
     private static boolean isCaughtUp(MetadataImage image, PartitionState state, long preparedAt) {
+        if (state.resource().isReplicated() && state.leaderEpoch() > 0) {
+            return false; // only its leader knows
+        }
         return state.resource().stateKind() != StateKind.STATE_DURABLE
                 || (preparedAt == state.leaderEpoch() && Blocker.of(image, state) == Blocker.NONE);
     }

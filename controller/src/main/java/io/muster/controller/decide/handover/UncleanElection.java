@@ -18,6 +18,8 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Resource;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.ElectLeaderRequest;
+import io.muster.rpc.v1.ReplicaPosition;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,9 +34,13 @@ final class UncleanElection {
     private final ElectLeaderRequest request;
     private final PartitionTransitions transitions;
     private final Set<Integer> chosen = new TreeSet<>();
+    private final Candidates candidates;
+    private final List<PartitionState> elected = new ArrayList<>();
     private boolean waitsForResume;
 
-    UncleanElection(MetadataImage image, ElectLeaderRequest request, DecisionContext context) {
+    UncleanElection(
+            MetadataImage image, ElectLeaderRequest request, List<ReplicaPosition> positions, DecisionContext context) {
+        this.candidates = new Candidates(image, positions);
         this.image = image;
         this.request = request;
         this.transitions = new PartitionTransitions(image, context);
@@ -105,12 +111,13 @@ final class UncleanElection {
         if (!objection.isEmpty()) {
             return objection;
         }
-        int next = request.hasTo() ? request.getTo() : transitions.lostCopies().bestRemaining(state);
+        int next = request.hasTo() ? request.getTo() : candidates.best(transitions, state);
         if (next == NONE) {
             return "no running broker may lead it";
         }
         transitions.lostCopies().electUnclean(state, next);
         chosen.add(next);
+        elected.add(state);
         waitsForResume |= !image.mayBeLed(state);
         return "";
     }
@@ -156,6 +163,7 @@ final class UncleanElection {
                 + transitions.tally().uncleanPartitions() + " by an unclean election"
                 + (waitsForResume ? ", once resumed or released" : "")
                 + ": data that only other brokers have is given up";
-        return OperatorDecision.of(Sentences.join(sentence, rest), transitions.records());
+        return OperatorDecision.of(
+                Sentences.join(Sentences.join(sentence, candidates.describe(elected)), rest), transitions.records());
     }
 }

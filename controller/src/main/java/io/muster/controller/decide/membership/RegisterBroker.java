@@ -22,6 +22,7 @@ import io.muster.metadata.image.Losses;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.RemovedBroker;
+import io.muster.metadata.record.Feature;
 import io.muster.metadata.storage.NodeId;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.LeadReport;
@@ -117,16 +118,29 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
             checkLater(old);
         }
         checkReplaceable(image, old, sameDirectory);
+        boolean hasOtherData = !old.dataId().isEmpty() && !dataId(image).equals(old.dataId());
+        FormerOwner onSameDirectory = hasOtherData ? FormerOwner.DATA_INCOMPLETE : FormerOwner.LEASE_OVER;
         return register(
                 image,
                 context,
-                sameDirectory ? FormerOwner.LEASE_OVER : FormerOwner.DATA_GONE,
+                sameDirectory ? onSameDirectory : FormerOwner.DATA_GONE,
                 old.losses(),
                 "Broker " + old.id() + " registered at " + endpoint()
                         + (sameDirectory
                                 ? ": a new process took over from the one of epoch " + old.epoch()
                                 : " with another storage directory")
+                        + (hasOtherData ? "; its data id has changed, so its replicas may lack writes" : "")
                         + Flapping.clause(old.id(), old.losses(), context.clockMs()));
+    }
+
+    /** A process that names no data id keeps that of the last one, so that the next change of it is noticed. */
+    private String dataId(MetadataImage image) {
+        if (!Feature.DATA_ID.isIn(image.formatLevel())) {
+            return "";
+        }
+        return broker.getDataId().isEmpty()
+                ? image.broker(broker.getBrokerId()).map(Broker::dataId).orElse("")
+                : broker.getDataId();
     }
 
     /** A late process of a removed broker must not bring it back. */
@@ -188,6 +202,7 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
                 .setBrokerId(broker.getBrokerId())
                 .setIncarnation(broker.getIncarnation())
                 .setDirectoryId(broker.getDirectoryId())
+                .setDataId(dataId(image))
                 .setStartNumber(broker.getStartNumber())
                 .setHost(broker.getHost())
                 .setPort(broker.getPort())

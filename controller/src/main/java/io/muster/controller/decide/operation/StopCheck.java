@@ -6,11 +6,9 @@ import io.muster.controller.decide.Voters;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.error.MusterException;
-import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -86,7 +84,7 @@ public final class StopCheck {
         for (int id : state.readyBrokers()) {
             ready += !stopping.contains(id) && brokers.isLiveId(id) ? 1 : 0;
         }
-        int least = minReady(state.resource());
+        int least = state.resource().minReady();
         if (ready < least) {
             object(name + " would have " + Sentences.count(ready, "ready replica") + ", and it needs " + least);
         } else if (ready == 0
@@ -95,18 +93,6 @@ public final class StopCheck {
                 && !anotherMayLead(state.resource().requiredTags())) {
             object(name + " would have no leader: no other broker may lead it");
         }
-    }
-
-    /** Ready replicas that a stop must leave. */
-    private static int minReady(Resource resource) {
-        FailurePolicy policy = resource.policy().failures();
-        if (policy.hasMinReady()) {
-            return policy.getMinReady();
-        }
-        // Of durable state one replica may be missing, not a second one beside it.
-        return resource.stateKind() == StateKind.STATE_DURABLE
-                ? Math.max(1, Math.min(2, resource.replicationFactor() - 1))
-                : 0;
     }
 
     private boolean anotherMayLead(Map<String, String> tags) {

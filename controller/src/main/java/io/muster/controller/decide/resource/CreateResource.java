@@ -144,7 +144,8 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                         request.getProofOfDeath(),
                         request.getWeight(),
                         false,
-                        FailurePolicies.changed(FailurePolicy.getDefaultInstance(), request.getFailures()),
+                        FailurePolicies.changed(
+                                FailurePolicy.getDefaultInstance(), request.getFailures(), request.getReplicas()),
                         new Affinity(
                                 AffinityChecks.id(image, request.getColocateWith()),
                                 AffinityChecks.id(image, request.getApartFrom())),

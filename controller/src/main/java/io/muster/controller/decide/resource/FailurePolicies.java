@@ -6,6 +6,7 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Resource;
 import io.muster.text.Lengths;
 import java.time.Duration;
 import java.util.List;
@@ -20,8 +21,8 @@ final class FailurePolicies {
 
     private FailurePolicies() {}
 
-    /** The policy once {@code wanted} is laid over it. */
-    static FailurePolicy changed(FailurePolicy old, FailurePolicy wanted) {
+    /** The policy once {@code wanted} is laid over it. A replicated resource always gets a minimum, which so does not change with its replicas. */
+    static FailurePolicy changed(FailurePolicy old, FailurePolicy wanted, int replicas) {
         FailurePolicy.Builder next = old.toBuilder().mergeFrom(wanted);
         if (next.getReplacementDelayMs() == TAKEN_BACK) {
             next.clearReplacementDelayMs();
@@ -38,6 +39,11 @@ final class FailurePolicies {
         if (!next.getServeWithoutQuorum()) {
             next.clearServeWithoutQuorum();
         }
+        if (!next.getReplicated()) {
+            next.clearReplicated();
+        } else if (!next.hasMinReady()) {
+            next.setMinReady(Resource.defaultMinReady(replicas));
+        }
         return next.build();
     }
 
@@ -51,9 +57,13 @@ final class FailurePolicies {
                 return Optional.of(String.valueOf(e.getMessage()));
             }
         }
-        if (policy.getMinReady() < 0 || policy.getMinReady() > replicas) {
+        if (policy.getReplicated() && state != StateKind.STATE_DURABLE) {
+            return Optional.of("only durable state can be replicated; create the resource with '--state replicated'");
+        }
+        int lowest = policy.getReplicated() ? 1 : 0;
+        if (policy.getMinReady() < lowest || policy.getMinReady() > replicas) {
             return Optional.of("with " + replicas + " replicas, " + policy.getMinReady()
-                    + " cannot be the least that stay ready; ask for 0 to " + replicas);
+                    + " cannot be the least that stay ready; ask for " + lowest + " to " + replicas);
         }
         if (policy.getUncleanElection() && state != StateKind.STATE_DURABLE) {
             return Optional.of(

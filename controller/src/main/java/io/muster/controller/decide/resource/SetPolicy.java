@@ -63,7 +63,12 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
         ResourceChecks.policyProblem(replicas, weight).ifPresent(problem -> {
             throw refused(ErrorCode.INVALID_ARGUMENT, problem);
         });
-        FailurePolicy failures = FailurePolicies.changed(old.policy().failures(), request.getFailures());
+        FailurePolicy failures = FailurePolicies.changed(old.policy().failures(), request.getFailures(), replicas);
+        if (failures.getReplicated() != old.isReplicated()) {
+            throw refused(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "whether a resource is replicated is fixed when it is created; create another one");
+        }
         FailurePolicies.problem(failures, replicas, old.stateKind(), old.ownership())
                 .ifPresent(problem -> {
                     throw refused(ErrorCode.INVALID_ARGUMENT, problem);

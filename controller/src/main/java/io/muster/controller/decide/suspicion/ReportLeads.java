@@ -60,12 +60,17 @@ public record ReportLeads(int id, long epoch, List<LeadReport> failed, List<Lead
             }
             String reason = "Broker " + id + " failed to lead it: " + brief(report.getReason());
             switch (suspicions.strike(state, id, report.getLeaderEpoch(), false, reason)) {
-                case NONE -> {}
+                case NONE -> {
+                    // A leader whose replication link breaks gives up all its partitions, however many they are.
+                    if (state.resource().isReplicated() && suspicions.hasNoRoomFor(state)) {
+                        transitions.revoke(state, PartitionState.NONE);
+                    }
+                }
                 case SUSPECTED -> transitions.revoke(state, PartitionState.NONE);
                 case PARKED -> transitions.park(state);
             }
         }
-        if (suspicions.isEmpty()) {
+        if (suspicions.isEmpty() && transitions.isEmpty()) {
             return Decision.nothing(false);
         }
         List<Record> records = new ArrayList<>(transitions.records());

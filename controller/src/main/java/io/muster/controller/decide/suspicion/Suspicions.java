@@ -80,7 +80,7 @@ public final class Suspicions {
         if (before != null && before.parked()) {
             return Outcome.NONE;
         }
-        if (before == null && now.size() >= Parking.MAX_SUSPECTS) {
+        if (hasNoRoomFor(state)) {
             return Outcome.NONE;
         }
         int strikes = before == null ? 1 : before.strikes() + (before.lastOwner() == owner ? 0 : 1);
@@ -98,6 +98,11 @@ public final class Suspicions {
         put(new Suspect(state.slot(), strikes, clockMs, epoch, park, reason, owner));
         parked += park ? 1 : 0;
         return park ? Outcome.PARKED : Outcome.SUSPECTED;
+    }
+
+    /** True if so many others are suspected that a strike of this partition is not recorded. */
+    boolean hasNoRoomFor(PartitionState state) {
+        return !now.containsKey(state.slot()) && now.size() >= Parking.MAX_SUSPECTS;
     }
 
     /**

@@ -7,6 +7,7 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.membership.RecordDataId;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.error.ErrorCode;
@@ -15,6 +16,7 @@ import io.muster.log.v1.ClusterRecord;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.Record;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.AlterResourceRequest;
@@ -79,8 +81,8 @@ class FinalizeLevelTest {
         assertThat(decider.image().formatLevel()).isEqualTo(2);
         assertThat(decider.run(to(2)).getMessage()).contains("at format level 2 already");
         assertRefused(decider, to(1), ErrorCode.FAILED_PRECONDITION, "cannot go back to 1");
-        assertThat(decider.run(to(0, voter(1, 3), voter(2, 3), voter(3, 3))).getMessage())
-                .startsWith("The format level is 3 (was 2): ");
+        assertThat(decider.run(to(0, voter(1, 4), voter(2, 4), voter(3, 4))).getMessage())
+                .startsWith("The format level is 4 (was 2): ");
     }
 
     @Test
@@ -148,6 +150,32 @@ class FinalizeLevelTest {
         decider.run(to(3, voter(1, 3), voter(2, 3), voter(3, 3)));
 
         assertThat(decider.run(alter).getMessage()).endsWith("serving without a quorum on instead of off");
+    }
+
+    @Test
+    void replicatedResourcesAndDataIdsWaitForLevelFour() {
+        decider.run(to(3, voter(1, 4), voter(2, 4), voter(3, 4)));
+        CreateResource create = new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("log")
+                .setPartitions(1)
+                .setReplicas(1)
+                .setStateKind(StateKind.STATE_DURABLE)
+                .setFailures(FailurePolicy.newBuilder().setReplicated(true))
+                .build());
+        decider.join(Decider.record(9, "", 100, "with-data").toBuilder()
+                .setDataId("data")
+                .build());
+        RecordDataId data = new RecordDataId(9, decider.epoch(9), "data");
+        assertRefused(decider, create, ErrorCode.FAILED_PRECONDITION, "needs format level 4");
+        assertThat(decider.run(data)).isFalse();
+        assertThat(decider.broker(9).dataId()).isEmpty();
+
+        decider.run(to(4, voter(1, 4), voter(2, 4), voter(3, 4)));
+        decider.run(create);
+        decider.run(data);
+
+        assertThat(decider.partition("log", 0).resource().isReplicated()).isTrue();
+        assertThat(decider.broker(9).dataId()).isEqualTo("data");
     }
 
     @Test

@@ -28,12 +28,17 @@ final class DurableCluster {
     private int starts;
 
     DurableCluster(int brokers, int partitions, int replicas) {
+        this(brokers, partitions, replicas, FailurePolicy.newBuilder());
+    }
+
+    DurableCluster(int brokers, int partitions, int replicas, FailurePolicy.Builder failures) {
         decider = Decider.cluster(brokers);
         decider.run(new CreateResource(CreateResourceRequest.newBuilder()
                 .setName("d")
                 .setPartitions(partitions)
                 .setReplicas(replicas)
                 .setStateKind(StateKind.STATE_DURABLE)
+                .setFailures(failures)
                 .build()));
         decider.settle();
     }

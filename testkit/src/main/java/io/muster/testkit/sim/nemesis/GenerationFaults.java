@@ -1,10 +1,12 @@
 package io.muster.testkit.sim.nemesis;
 
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.Resource;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.world.DiskState;
 import java.util.SplittableRandom;
+import java.util.stream.StreamSupport;
 
 /** Ends the quorum, and begins a new generation of it from metadata that is older than the brokers' data. Not thread-safe. */
 final class GenerationFaults {
@@ -52,7 +54,11 @@ final class GenerationFaults {
     }
 
     private boolean replaceQuorum(MetadataImage left) {
-        boolean possible = !cluster.isQuorumLost()
+        // The simulated operator cannot see which copy of a replicated partition is the best.
+        boolean possible = StreamSupport.stream(
+                                cluster.invariants().image().resources().spliterator(), false)
+                        .noneMatch(Resource::isReplicated)
+                && !cluster.isQuorumLost()
                 && cluster.quorum().isComplete()
                 && cluster.voterIds().stream()
                         .allMatch(id -> cluster.node(id).machine().disk().state() == DiskState.WHOLE);

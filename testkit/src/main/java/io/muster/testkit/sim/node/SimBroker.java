@@ -5,6 +5,7 @@ import io.muster.agent.core.AgentCore;
 import io.muster.agent.core.AgentListener;
 import io.muster.agent.core.AgentOutputs;
 import io.muster.agent.core.AgentSettings;
+import io.muster.agent.core.AgentSettingsBuilder;
 import io.muster.agent.core.AgentState;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.OwnershipHandle;
@@ -83,8 +84,9 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
             Voters voters,
             BrokerHost host,
             SimProcess process,
-            AgentSettings settings,
+            AgentSettingsBuilder configured,
             SplittableRandom random) {
+        AgentSettings settings = configured.build();
         this.shared = shared;
         this.world = shared.world();
         this.invariants = shared.checks().invariants();
@@ -105,9 +107,14 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         this.agentClock = new SuspendAwareClock(
                 clock::nowNs, machine::wallMs, machine.tellsBootTime() ? clock.bootNs() : () -> -1);
         LongSupplier now = bugs.leasesOutliveSleep() ? clock::nowNs : agentClock;
-        this.core =
-                new AgentCore(settings, bugs.guardClock(now, machine::wallMs)::getAsLong, random.split(), this, this);
+        SplittableRandom jitter = random.split();
         this.work = work.start(new Host(), world, clock, shared.checks()::failed, random);
+        this.core = new AgentCore(
+                configured.data(this.work.data()).build(),
+                bugs.guardClock(now, machine::wallMs)::getAsLong,
+                jitter,
+                this,
+                this);
         this.tick = new Alarm(process, world.queue(), () -> input(() -> {}));
         this.feed = new SimFeed(shared, voters, process, random.split(), this);
     }
@@ -329,6 +336,11 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     @Override
     public void cancel(Callback callback) {
         Objects.requireNonNull(callback.preparation()).runCancelActions();
+    }
+
+    @Override
+    public void complete(Runnable stages) {
+        process.after(0, stages);
     }
 
     @Override

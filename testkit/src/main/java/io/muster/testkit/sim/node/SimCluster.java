@@ -1,10 +1,12 @@
 package io.muster.testkit.sim.node;
 
 import io.muster.agent.core.AgentSettings;
+import io.muster.agent.core.AgentSettingsBuilder;
 import io.muster.agent.core.UnfinishedLead;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.decide.cluster.VoterPlan;
+import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.quorum.admission.Verdict;
@@ -78,7 +80,8 @@ public final class SimCluster {
                 new SimData(world, checks.invariants()),
                 checks.invariants(),
                 bugs);
-        checks.invariants().observe(work.data()::accepted);
+        Consumer<Applied> observer = work.data()::accepted;
+        checks.invariants().observe(application == null ? observer : observer.andThen(application::committed));
         this.view = new ClusterView(world.queue(), checks.invariants(), nodes);
         for (int id = 1; id <= shape.nodes(); id++) {
             long drift = shape.driftPpm() == 0 ? 0 : random.nextLong(-shape.driftPpm(), shape.driftPpm() + 1);
@@ -343,7 +346,7 @@ public final class SimCluster {
         return AddressBook.nameOf(node) + ":" + PORT;
     }
 
-    private AgentSettings agentSettings(SimNode node) {
+    private AgentSettingsBuilder agentSettings(SimNode node) {
         SimMachine machine = node.machine();
         return AgentSettings.builder(
                         settings.clusterId(),
@@ -355,8 +358,7 @@ public final class SimCluster {
                 .bootstrapServers(
                         nodes.ids().stream().map(SimCluster::endpointOf).toList())
                 .configured(settings.common())
-                .diedLeading(List.copyOf(node.leadsUnderWay))
-                .build();
+                .diedLeading(List.copyOf(node.leadsUnderWay));
     }
 
     /** Kills the process of a node; does nothing if none is running. */

@@ -226,7 +226,7 @@ final class Operator {
         requests.ask(new MoveLeader(request), request.getOptions(), ChangeReply.class, ChangeReply::getOffset);
     }
 
-    /** Of a partition that nobody leads, if there is any, so that data is given up now and then. */
+    /** Of a partition that nobody leads, if there is any, so that data is given up now and then; never that of a replicated resource. */
     private void elect(MetadataImage image) {
         if (image.resourceCount() > 0) {
             PartitionState state = anyLeaderless(image);
@@ -234,7 +234,8 @@ final class Operator {
                     state,
                     ElectLeaderRequest.newBuilder()
                             .setPartition(state.partition())
-                            .setUnclean(random.nextBoolean()));
+                            .setUnclean(
+                                    random.nextBoolean() && !state.resource().isReplicated()));
         }
     }
 

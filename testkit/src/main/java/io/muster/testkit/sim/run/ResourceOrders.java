@@ -68,7 +68,10 @@ final class ResourceOrders {
     }
 
     void create(SimSetup.Work work) {
-        create(work.name(), work.partitions(), work.replicas(), work.state(), work.ownership(), false);
+        create(
+                request(work.name(), work.partitions(), work.replicas(), work.state(), work.ownership())
+                        .setFailures(work.failures()),
+                false);
     }
 
     void create(String name, int partitions, int replicas, boolean dryRun) {
@@ -79,14 +82,17 @@ final class ResourceOrders {
 
     private void create(
             String name, int partitions, int replicas, StateKind state, OwnershipMode ownership, boolean dryRun) {
-        create(
-                CreateResourceRequest.newBuilder()
-                        .setName(name)
-                        .setPartitions(partitions)
-                        .setReplicas(replicas)
-                        .setStateKind(state)
-                        .setOwnership(ownership),
-                dryRun);
+        create(request(name, partitions, replicas, state, ownership), dryRun);
+    }
+
+    private static CreateResourceRequest.Builder request(
+            String name, int partitions, int replicas, StateKind state, OwnershipMode ownership) {
+        return CreateResourceRequest.newBuilder()
+                .setName(name)
+                .setPartitions(partitions)
+                .setReplicas(replicas)
+                .setStateKind(state)
+                .setOwnership(ownership);
     }
 
     private void create(CreateResourceRequest.Builder resource, boolean dryRun) {
@@ -156,7 +162,12 @@ final class ResourceOrders {
                 case 6 ->
                     request.setFailures(FailurePolicy.newBuilder()
                             .setReplacementDelayMs(random.nextInt(3) == 0 ? -1 : 1000 * random.nextInt(60)));
-                case 7 -> request.setFailures(FailurePolicy.newBuilder().setUncleanElection(random.nextBoolean()));
+                case 7 ->
+                    request.setFailures(
+                            altered.isReplicated()
+                                    ? FailurePolicy.newBuilder()
+                                            .setMinReady(1 + random.nextInt(altered.replicationFactor()))
+                                    : FailurePolicy.newBuilder().setUncleanElection(random.nextBoolean()));
                 case 8 ->
                     request.setFailures(FailurePolicy.newBuilder()
                             .setReleaseTimeoutMs(random.nextInt(3) == 0 ? -1 : 1 + random.nextInt(8000)));
@@ -164,7 +175,8 @@ final class ResourceOrders {
                 case 9 ->
                     request.setFailures(FailurePolicy.newBuilder()
                             .setServeWithoutQuorum(
-                                    altered.stateKind() == StateKind.STATE_NONE && random.nextInt(4) > 0));
+                                    (altered.stateKind() == StateKind.STATE_NONE || altered.servesWithoutQuorum())
+                                            && random.nextInt(4) > 0));
                 default -> request.setReplicas(1 + random.nextInt(3));
             }
             ask(request, requests.options());

@@ -17,6 +17,7 @@ import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.FreeBrokerIdRequest;
 import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.node.SimVoter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,8 +63,7 @@ final class Runbook {
                 confirm(image, resource);
             }
         }
-        withoutReadyReplica(image)
-                .forEach(state -> elect(state.resource(), List.of(state.partition()), bestCopy(image, state)));
+        withoutReadyReplica(image).forEach(state -> elect(image, state));
         for (int id = 1; id <= cluster.shape().nodes(); id++) {
             if (image.broker(id).isEmpty()) {
                 image.removedBroker(id).ifPresent(this::rebuild);
@@ -145,6 +145,26 @@ final class Runbook {
         return choices.isEmpty()
                 ? state.replica(random.nextInt(state.replicaCount()))
                 : choices.get(random.nextInt(choices.size()));
+    }
+
+    /** For a replicated partition, the controller knows the best copy. */
+    private void elect(MetadataImage image, PartitionState state) {
+        SimVoter controller = cluster.controller();
+        if (!state.resource().isReplicated()) {
+            elect(state.resource(), List.of(state.partition()), bestCopy(image, state));
+        } else if (controller != null) {
+            ElectLeaderRequest request = ElectLeaderRequest.newBuilder()
+                    .setResource(state.resource().name())
+                    .setPartition(state.partition())
+                    .setUnclean(true)
+                    .setOptions(options())
+                    .build();
+            requests.askOnce(
+                    controller.unit().election(request),
+                    request.getOptions(),
+                    ChangeReply.class,
+                    ChangeReply::getOffset);
+        }
     }
 
     private void elect(Resource resource, List<Integer> partitions, int to) {

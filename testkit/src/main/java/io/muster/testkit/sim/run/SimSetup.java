@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.run;
 
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.testkit.sim.work.SimApplication;
@@ -23,6 +24,18 @@ public record SimSetup(Supplier<SimApplication> application, int brokers, List<W
      * @param replicas replicas of each
      * @param state whether replicas hold state of their own
      * @param ownership the ownership mode
+     * @param failures its failure policy
      */
-    public record Work(String name, int partitions, int replicas, StateKind state, OwnershipMode ownership) {}
+    public record Work(
+            String name,
+            int partitions,
+            int replicas,
+            StateKind state,
+            OwnershipMode ownership,
+            FailurePolicy failures) {
+        /** With the cluster's failure policy. */
+        public Work(String name, int partitions, int replicas, StateKind state, OwnershipMode ownership) {
+            this(name, partitions, replicas, state, ownership, FailurePolicy.getDefaultInstance());
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.muster.testkit.sim.work;
 import io.muster.agent.Ownership;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.LocalData;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -50,7 +51,7 @@ public abstract class BrokerWork {
                     case PREPARE -> random.nextLong(300 * MS);
                     case LEAD -> random.nextLong(faults.isThrowing() && random.nextInt(20) == 0 ? 3000 * MS : 20 * MS);
                     case RELEASE -> random.nextLong(longest(random.nextInt(10) == 0 ? 1500 * MS : 50 * MS));
-                    case DROP -> random.nextLong(10 * MS);
+                    case DROP, REPLICAS_CHANGED -> random.nextLong(10 * MS);
                 };
         if (callback.kind() == CallbackKind.RELEASE && faults.isReleaseSlow()) {
             takesNs += 6000 * MS;
@@ -77,6 +78,11 @@ public abstract class BrokerWork {
 
     /** Called from time to time, so that the owners do some work. */
     public abstract void turn();
+
+    /** What the application said about its data when it started. */
+    public LocalData data() {
+        return LocalData.UNKNOWN;
+    }
 
     /** Turns very slow calls on or off. */
     public final void hang(boolean on) {

@@ -3,6 +3,7 @@ package io.muster.testkit.sim.work;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.agent.core.Callback;
+import io.muster.agent.core.LocalData;
 import io.muster.agent.work.Application;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -14,9 +15,17 @@ import org.jspecify.annotations.Nullable;
 /** A real application on one broker, which is called at the moment when each call is due. Not thread-safe. */
 final class RealWork extends BrokerWork {
     private final Workload workload;
+    private final LocalData data;
 
-    RealWork(WorkHost host, CallFaults faults, LocalCopies copies, SplittableRandom random, Workload workload) {
+    RealWork(
+            WorkHost host,
+            CallFaults faults,
+            LocalCopies copies,
+            SplittableRandom random,
+            Workload workload,
+            LocalData data) {
         super(host, faults, copies, random);
+        this.data = data;
         this.workload = workload;
     }
 
@@ -47,7 +56,7 @@ final class RealWork extends BrokerWork {
                     copies.lead(Objects.requireNonNull(callback.ownership()));
                 }
             }
-            case RELEASE -> {}
+            case RELEASE, REPLICAS_CHANGED -> {}
             case DROP -> copies.drop(callback.partition());
         }
     }
@@ -65,6 +74,11 @@ final class RealWork extends BrokerWork {
         // In an event of its own, because a stage would swallow a failed check.
         var unused = stage.whenComplete((result, failure) ->
                 host.process().after(0, () -> ended.accept(failure == null ? null : Application.unwrapped(failure))));
+    }
+
+    @Override
+    public LocalData data() {
+        return data;
     }
 
     /** Does nothing, because the application's own tasks do the work. */

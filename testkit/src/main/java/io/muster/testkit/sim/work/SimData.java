@@ -132,8 +132,9 @@ public final class SimData {
         }
     }
 
+    /** The data of a replicated resource is the application's to check. */
     private static boolean isDurable(Resource resource) {
-        return resource.stateKind() == StateKind.STATE_DURABLE;
+        return resource.stateKind() == StateKind.STATE_DURABLE && !resource.isReplicated();
     }
 
     private void changed(PartitionData data, PartitionState before, PartitionState after, Applied applied) {

@@ -1,9 +1,11 @@
 package io.muster.testkit.sim.work;
 
+import io.muster.agent.core.LocalData;
 import io.muster.routes.Routes;
 import io.muster.testkit.sim.world.SimProcess;
 import io.muster.testkit.sim.world.SimWorld;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -15,10 +17,12 @@ import java.util.function.Supplier;
  * @param scheduler runs tasks in virtual time, one at a time, on the run's thread
  * @param routes who leads what, as a member sees it
  * @param nanoClock replaces {@link System#nanoTime} in the process; starts at any value and drifts slightly
+ * @param data takes what the application finds on its disk; counts only while it starts
  */
 public record SimHost(
         SimProcess process,
         SimWorld world,
         ScheduledExecutorService scheduler,
         Supplier<Routes> routes,
-        LongSupplier nanoClock) {}
+        LongSupplier nanoClock,
+        Consumer<LocalData> data) {}

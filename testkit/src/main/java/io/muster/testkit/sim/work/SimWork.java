@@ -1,11 +1,15 @@
 package io.muster.testkit.sim.work;
 
+import io.muster.agent.Workload;
+import io.muster.agent.core.LocalData;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.world.NodeClock;
 import io.muster.testkit.sim.world.SimProcess;
 import io.muster.testkit.sim.world.SimWorld;
 import io.muster.testkit.sim.world.VirtualScheduler;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,12 +53,15 @@ public record SimWork(
         if (application == null) {
             return new MadeUpWork(host, faults, copies, random, store, bugs);
         }
+        AtomicReference<LocalData> found = new AtomicReference<>(LocalData.UNKNOWN);
         SimHost simulated = new SimHost(
                 process,
                 world,
                 new VirtualScheduler(process, clock, onBroken),
                 new SeenRoutes(invariants::image, clock::nowNs),
-                clock::nowNs);
-        return new RealWork(host, faults, copies, random, application.start(simulated));
+                clock::nowNs,
+                found::set);
+        Workload workload = application.start(simulated);
+        return new RealWork(host, faults, copies, random, workload, Objects.requireNonNull(found.get()));
     }
 }

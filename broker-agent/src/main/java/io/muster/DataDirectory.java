@@ -1,0 +1,164 @@
+package io.muster;
+
+import io.muster.agent.Partition;
+import io.muster.agent.core.LocalData;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import io.muster.logging.SafeLogger;
+import io.muster.metadata.storage.DurableFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Properties;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/**
+ * The directory in which an application keeps the data of its partitions, for {@link Muster.Builder#data}. Muster keeps the file {@code
+ * muster-data.properties} in it, with an id that changes whenever the data may have lost writes. A broker that returns with another id leaves all
+ * ready sets, and is not elected until it has caught up. One object serves one start of a member. Thread-safe.
+ *
+ * <p>An older copy of the directory has the same id. Leave the file out of backups, or delete it when you restore one.
+ */
+public final class DataDirectory {
+    private static final SafeLogger LOG = SafeLogger.of(DataDirectory.class);
+    private static final String FILE = "muster-data.properties";
+    private static final int FILE_BYTES_MAX = 1 << 16;
+    private static final Pattern VALID_ID = Pattern.compile("[\\w-]{1,100}");
+
+    private static final String ID = "id";
+    private static final String CLEAN = "clean";
+
+    /** The {@code log.dir} whose metadata describes the stored partitions. */
+    private static final String OWNER = "log.dir.id";
+
+    private final Path dir;
+    private final boolean isForced;
+    private List<Partition> stored = List.of();
+
+    /** Empty before the member has started, and after a loss. */
+    private String id = "";
+
+    private DataDirectory(Path dir, boolean isForced) {
+        this.dir = dir;
+        this.isForced = isForced;
+    }
+
+    /** For an application that forces each write to disk before it reports or acknowledges it. A crash loses nothing. */
+    public static DataDirectory forced(Path dir) {
+        return new DataDirectory(dir, true);
+    }
+
+    /** For an application that relies on replication instead of forcing writes. A shutdown without {@link #markClean} counts as a loss. */
+    public static DataDirectory buffered(Path dir) {
+        return new DataDirectory(dir, false);
+    }
+
+    /**
+     * Names the partitions that the directory holds. Muster calls {@link io.muster.agent.Workload#drop} for the orphans among them, which were
+     * moved or deleted while this broker was down. It only logs those that the metadata may not know about: after a restore, or if the directory
+     * was used with another {@code log.dir}. It also keeps those of a resource that has a partition without a leader.
+     */
+    public synchronized DataDirectory stored(Collection<Partition> partitions) {
+        stored = List.copyOf(partitions);
+        return this;
+    }
+
+    /**
+     * Records that the application has found its data damaged or incomplete. Call it before repairing anything and before joining. If the
+     * member already runs, the cluster learns of it at the next start, so close the member.
+     *
+     * @throws MusterException FAILED_PRECONDITION if the file cannot be written
+     */
+    public synchronized void reportLoss() {
+        id = "";
+        write("", read().getProperty(OWNER, ""), false);
+    }
+
+    /**
+     * Records a clean shutdown. Call it after the member is closed and all data is on disk. Does nothing if the member never started.
+     *
+     * @throws MusterException FAILED_PRECONDITION if the file cannot be written
+     */
+    public synchronized void markClean() {
+        if (!id.isEmpty()) {
+            write(id, read().getProperty(OWNER, ""), true);
+        }
+    }
+
+    /**
+     * A member starts. A new id is on disk before the controller hears of it, so a process that ends before it registers cannot hide a loss.
+     *
+     * @param logDirId the id of the member's {@code log.dir}
+     */
+    synchronized LocalData begin(String logDirId) {
+        Properties found = read();
+        String lastId = found.getProperty(ID, "");
+        boolean isIntact = VALID_ID.matcher(lastId).matches() && Boolean.parseBoolean(found.getProperty(CLEAN));
+        String next = isIntact ? lastId : UUID.randomUUID().toString();
+        if (!isIntact && !found.isEmpty()) {
+            LOG.warn("The data in {} may have lost writes, so its replicas must catch up before they lead", dir);
+        }
+        String lastOwner = found.getProperty(OWNER, "");
+        String owner = lastOwner.isEmpty() || stored.isEmpty() ? logDirId : lastOwner;
+        write(next, owner, isForced);
+        id = next;
+        if (!owner.equals(logDirId)) {
+            LOG.warn(
+                    "The data in {} was written with another log.dir, so orphaned partitions are not dropped. If the cluster needs none of them, delete the line {} from {}",
+                    dir,
+                    OWNER,
+                    FILE);
+            return new LocalData(id, List.of());
+        }
+        return new LocalData(id, stored);
+    }
+
+    private Properties read() {
+        if (!Files.isDirectory(dir)) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "The data directory " + dir + " does not exist. Mount its disk, or create it for a new broker.");
+        }
+        Properties found = new Properties();
+        try (InputStream in = Files.newInputStream(dir.resolve(FILE))) {
+            found.load(new StringReader(decode(in.readNBytes(FILE_BYTES_MAX))));
+        } catch (NoSuchFileException e) {
+            return found;
+        } catch (IOException | IllegalArgumentException e) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "Cannot read " + dir.resolve(FILE) + " (" + e
+                            + "). Repair it, or delete it to start as a broker that has lost data.",
+                    e);
+        }
+        found.replaceAll((key, value) -> value.toString().strip());
+        return found;
+    }
+
+    /** An editor may have added a byte order mark, or saved it as UTF-16. */
+    private static String decode(byte[] bytes) {
+        boolean isUtf16 = bytes.length >= 2 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
+        return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replace("\uFEFF", "");
+    }
+
+    private void write(String dataId, String owner, boolean isClean) {
+        String text = "# Written by Muster. The id changes whenever this directory may have lost writes.\n" + ID + "="
+                + dataId + "\n" + CLEAN + "=" + isClean + "\n" + OWNER + "=" + owner + "\n";
+        try {
+            DurableFiles.write(dir.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "Cannot write " + dir.resolve(FILE) + " (" + e
+                            + "). Check that the disk has room and that this user may write to it.",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package io.muster.agent.core;
+
+import io.muster.agent.Follower;
+import io.muster.agent.ReplicaView;
+import io.muster.client.follow.RouteBoard;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.Broker;
+import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.ImageDelta;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.routes.Routes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The replicas of replicated resources on this broker: makes their views and ready sets from the image, and times the lag checks. Not thread-safe. */
+final class ReplicatedReplicas {
+    private record Check(long atNs, LocalReplica replica) {}
+
+    private final OwnershipHandle.Host host;
+    private final LongSupplier brokerEpoch;
+    private final LongSupplier clock;
+    private final Executor completions;
+    private final Set<LocalReplica> all = new LinkedHashSet<>();
+    private final PriorityQueue<Check> checks = new PriorityQueue<>(Comparator.comparingLong(Check::atNs));
+
+    /** The check of each replica that counts; others in the queue are outdated. */
+    private final Map<LocalReplica, Check> scheduled = new HashMap<>();
+
+    /**
+     * @param brokerEpoch that of this process
+     * @param completions runs the application's reactions to its stages, not on the agent's thread
+     */
+    ReplicatedReplicas(OwnershipHandle.Host host, LongSupplier brokerEpoch, LongSupplier clock, Executor completions) {
+        this.host = host;
+        this.brokerEpoch = brokerEpoch;
+        this.clock = clock;
+        this.completions = completions;
+    }
+
+    /** The replica has just followed the image, in which it has {@code state}; null if it is gone. */
+    void follow(LocalReplica replica, @Nullable PartitionState state) {
+        Replication replication = replica.replication();
+        if (replication == null) {
+            return;
+        }
+        replication.outdateView();
+        if (replica.isAssigned()) {
+            all.add(replica);
+        } else {
+            all.remove(replica);
+        }
+        if (state != null && replica.leadEpoch() != LocalReplica.NONE) {
+            replication.lead(host.nodeId(), replica.leadEpoch(), ReadyState.of(host.image(), state), completions);
+        } else {
+            replication.stopLeading();
+        }
+    }
+
+    /** The partitions that have a replica on a broker whose process, state or endpoints the batch has changed. */
+    List<PartitionState> withChangedBrokers(Applied applied) {
+        if (all.isEmpty()) {
+            return List.of();
+        }
+        Set<Integer> changed = new HashSet<>();
+        for (ImageDelta.BrokerChange change : applied.delta().brokers()) {
+            Broker was = change.before();
+            Broker is = change.after();
+            if (was != null
+                    && is != null
+                    && (was.epoch() != is.epoch()
+                            || was.state() != is.state()
+                            || !was.endpoints().equals(is.endpoints()))) {
+                changed.add(is.id());
+            }
+        }
+        return changed.isEmpty()
+                ? List.of()
+                : all.stream()
+                        .flatMap(replica -> stateOf(replica, applied.after()).stream())
+                        .filter(state -> Arrays.stream(state.replicas()).anyMatch(changed::contains))
+                        .toList();
+    }
+
+    private static Optional<PartitionState> stateOf(LocalReplica replica, MetadataImage image) {
+        return image.partition(
+                replica.partition().resourceId(), replica.partition().number());
+    }
+
+    /** False if the image is one batch ahead of the replica, and that batch removes it. */
+    boolean hasView(LocalReplica replica) {
+        return stateOf(replica, host.image())
+                .filter(state -> state.hasReplica(host.nodeId()))
+                .isPresent();
+    }
+
+    /** Only if {@link #hasView}. */
+    ViewDelivery viewOf(LocalReplica replica) {
+        MetadataImage image = host.image();
+        PartitionState state = stateOf(replica, image).orElseThrow();
+        Routes routes = RouteBoard.routesOf(image);
+        String resource = state.resource().name();
+        ReplicaView view = new ReplicaView(
+                replica.partition(),
+                new Follower(host.nodeId(), brokerEpoch.getAsLong(), state.leaderEpoch(), state.version()),
+                routes.leaderOf(resource, state.partition()).orElse(null),
+                routes.replicasOf(resource, state.partition()),
+                state.resource().minReady());
+        return new ViewDelivery(view, mayNeedUncleanElection(image, state));
+    }
+
+    private static boolean mayNeedUncleanElection(MetadataImage image, PartitionState state) {
+        return state.leader() == PartitionState.NONE
+                && (Generation.isUnconfirmed(state, image.nextOffset())
+                        || Arrays.stream(state.readyBrokers())
+                                .noneMatch(id -> image.broker(id)
+                                        .filter(broker -> !broker.isFenced())
+                                        .isPresent()));
+    }
+
+    /** Gives a new ownership its ready set, if its resource is replicated. */
+    void own(LocalReplica replica, OwnershipHandle ownership) {
+        Replication replication = replica.replication();
+        if (replication != null) {
+            ownership.keep(replication.readySetOf(ownership, clock, () -> host.changed(ownership)));
+        }
+    }
+
+    /** Schedules the lag check that the replica's tracker asks for. */
+    void schedule(LocalReplica replica) {
+        ReadySetHandle readySet = readySetOf(replica);
+        long atNs = readySet == null ? Nanos.NEVER : readySet.nextCheckNs();
+        Check last = atNs == Nanos.NEVER ? null : scheduled.get(replica);
+        if (atNs != Nanos.NEVER && (last == null || atNs < last.atNs())) {
+            Check check = new Check(atNs, replica);
+            scheduled.put(replica, check);
+            checks.add(check);
+        }
+    }
+
+    private static @Nullable ReadySetHandle readySetOf(LocalReplica replica) {
+        OwnershipHandle ownership = replica.ownership();
+        return ownership == null || ownership.isClosed() ? null : ownership.keptReadySet();
+    }
+
+    /** When {@link #tick} has something to do; {@link Nanos#NEVER} for never. */
+    long nextNs() {
+        Check first = checks.peek();
+        return first == null ? Nanos.NEVER : first.atNs();
+    }
+
+    /** Makes the lag checks that are due, and returns their replicas, which may have proposals now. */
+    List<LocalReplica> tick(long nowNs) {
+        List<LocalReplica> checked = new ArrayList<>();
+        while (nextNs() <= nowNs) {
+            Check check = checks.remove();
+            ReadySetHandle readySet = readySetOf(check.replica());
+            if (scheduled.remove(check.replica(), check) && readySet != null) {
+                readySet.check(nowNs);
+                checked.add(check.replica());
+            }
+        }
+        return checked;
+    }
+}

@@ -1,0 +1,87 @@
+package io.muster.agent.core;
+
+import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
+import io.muster.rpc.v1.ReplicaPosition;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link LocalReplica} of a replicated resource has besides: the view that it owes the application, and a leader's proposals. Not thread-safe. */
+final class Replication {
+    private final Partition partition;
+    private boolean owesView;
+    private @Nullable ViewDelivery telling;
+    private @Nullable ReplicaPosition position;
+    private @Nullable ReadyProposals proposals;
+    private long proposalsEpoch = LocalReplica.NONE;
+
+    /** Of the last ownership that used the proposals. */
+    private @Nullable Ownership owner;
+
+    Replication(Partition partition) {
+        this.partition = partition;
+    }
+
+    /** The partition or one of its brokers has changed, or the application has opened the replica again. */
+    void outdateView() {
+        owesView = true;
+        position = null;
+    }
+
+    /** The image lets this broker lead at {@code epoch}. */
+    void lead(int me, long epoch, ReadyState state, Executor completions) {
+        if (proposals != null && epoch == proposalsEpoch) {
+            proposals.update(state);
+            return;
+        }
+        stopLeading();
+        proposals = new ReadyProposals(partition, me, epoch, state, completions);
+        proposalsEpoch = epoch;
+    }
+
+    void stopLeading() {
+        Ownership last = owner;
+        if (proposals != null && last != null) {
+            proposals.end(() -> ReadySetHandle.released(last));
+        }
+        proposals = null;
+        owner = null;
+    }
+
+    ReadySetHandle readySetOf(Ownership ownership, LongSupplier clock, Runnable wakeAgent) {
+        owner = ownership;
+        return new ReadySetHandle(ownership, Objects.requireNonNull(proposals), clock, wakeAgent);
+    }
+
+    boolean owesView() {
+        return owesView;
+    }
+
+    boolean isTelling() {
+        return telling != null;
+    }
+
+    void begin(ViewDelivery delivery) {
+        owesView = false;
+        telling = delivery;
+    }
+
+    void told() {
+        position = owesView ? null : Objects.requireNonNull(telling).report();
+        telling = null;
+    }
+
+    /** What to report for an unclean election; null if none can be needed. */
+    @Nullable
+    ReplicaPosition position() {
+        return position;
+    }
+
+    /** Null unless this broker leads. */
+    @Nullable
+    ReadyProposals proposals() {
+        return proposals;
+    }
+}

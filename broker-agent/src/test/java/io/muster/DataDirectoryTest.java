@@ -1,0 +1,106 @@
+package io.muster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.muster.agent.Partition;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DataDirectoryTest {
+    private static final List<Partition> STORED = List.of(new Partition("log", 7, 0));
+
+    @TempDir
+    Path dir;
+
+    private static String start(DataDirectory data) {
+        return data.begin("log-dir").id();
+    }
+
+    private Path file() {
+        return dir.resolve("muster-data.properties");
+    }
+
+    @Test
+    void forcedDataKeepsItsIdThroughACrashButNotThroughAnEmptyDisk() throws IOException {
+        String id = start(DataDirectory.forced(dir));
+        assertThat(start(DataDirectory.forced(dir))).isEqualTo(id);
+
+        Files.delete(file());
+
+        assertThat(start(DataDirectory.forced(dir))).isNotEqualTo(id);
+    }
+
+    @Test
+    void bufferedDataKeepsItsIdOnlyThroughACleanShutdown() {
+        DataDirectory first = DataDirectory.buffered(dir);
+        String id = start(first);
+        first.markClean();
+        assertThat(start(DataDirectory.buffered(dir))).isEqualTo(id);
+
+        assertThat(start(DataDirectory.forced(dir)))
+                .as("the last process was a buffered one")
+                .isNotEqualTo(id);
+    }
+
+    @Test
+    void aCleanShutdownAfterACrashDoesNotHideIt() {
+        String id = start(DataDirectory.buffered(dir));
+        DataDirectory.buffered(dir).markClean();
+        DataDirectory unregistered = DataDirectory.buffered(dir);
+        start(unregistered);
+        unregistered.markClean();
+
+        assertThat(start(DataDirectory.buffered(dir))).isNotEqualTo(id);
+    }
+
+    @Test
+    void aReportedLossOutlivesTheProcess() {
+        DataDirectory data = DataDirectory.forced(dir);
+        String id = start(data);
+
+        data.reportLoss();
+        data.markClean();
+
+        assertThat(start(DataDirectory.forced(dir))).isNotEqualTo(id);
+    }
+
+    @Test
+    void partitionsOfAnotherLogDirAreNeverOfferedAsOrphans() {
+        assertThat(DataDirectory.forced(dir).stored(STORED).begin("first").stored())
+                .isEqualTo(STORED);
+
+        assertThat(DataDirectory.forced(dir).stored(STORED).begin("second").stored())
+                .isEmpty();
+        DataDirectory.forced(dir).reportLoss();
+        assertThat(DataDirectory.forced(dir).stored(STORED).begin("second").stored())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void theFileAsAnEditorSavesItKeepsItsId(String charset) throws IOException {
+        String id = start(DataDirectory.forced(dir));
+
+        Files.writeString(file(), "\uFEFF" + Files.readString(file()).replace("\n", " \r\n"), Charset.forName(charset));
+
+        assertThat(start(DataDirectory.forced(dir))).isEqualTo(id);
+    }
+
+    @Test
+    void aDamagedFileCountsAsALossAndAMissingDirectoryIsRefused() throws IOException {
+        String id = start(DataDirectory.forced(dir));
+        Files.write(file(), new byte[100]);
+
+        assertThat(start(DataDirectory.forced(dir))).isNotEqualTo(id);
+        assertThatThrownBy(() -> start(DataDirectory.forced(dir.resolve("not-mounted"))))
+                .hasMessageContaining("Mount its disk");
+    }
+}

@@ -1,0 +1,36 @@
+package io.muster.controller.decide.handover;
+
+import io.muster.controller.placement.Blocker;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionEdit;
+import io.muster.metadata.image.PartitionState;
+
+/**
+ * Remembers the complete replicas of a replicated partition that leave its ready set (invariant 20). No write is acknowledged without a leader
+ * or below the minimum of ready replicas, so a replica that leaves then misses nothing. Without a leader it simply stays ready, and the rules
+ * for durable partitions apply. With one it is eligible, until the ready set has its minimum again. Stateless.
+ */
+final class EligibleReplicas {
+    private EligibleReplicas() {}
+
+    /** Returns {@code after} with the replicas that are still complete. */
+    static PartitionState remember(MetadataImage image, PartitionState before, PartitionState after) {
+        if (!before.resource().isReplicated()) {
+            return after;
+        }
+        boolean isLed = after.leader() != PartitionState.NONE;
+        boolean keepsEligible = after.isBelowMinReady()
+                && before.isComplete(after.leader())
+                && Blocker.of(image, before) != Blocker.UNCONFIRMED;
+        PartitionEdit edit = after.edit();
+        for (int i = 0; i < after.replicaCount(); i++) {
+            int id = after.replica(i);
+            boolean hasLeft = before.isComplete(id) && !after.isReady(id);
+            edit.eligible(id, hasLeft && keepsEligible);
+            if (hasLeft && !isLed) {
+                edit.ready(id, true);
+            }
+        }
+        return edit.build();
+    }
+}
