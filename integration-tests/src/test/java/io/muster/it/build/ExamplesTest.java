@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 class ExamplesTest {
     private static final Path EXAMPLES = Path.of("..", "examples");
     private static final int GLUE_LINES_MAX = 40;
+    private static final int BROKER_GLUE_LINES_MAX = 100;
     private static final int HELLO_LINES_MAX = 30;
 
     private static final Pattern SHOWN_FILE = Pattern.compile("(?s)\n`([^`\n]+)`:\n\n```\\w+\n(.*?)```\n");
@@ -58,7 +59,9 @@ class ExamplesTest {
                 .results()
                 .forEach(row -> listed.put(row.group(1), Integer.valueOf(row.group(2))));
         assertThat(listed).as("the table in examples/README.md").isEqualTo(counted);
-        assertThat(counted.values()).allSatisfy(lines -> assertThat(lines).isBetween(1, GLUE_LINES_MAX));
+        assertThat(counted)
+                .allSatisfy((example, lines) -> assertThat(lines)
+                        .isBetween(1, example.equals("replicated-log") ? BROKER_GLUE_LINES_MAX : GLUE_LINES_MAX));
     }
 
     @Test

@@ -1,0 +1,137 @@
+package log;
+
+import io.muster.Muster;
+import io.muster.agent.LogPosition;
+import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
+import io.muster.agent.ReplicaView;
+import io.muster.agent.Workload;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A message broker. Each replicated resource is a topic, and each replica of its partitions is a log on this broker's
+ * disk.
+ */
+public final class Broker implements Workload {
+    private record Replica(Log log, Fetcher fetcher) {}
+
+    private final Storage storage;
+
+    /** By name, such as "orders/3". */
+    private final Map<String, Replica> replicas = new ConcurrentHashMap<>();
+
+    private final Map<String, Leadership> led = new ConcurrentHashMap<>();
+
+    private Broker(Storage storage) {
+        this.storage = storage;
+    }
+
+    /**
+     * Arguments: the config file and the data directory; optionally a port, and the address at which followers reach
+     * it.
+     */
+    public static void main(String[] args) throws Exception {
+        if (args.length < 2) {
+            System.err.println("Usage: log.Broker CONFIG DATA_DIRECTORY [PORT [REPLICA_ADDRESS]]");
+            System.exit(2);
+        }
+        Path dir = Path.of(args[1]);
+        while (!Files.isDirectory(dir)) {
+            System.err.println(
+                    "Waiting for the data directory " + dir + ". Mount its disk, or create it for a new broker.");
+            Thread.sleep(1000);
+        }
+        Storage storage = new Storage(dir);
+        Broker broker = new Broker(storage);
+        String address = Wire.serve(args.length > 2 ? Integer.parseInt(args[2]) : 0, broker::answer);
+        String endpoints = "client=" + address + ",replica=" + (args.length > 3 ? args[3] : address);
+        Muster.Builder member = Muster.builder(Path.of(args[0])).set("broker.endpoints", endpoints);
+        String clusterId = System.getProperty("cluster.id");
+        if (clusterId != null) {
+            member.formatIfBlank(clusterId);
+        }
+        member.data(storage.inspect()).join(broker).awaitExit();
+    }
+
+    @Override
+    public void prepare(Partition partition) throws IOException {
+        Log log = storage.open(partition);
+        replicas.put(partition.toString(), new Replica(log, new Fetcher(log)));
+    }
+
+    @Override
+    public void replicasChanged(ReplicaView view) {
+        replicas.get(view.partition().toString()).fetcher().follow(view);
+    }
+
+    @Override
+    public void lead(Ownership ownership) {
+        String name = ownership.partition().toString();
+        Replica replica = replicas.get(name);
+        led.put(name, new Leadership(replica.log(), ownership, replica.fetcher().highWatermark()));
+    }
+
+    @Override
+    public void release(Ownership ownership, Duration timeLeft) {
+        led.remove(ownership.partition().toString());
+    }
+
+    @Override
+    public LogPosition position(Partition partition) {
+        Log.End end = replicas.get(partition.toString()).log().end();
+        return new LogPosition(end.epoch(), end.position());
+    }
+
+    @Override
+    public void drop(Partition partition) throws IOException {
+        Replica replica = replicas.remove(partition.toString());
+        if (replica != null) { // an orphan was never opened
+            replica.fetcher().close();
+            replica.log().close();
+        }
+        storage.delete(partition);
+    }
+
+    private List<String> answer(List<String> words) throws Exception {
+        return switch (words.get(0) + words.size()) {
+            case "PRODUCE3" -> produce(words.get(1), words.get(2));
+            case "CONSUME3" -> consume(words.get(1), Long.parseUnsignedLong(words.get(2)));
+            case "FETCH5" ->
+                find(led, words.get(1))
+                        .fetch(words.get(2), new Log.End(Long.parseLong(words.get(3)), Long.parseLong(words.get(4))));
+            default -> throw new IOException("send PRODUCE PARTITION MESSAGE, or CONSUME PARTITION OFFSET");
+        };
+    }
+
+    private List<String> produce(String name, String message) throws Exception {
+        if (message.length() > Wire.MESSAGE_CHARS_MAX) {
+            throw new IOException("a message has at most " + Wire.MESSAGE_CHARS_MAX + " characters");
+        }
+        return List.of("OK", "" + find(led, name).produce(message));
+    }
+
+    /** Any replica answers, with messages below the high watermark that it knows. */
+    private List<String> consume(String name, long offset) throws IOException {
+        Replica replica = find(replicas, name);
+        Leadership leader = led.get(name);
+        long highWatermark = leader == null ? replica.fetcher().highWatermark() : leader.highWatermark();
+        List<String> reply = new ArrayList<>(List.of("OK"));
+        replica.log().read(offset, highWatermark).forEach(entry -> reply.add(entry.message()));
+        return reply;
+    }
+
+    private static <T> T find(Map<String, T> partitions, String name) throws IOException {
+        T found = partitions.get(name);
+        if (found == null) {
+            throw new IOException("this broker does not serve " + name + " now");
+        }
+        return found;
+    }
+}

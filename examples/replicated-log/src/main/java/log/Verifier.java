@@ -1,0 +1,91 @@
+package log;
+
+import io.muster.client.MusterClient;
+import io.muster.routes.RouteSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Writes messages on several threads, and then checks that each acknowledged one is read at its offset. */
+public final class Verifier {
+    private static final int PRODUCERS = 8;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private record Acknowledged(Client.Stored where, String message) {}
+
+    private final RouteSource cluster;
+    private final String topic;
+    private final Queue<Acknowledged> acknowledged = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger sent = new AtomicInteger();
+    private final AtomicInteger failedProducers = new AtomicInteger(PRODUCERS);
+    private final List<Thread> producers = new ArrayList<>();
+    private volatile boolean stopped;
+
+    /** Begins to write. */
+    Verifier(RouteSource cluster, String topic, long pauseMs) {
+        this.cluster = cluster;
+        this.topic = topic;
+        for (int i = 0; i < PRODUCERS; i++) {
+            producers.add(Wire.daemon(() -> produce(pauseMs)));
+        }
+    }
+
+    /** Arguments: nodes of the cluster, "host:port,host:port"; the topic; for how many seconds to write. */
+    public static void main(String[] args) throws Exception {
+        try (MusterClient cluster = MusterClient.connect(args[0], Duration.ofMinutes(2))) {
+            while (cluster.routes().partitionsOf(args[1]) == 0) {
+                Thread.sleep(100);
+            }
+            Verifier verifier = new Verifier(cluster, args[1], 10);
+            Thread.sleep(1000 * Long.parseLong(args[2]));
+            System.exit(verifier.verify() ? 0 : 1);
+        }
+    }
+
+    private void produce(long pauseMs) throws Exception {
+        Client client = new Client(cluster, topic);
+        while (!stopped) {
+            int number = sent.getAndIncrement();
+            String message = "message " + number;
+            acknowledged.add(new Acknowledged(client.produce("key " + number, message), message));
+            Thread.sleep(pauseMs);
+        }
+        failedProducers.decrementAndGet();
+    }
+
+    int count() {
+        return acknowledged.size();
+    }
+
+    /** Stops writing, reads everything, and prints the result. */
+    boolean verify() throws Exception {
+        stopped = true;
+        for (Thread producer : producers) {
+            producer.join();
+        }
+        Client client = new Client(cluster, topic);
+        Map<Integer, List<String>> logs = new TreeMap<>();
+        long endNs = System.nanoTime() + TIMEOUT.toNanos();
+        int lost = 0;
+        for (Acknowledged each : acknowledged) {
+            int offset = (int) each.where().offset();
+            List<String> log = logs.computeIfAbsent(each.where().partition(), partition -> new ArrayList<>());
+            while (log.size() <= offset && System.nanoTime() - endNs < 0) {
+                if (!log.addAll(client.consume(each.where().partition(), log.size()))) {
+                    Thread.sleep(20);
+                }
+            }
+            lost += log.size() > offset && log.get(offset).equals(each.message()) ? 0 : 1;
+        }
+        System.out.println(count() + " messages were acknowledged, and " + lost + " of them are lost.");
+        if (failedProducers.get() > 0) {
+            System.out.println(failedProducers + " producers had no acknowledgement for a minute.");
+        }
+        return lost == 0 && count() > 0 && failedProducers.get() == 0;
+    }
+}
