@@ -9,13 +9,13 @@
 #   benchmarks/run.sh large            large resources on three nodes: does load alone cost a lease? (about two minutes)
 #   benchmarks/run.sh start            starts of commands and of three nodes (about two minutes)
 #
-# Parts: collections image routes decision liveness snapshot heap commit controller heartbeat spectators headline failover large start.
+# Parts: collections image routes acknowledge decision liveness snapshot heap commit controller heartbeat spectators headline failover large start.
 # MUSTER_SKIP_BUILD=1 measures what was built before.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 parts=("$@")
-((${#parts[@]})) || parts=(collections image routes decision liveness snapshot heap commit controller heartbeat)
+((${#parts[@]})) || parts=(collections image routes acknowledge decision liveness snapshot heap commit controller heartbeat)
 
 if [[ -z ${MUSTER_SKIP_BUILD:-} ]]; then
     mvn -B -q -DskipTests -Dspotless.check.skip=true package -pl benchmarks -am
@@ -35,6 +35,7 @@ for part in "${parts[@]}"; do
         collections) bench 512m JmhFigures CollectionsBenchmark ;;
         image) bench 512m JmhFigures ImageBenchmark ;;
         routes) bench 512m JmhFigures RoutesBenchmark ;;
+        acknowledge) bench 512m JmhFigures AcknowledgeBenchmark ;;
         decision) bench 512m JmhFigures DecisionBenchmark ;;
         liveness) bench 512m JmhFigures LivenessBenchmark ;;
         snapshot) bench 512m JmhFigures SnapshotBenchmark ;;

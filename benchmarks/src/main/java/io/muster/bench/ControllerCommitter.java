@@ -22,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 final class ControllerCommitter implements Committer {
     private static final long START_TIMEOUT_MS = 30_000;
     private static final long POLL_NS = 1_000_000;
-    /** Brokers of a measurement send no heartbeats and must not be fenced for it. */
+    /** Brokers of a measurement send no heartbeats and must neither be fenced nor count as late for it. */
     private static final long LONGEST_MS = 3_600_000;
 
     private final Voters voters;
@@ -49,7 +49,8 @@ final class ControllerCommitter implements Committer {
     private static ControllerSettings settings() {
         return ControllerSettings.of(Settings.DEFAULTS
                 .with(BrokerKeys.SESSION_TIMEOUT_MS, LONGEST_MS)
-                .with(BrokerKeys.LEASE_MS, 2000L)
+                .with(BrokerKeys.LEASE_MS, LONGEST_MS / 2)
+                .with(BrokerKeys.HEARTBEAT_INTERVAL_MS, 60_000L)
                 .with(BrokerKeys.PROOF_OF_DEATH, false)
                 .with(ControllerKeys.REPLACEMENT_DELAY_MS, LONGEST_MS)
                 .with(ControllerKeys.BALANCE_INTERVAL_MS, LONGEST_MS));

@@ -1,20 +1,29 @@
 package io.muster.bench;
 
 import io.muster.controller.decide.Command;
+import io.muster.controller.decide.handover.ChangeReadySets;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.DeleteResource;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.Record;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.Resource;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
+import io.muster.rpc.v1.EvictedReplica;
+import io.muster.rpc.v1.ReadyChange;
 import io.muster.rpc.v1.Registration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
- * The large changes of DESIGN.md section 8 from the command to its commit on a quorum of three in this JVM: fences, a creation,
+ * The large changes of DESIGN.md section 8 from the command to its commit on a quorum of three in this JVM: fences, evictions, a creation,
  * registrations. A change is done when it is committed and applied where it was decided.
  */
 public final class ControllerFigures {
@@ -44,6 +53,7 @@ public final class ControllerFigures {
                         String.format("fence a broker that leads %,d partitions × %d", led, REPLICAS),
                         figures.fences(led, rounds));
             }
+            print("evict a follower of 10,000 partitions × 3", figures.evictions(10_000, rounds));
             print("create 50,000 partitions × 3", figures.creations(50_000, rounds));
         }
         double[] perSecond = registrationsPerSecond(1_000, 3);
@@ -92,6 +102,50 @@ public final class ControllerFigures {
         }
         join(1);
         return tookMs;
+    }
+
+    /** One leader evicts one follower from each of its partitions. */
+    private double[] evictions(int partitions, int rounds) {
+        double[] tookMs = new double[rounds];
+        for (int i = -rounds; i < rounds; i++) {
+            quorum.run(new WriteFacts(image -> {
+                Record.Builder record = SampleCluster.resource(RESOURCE, image, partitions, REPLICAS, 1).toBuilder();
+                record.getResourceBuilder()
+                        .setStateKind(StateKind.STATE_DURABLE)
+                        .getFailuresBuilder()
+                        .setReplicated(true)
+                        .setMinReady(2);
+                return List.of(record.build());
+            }));
+            MetadataImage image = quorum.image();
+            Resource resource = image.resource(RESOURCE).orElseThrow();
+            List<ReadyChange> changes = IntStream.range(0, partitions)
+                    .mapToObj(p -> eviction(image.partitionAt(resource.slotOf(p))))
+                    .toList();
+            double ms =
+                    timeMs(new ChangeReadySets(1, image.broker(1).orElseThrow().epoch(), changes));
+            if (image.sets().underReplicatedCount() != 0
+                    || quorum.image().sets().underReplicatedCount() != partitions) {
+                throw new IllegalStateException("the followers were not evicted");
+            }
+            if (i >= 0) {
+                tookMs[i] = ms;
+            }
+            delete();
+        }
+        return tookMs;
+    }
+
+    private static ReadyChange eviction(PartitionState state) {
+        return ReadyChange.newBuilder()
+                .setResourceId(state.resource().id())
+                .setPartition(state.partition())
+                .setLeaderEpoch(state.leaderEpoch())
+                .setVersion(state.version())
+                .addEvicted(EvictedReplica.newBuilder()
+                        .setBrokerId(state.replica(1))
+                        .setReason("it lags"))
+                .build();
     }
 
     private double[] creations(int partitions, int rounds) {
