@@ -3,15 +3,18 @@ package io.muster.agent.work;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.muster.agent.Follower;
 import io.muster.agent.Ownership;
 import io.muster.agent.Ownership.Hold;
 import io.muster.agent.Partition;
 import io.muster.agent.Preparation;
+import io.muster.agent.ReplicaView;
 import io.muster.agent.ResourceDetails;
 import io.muster.agent.Workload;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.PreparationHandle;
+import io.muster.agent.core.ViewDelivery;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -70,6 +73,11 @@ class CallbackRunnerTest {
         @Override
         public void prepare(Partition partition) throws Exception {
             call("prepare", partition);
+        }
+
+        @Override
+        public void replicasChanged(ReplicaView view) throws Exception {
+            call("replicasChanged", view.partition());
         }
 
         @Override
@@ -148,8 +156,11 @@ class CallbackRunnerTest {
         Partition partition = new Partition(resource, resource.hashCode(), number);
         PreparationHandle preparation =
                 kind == CallbackKind.PREPARE ? new PreparationHandle(partition, each -> {}) : null;
+        ViewDelivery view = kind == CallbackKind.REPLICAS_CHANGED
+                ? new ViewDelivery(new ReplicaView(partition, new Follower(1, 1, 1, 1), null, List.of(), 1), false)
+                : null;
         Callback callback =
-                new Callback(nextId++, kind, partition, new Named(partition), Duration.ofSeconds(5), preparation);
+                new Callback(nextId++, kind, partition, new Named(partition), Duration.ofSeconds(5), preparation, view);
         runner.run(callback);
         return callback;
     }
