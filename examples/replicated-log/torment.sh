@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Writes to the broker while `muster torment` kills, pauses, restarts and drains its nodes, and then verifies every acknowledged message.
 #
-#   torment.sh [SECONDS]   how long to write (default: 600)
+#   torment.sh [SECONDS]   how long the faults last (default: 600)
 #   MUSTER                 the muster command (default: that of the source tree)
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -22,5 +22,13 @@ until bootstrap=$(sed -n 's/^controller.quorum.bootstrap.servers=//p' "$dir"/nod
     kill -0 $torment
     sleep 0.2
 done
-eval "$java log.Verifier $bootstrap orders $seconds"
+eval "exec $java log.Verifier $bootstrap orders '$dir/done'" &
+verifier=$!
 wait $torment
+
+echo "Starting the brokers once more, to read what they have stored."
+for node in 1 2 3; do
+    eval "exec $java log.Broker '$dir'/nodes/*$node.properties '$dir/data-$node'" >"$dir/reading-$node.log" 2>&1 &
+done
+touch "$dir/done"
+wait $verifier

@@ -2,6 +2,8 @@ package log;
 
 import io.muster.client.MusterClient;
 import io.muster.routes.RouteSource;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,14 +37,16 @@ public final class Verifier {
         }
     }
 
-    /** Arguments: nodes of the cluster, "host:port,host:port"; the topic; for how many seconds to write. */
+    /** Arguments: nodes of the cluster, "host:port,host:port"; the topic; a file that ends the writing. */
     public static void main(String[] args) throws Exception {
         try (MusterClient cluster = MusterClient.connect(args[0], Duration.ofMinutes(2))) {
             while (cluster.routes().partitionsOf(args[1]) == 0) {
                 Thread.sleep(100);
             }
             Verifier verifier = new Verifier(cluster, args[1], 10);
-            Thread.sleep(1000 * Long.parseLong(args[2]));
+            while (!Files.exists(Path.of(args[2]))) {
+                Thread.sleep(100);
+            }
             System.exit(verifier.verify() ? 0 : 1);
         }
     }
