@@ -15,8 +15,10 @@ rm -rf "$dir"
 mkdir -p "$dir"/data-{1,2,3}
 trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT
 
+# A node that is killed just as it begins to lead does not get those partitions back within parking.window.ms.
 "$muster" torment --command "exec $java log.Broker {config} '$dir'/data-\$TORMENT_NODE" --journal "$dir/journal" \
-    --dir "$dir/nodes" --resource orders --partitions 6 --replicas 3 --state replicated --duration "${seconds}s" &
+    --dir "$dir/nodes" --resource orders --partitions 6 --replicas 3 --state replicated --duration "${seconds}s" \
+    --set parking.window.ms=10000 &
 torment=$!
 until bootstrap=$(sed -n 's/^controller.quorum.bootstrap.servers=//p' "$dir"/nodes/*1.properties 2>/dev/null) && [[ $bootstrap ]]; do
     kill -0 $torment
@@ -24,7 +26,8 @@ until bootstrap=$(sed -n 's/^controller.quorum.bootstrap.servers=//p' "$dir"/nod
 done
 eval "exec $java log.Verifier $bootstrap orders '$dir/done'" &
 verifier=$!
-wait $torment
+status=0
+wait $torment || status=$?
 
 echo "Starting the brokers once more, to read what they have stored."
 for node in 1 2 3; do
@@ -32,3 +35,4 @@ for node in 1 2 3; do
 done
 touch "$dir/done"
 wait $verifier
+exit $status
