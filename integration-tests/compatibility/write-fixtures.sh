@@ -87,7 +87,7 @@ if ((level >= 3)); then
     admin resources alter ledger --release-timeout 2m --serve-without-quorum on
 fi
 if ((level >= 4)); then
-    admin resources create log --partitions 2 --replicas 2 --state replicated --min-ready 2
+    admin resources create stream --partitions 2 --replicas 2 --state replicated --min-ready 2
     answers+=("partitions list --under-replicated")
 fi
 touch changed

@@ -87,6 +87,9 @@ class StoredDataTest {
             Cli.ok("storage restore --new-cluster-id -c", voter, "--from", fixture.file("cluster.backup"));
             nodes.start(voter);
             nodes.ask("resources resume ledger"); // a restore pauses durable resources
+            if (fixture.level() >= 4) {
+                nodes.ask("resources resume stream");
+            }
 
             assertThat(fixture.differences(nodes)).isEmpty();
         }
