@@ -12,6 +12,8 @@ const TONES = ['bad', 'warn', 'good'];
 const TROUBLES = {
   LEADERLESS: ['No leader', 'bad'], PARKED: ['Parked', 'bad'], UNSETTLED: ['Unsettled (moving)', 'warn'], NOT_READY: ['Replica not ready', 'warn'],
   UNDER_REPLICATED: ['Under-replicated', 'warn'], BELOW_MIN_READY: ['Below minimum', 'bad']};
+// Sent only while they occur, and shown first: the card has room for five rows.
+const LEADING = ['BELOW_MIN_READY', 'UNDER_REPLICATED'];
 
 export const overview = ({cluster, nodes}) => [
   controller(cluster), partitions(cluster), moves(cluster), brokers(cluster), load(cluster),
@@ -31,14 +33,16 @@ function controller({quorum, silentVoters, controllerSinceMs}) {
 const ledByTheSilent = cluster => cluster.brokers.filter(looksDead).reduce((sum, broker) => sum + broker.leaders, 0);
 
 function partitions(cluster) {
-  const rows = cluster.troubles.map(trouble => {
+  const row = trouble => {
     const [name, tone] = TROUBLES[trouble.kind];
     return [html`<span class="line">${name}</span>`, ...(trouble.count
       ? [badge(tone, number(trouble.count)), age(trouble.sinceMs), html`<span class="line">${trouble.examples.slice(0, 1).map(partitionLink)}</span>`]
       : [badge('', 0), '', ''])];
-  });
+  };
+  const rows = cluster.troubles.filter(trouble => !LEADING.includes(trouble.kind)).map(row);
   const unserved = ledByTheSilent(cluster);
   rows.splice(1, 0, ['Leader is silent', badge(unserved ? 'bad' : '', number(unserved)), '', '']);
+  rows.unshift(...LEADING.flatMap(kind => cluster.troubles.filter(trouble => trouble.kind === kind)).map(row));
   return card('partitions', 'Partitions', '', table(['State', 'Count', 'For', 'Such as'], rows),
     html`<span class="quiet">${number(cluster.partitions)} in ${count(cluster.resourceCount, 'resource')}</span>`);
 }
