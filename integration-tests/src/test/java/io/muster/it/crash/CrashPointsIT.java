@@ -114,7 +114,9 @@ class CrashPointsIT {
         int[] ports = ports();
         Remains left = runUntil(point, files, ports, disk -> {});
         // Later ones need not come again: how often a quorum syncs depends on the moment.
-        assertThat(left.exitCode()).isIn(point.nth() == 1 ? List.of(KILLED) : List.of(KILLED, 0));
+        // Nor need the deletion of an open segment, which depends on when the leader changes.
+        boolean mustCome = point.nth() == 1 && !point.event().equals("delete log_inprogress_#");
+        assertThat(left.exitCode()).isIn(mustCome ? List.of(KILLED) : List.of(KILLED, 0));
         try (FragileQuorum quorum = new FragileQuorum(files, ports, offset -> {})) {
             assertThat(quorum.goOn()).isGreaterThanOrEqualTo(left.acknowledged());
             if (left.restores()) {
