@@ -1,5 +1,6 @@
 package io.muster.quorum.durability;
 
+import static io.muster.quorum.engine.QuorumHarness.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -234,7 +235,7 @@ class QuorumGuardTest {
 
     @Test
     void followersTermIsOnItsDiskAndInItsMark() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 3, settings -> settings)) {
+        try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
             quorum.startAll();
             Node leader = quorum.awaitLeader();
             QuorumHarness.appendMany(leader, 3);

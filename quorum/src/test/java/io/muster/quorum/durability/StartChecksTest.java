@@ -1,5 +1,6 @@
 package io.muster.quorum.durability;
 
+import static io.muster.quorum.engine.QuorumHarness.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -192,7 +193,7 @@ class StartChecksTest {
     /** What is acknowledged and not yet applied counts: the mark follows what was written. */
     @Test
     void markFollowsWhatWasWrittenNotWhatWasApplied() throws Exception {
-        var three = new QuorumHarness(dir.resolve("three"), 3, settings -> settings);
+        var three = new QuorumHarness(dir.resolve("three"), 3, PATIENT);
         try (three) {
             three.startAll();
             Node leader = three.awaitLeader();

@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Voters of one quorum in this process, on real files and loopback sockets. Not thread-safe. */
 public final class QuorumHarness implements AutoCloseable {
+    /** For a test that needs its leader to stay: a voter that starts in this JVM, or a busy machine, stalls the others. */
+    public static final UnaryOperator<QuorumSettings> PATIENT = settings -> settings.withElectionTimeoutMs(1000, 2000);
+
     static final String CLUSTER = StorageIdentity.randomUuid();
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 

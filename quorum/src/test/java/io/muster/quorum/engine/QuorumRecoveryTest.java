@@ -1,5 +1,6 @@
 package io.muster.quorum.engine;
 
+import static io.muster.quorum.engine.QuorumHarness.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -52,7 +53,8 @@ class QuorumRecoveryTest {
 
     @Test
     void oneDiskGoesOnAndTakesVotersAndTheOldQuorumCannotReachIt() throws Exception {
-        try (QuorumHarness quorum = new QuorumHarness(dir, 3, settings -> settings.withSnapshots(40, 10))) {
+        try (QuorumHarness quorum =
+                new QuorumHarness(dir, 3, settings -> PATIENT.apply(settings).withSnapshots(40, 10))) {
             quorum.startAll();
             QuorumHarness.appendMany(quorum.awaitLeader(), 100);
             quorum.awaitOffset(100);

@@ -1,5 +1,6 @@
 package io.muster.quorum.engine;
 
+import static io.muster.quorum.engine.QuorumHarness.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -199,7 +200,7 @@ class RatisMetadataLogTest {
 
     @Test
     void threeVotersAgreeThroughALeaderChangeAndKnowHowFarEachIs() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 3, settings -> settings)) {
+        try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
             quorum.startAll();
             Node leader = quorum.awaitLeader();
             QuorumHarness.appendMany(leader, 20);
@@ -236,7 +237,9 @@ class RatisMetadataLogTest {
     @Test
     void voterThatWasAwayIsGivenASnapshot() throws Exception {
         try (var quorum = new QuorumHarness(
-                dir, 3, settings -> settings.withSnapshots(100, 0).withSegmentBytes(1 << 16))) {
+                dir,
+                3,
+                settings -> PATIENT.apply(settings).withSnapshots(100, 0).withSegmentBytes(1 << 16))) {
             quorum.startAll();
             Node leader = quorum.awaitLeader();
             QuorumHarness.appendMany(leader, 10);
@@ -344,7 +347,7 @@ class RatisMetadataLogTest {
 
     @Test
     void leaderThatWasHeardOfAgainIsNotDisturbed() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 3, settings -> settings)) {
+        try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
             quorum.startAll();
             Node leader = quorum.awaitLeader();
             QuorumHarness.appendMany(leader, 1);

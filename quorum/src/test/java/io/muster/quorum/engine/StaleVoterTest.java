@@ -1,5 +1,6 @@
 package io.muster.quorum.engine;
 
+import static io.muster.quorum.engine.QuorumHarness.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -31,7 +32,7 @@ class StaleVoterTest {
 
     @Test
     void aRestartedVoterElectsTheReplacementOfAnother() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 3, VoterChangeTest.PATIENT)) {
+        try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
             quorum.startAll();
             QuorumHarness.appendMany(quorum.awaitLeader(), 5);
             quorum.awaitOffset(5);
@@ -57,7 +58,7 @@ class StaleVoterTest {
 
     @Test
     void aVoterThatWasCutOffElectsOneOfTwoAddedVoters() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 3, VoterChangeTest.PATIENT)) {
+        try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
             List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
             quorum.startAll();
             QuorumHarness.appendMany(quorum.awaitLeader(), 5);
@@ -82,7 +83,7 @@ class StaleVoterTest {
 
     @Test
     void aVoterGivesOneVoteInATermAndNoneToAShorterLog() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 2, settings -> settings)) {
+        try (var quorum = new QuorumHarness(dir, 2, PATIENT)) {
             quorum.startAll();
             QuorumHarness.appendMany(quorum.awaitLeader(), 5);
             quorum.awaitOffset(5);

@@ -1,11 +1,11 @@
 package io.muster.quorum.engine;
 
+import static io.muster.quorum.engine.QuorumHarness.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.metadata.log.VoterSeat;
-import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.wire.RatisIds;
 import java.io.IOException;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,9 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class VoterChangeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-
-    /** A voter that starts in this JVM holds up the others, which must not cost the leader its place. */
-    static final UnaryOperator<QuorumSettings> PATIENT = settings -> settings.withElectionTimeoutMs(1000, 2000);
 
     @TempDir
     Path dir;

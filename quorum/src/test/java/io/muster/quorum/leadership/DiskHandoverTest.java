@@ -1,5 +1,6 @@
 package io.muster.quorum.leadership;
 
+import static io.muster.quorum.engine.QuorumHarness.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,7 +24,7 @@ class DiskHandoverTest {
     /** The figures are made up, the quorum is not: a disk that finishes nothing, while those of the others do. */
     @Test
     void leaderWhoseDiskIsBehindTheOthersHandsLeadershipOn() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 3, settings -> settings)) {
+        try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
             quorum.startAll();
             Node leader = quorum.awaitLeader();
             QuorumHarness.appendMany(leader, 10);
@@ -45,7 +46,7 @@ class DiskHandoverTest {
 
     @Test
     void leaderWhoseFollowersAreNoFurtherKeepsLeadership() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 3, settings -> settings)) {
+        try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
             quorum.startAll();
             Node leader = quorum.awaitLeader();
             List<Follower> followers = IntStream.rangeClosed(1, 3)
