@@ -15,10 +15,8 @@ rm -rf "$dir"
 mkdir -p "$dir"/data-{1,2,3}
 trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT
 
-# A node that is killed just as it begins to lead does not get those partitions back within parking.window.ms.
 "$muster" torment --command "exec $java log.Broker {config} '$dir'/data-\$TORMENT_NODE" --journal "$dir/journal" \
-    --dir "$dir/nodes" --resource orders --partitions 6 --replicas 3 --state replicated --duration "${seconds}s" \
-    --set parking.window.ms=10000 &
+    --dir "$dir/nodes" --resource orders --partitions 6 --replicas 3 --state replicated --duration "${seconds}s" &
 torment=$!
 until bootstrap=$(sed -n 's/^controller.quorum.bootstrap.servers=//p' "$dir"/nodes/*1.properties 2>/dev/null) && [[ $bootstrap ]]; do
     kill -0 $torment

@@ -19,6 +19,7 @@ import io.muster.rpc.v1.StartOperationRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The cluster as its controller reports it. Not thread-safe. */
 public final class ClusterView implements AutoCloseable {
@@ -36,9 +37,13 @@ public final class ClusterView implements AutoCloseable {
 
     /** All brokers; empty if no controller can be reached now. */
     public Optional<List<BrokerInfo>> tryBrokers() {
+        return attempt(() -> Answers.await(quick.listBrokers(ListBrokersRequest.getDefaultInstance()))
+                .getBrokersList());
+    }
+
+    private static <T> Optional<T> attempt(Supplier<T> call) {
         try {
-            return Optional.of(Answers.await(quick.listBrokers(ListBrokersRequest.getDefaultInstance()))
-                    .getBrokersList());
+            return Optional.of(call.get());
         } catch (MusterException e) {
             if (e.code() == ErrorCode.INVALID_ARGUMENT) {
                 throw e;
@@ -61,6 +66,13 @@ public final class ClusterView implements AutoCloseable {
                 .getBrokersList();
     }
 
+    /** True if the quorum tolerates as many failures as its size allows. */
+    public boolean isQuorumWhole() {
+        return attempt(() -> Answers.await(quick.describeQuorum(DescribeQuorumRequest.getDefaultInstance())))
+                .filter(quorum -> quorum.getFailuresLeft() >= (quorum.getCurrentVotersCount() - 1) / 2)
+                .isPresent();
+    }
+
     public int controller() {
         return quorum().getLeaderId();
     }
@@ -80,14 +92,7 @@ public final class ClusterView implements AutoCloseable {
 
     /** All partitions; empty if no controller can be reached now. */
     public Optional<List<PartitionInfo>> tryPartitions() {
-        try {
-            return Optional.of(partitions(quick));
-        } catch (MusterException e) {
-            if (e.code() == ErrorCode.INVALID_ARGUMENT) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return attempt(() -> partitions(quick));
     }
 
     private static List<PartitionInfo> partitions(MusterAdmin admin) {

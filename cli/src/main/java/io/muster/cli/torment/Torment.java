@@ -72,6 +72,8 @@ final class Torment {
         // a broker that is lost again and again waits ever longer, and here that only takes time
         lines.put(ControllerKeys.FLAP_WAIT_MS.name(), "500");
         lines.put(ControllerKeys.FLAP_WAIT_MAX_MS.name(), "4000");
+        // a node that is killed just as it begins to lead does not get those partitions back within this window
+        lines.put(ControllerKeys.PARKING_WINDOW_MS.name(), "10000");
         lines.putAll(settings.settings());
         return new LocalPlan(
                 "torment", settings.dir(), settings.nodes(), node -> "127.0.0.1", lines, this::command, true, false);
@@ -133,7 +135,10 @@ final class Torment {
                     RECOVERY_LIMIT,
                     cluster,
                     journal,
-                    () -> isServed(journal, repairedNanos) && areUnfenced(cluster, view, leaders));
+                    () -> isServed(journal, repairedNanos)
+                            && areUnfenced(cluster, view, leaders)
+                            // a broker can lead before its voter runs, and one more fault would then cost the majority
+                            && view.isQuorumWhole());
             Optional<JournalGap> gap = journal.takeLongestGap();
             report.add(kind, gap.map(JournalGap::nanos).orElse(0L) / 1_000_000);
             gap.filter(report::isTooLong).ifPresent(this::showGap);
@@ -141,7 +146,8 @@ final class Torment {
                 report.problem(Lengths.words(RECOVERY_LIMIT) + " after the last fault, "
                         + journal.servedSince(settings.resource(), repairedNanos) + " of "
                         + settings.spec().partitions() + " partitions had an owner that acts, and "
-                        + unfenced(cluster, view, leaders) + " of " + settings.nodes() + " nodes led any");
+                        + unfenced(cluster, view, leaders) + " of " + settings.nodes() + " nodes led any"
+                        + (view.isQuorumWhole() ? "" : "; a voter had not rejoined the quorum"));
                 return;
             }
         }
