@@ -2,6 +2,7 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.lab.Places;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,13 +13,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The classes that nodes and commands load are in the list from which the launcher makes its archive. Writes the list
+ * The classes that nodes and commands load, with and without TLS, are in the list from which the launcher makes its archive. Writes the list
  * anew with {@code -Drewrite=true}.
  */
+@Tag("serial") // its nodes start without the archive
 class SharedClassesIT {
     private static final Path LIST = Path.of("../cli/src/dist/lib/classes.txt");
     /** The number that the JVM gives each class, which differs between runs. */
@@ -32,7 +35,11 @@ class SharedClassesIT {
     @Test
     void theListHasNearlyAllClassesThatAreLoaded() throws IOException {
         Set<String> loaded = new TreeSet<>();
-        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 0, List.of("--workload", "witness"), Map.of())) {
+        Certificates certificates = Certificates.issue(dir.resolve("certificates"), 3, Places.LOOPBACK);
+        Map<String, String> settings = new HashMap<>(certificates.required(ProcessCluster.PATIENT));
+        settings.put("security.mode", "permissive");
+        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 0, List.of("--workload", "witness"), settings)) {
+            cluster.node(1).setEnvironment(Map.of("MUSTER_SECURITY_DIAL_TLS", "true"));
             cluster.nodes().forEach(node -> node.startWith(recorded("node" + node.id())));
             cluster.awaitUnfenced(1, 2, 3);
             cluster.create("orders", 12, 2);
@@ -47,13 +54,19 @@ class SharedClassesIT {
                     "resources list",
                     "partitions list",
                     "quorum status",
-                    "history")) {
-                Map<String, String> environment = new HashMap<>(recorded(command.replace(' ', '-')));
+                    "history",
+                    "brokers list --config " + certificates.config(Certificates.ANNA))) {
+                Map<String, String> environment = new HashMap<>(recorded("command" + command.hashCode()));
                 environment.put("MUSTER_BOOTSTRAP", cluster.bootstrap());
                 Distribution.Result result =
                         Distribution.run(Duration.ofSeconds(60), environment, command.split(" ", -1));
                 assertThat(result.exitCode()).as(result.all()).isZero();
             }
+            // a start from stored data, and an election
+            NodeProcess controller = cluster.node(cluster.controllerId());
+            controller.stop();
+            controller.startWith(recorded("restarted"));
+            cluster.awaitUnfenced(1, 2, 3);
             cluster.nodes().forEach(NodeProcess::stop);
         }
         try (var files = Files.newDirectoryStream(dir, "*.classes")) {
