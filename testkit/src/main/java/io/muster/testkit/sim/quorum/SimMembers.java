@@ -22,6 +22,9 @@ final class SimMembers {
     private final String clusterId;
     private final VoterRules rules;
     private List<VoterSeat> seats;
+    /** The seats with parsed addresses, which every step of a voter reads. */
+    private List<Voter> voters;
+
     private int changes;
 
     SimMembers(String clusterId, List<Integer> ids, VoterRules rules) {
@@ -30,6 +33,7 @@ final class SimMembers {
         this.seats = ids.stream()
                 .map(id -> new VoterSeat(Integer.toString(id), id, endpoint(id)))
                 .toList();
+        this.voters = votersOf(seats);
     }
 
     private static String endpoint(int id) {
@@ -45,6 +49,10 @@ final class SimMembers {
     }
 
     List<Voter> voters() {
+        return voters;
+    }
+
+    private static List<Voter> votersOf(List<VoterSeat> seats) {
         return seats.stream()
                 .map(seat -> new Voter(seat.nodeId(), HostPort.parse(seat.endpoint())))
                 .toList();
@@ -78,6 +86,7 @@ final class SimMembers {
                 .toList();
         try {
             seats = rules.next(request, seats, statuses, newcomer);
+            voters = votersOf(seats);
             changes++;
             return true;
         } catch (MusterException refused) {
