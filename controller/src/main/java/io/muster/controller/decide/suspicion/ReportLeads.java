@@ -60,9 +60,10 @@ public record ReportLeads(int id, long epoch, List<LeadReport> failed, List<Lead
             }
             String reason = "Broker " + id + " failed to lead it: " + brief(report.getReason());
             switch (suspicions.strike(state, id, report.getLeaderEpoch(), false, reason)) {
-                case NONE -> {
+                case NONE -> {}
+                case NOT_RECORDED -> {
                     // A leader whose replication link breaks gives up all its partitions, however many they are.
-                    if (state.resource().isReplicated() && suspicions.hasNoRoomFor(state)) {
+                    if (state.resource().isReplicated()) {
                         transitions.revoke(state, PartitionState.NONE);
                     }
                 }

@@ -59,8 +59,10 @@ public final class Suspicions {
 
     /** What a report led to. */
     public enum Outcome {
-        /** Nothing: it was known, or too many fail at once. */
+        /** Nothing: it was known, or too many fail alike. */
         NONE,
+        /** So many other partitions are suspected that the strike was not recorded. */
+        NOT_RECORDED,
         /** The partition should be led by another. */
         SUSPECTED,
         /** Nobody is to lead it any more. */
@@ -80,8 +82,8 @@ public final class Suspicions {
         if (before != null && before.parked()) {
             return Outcome.NONE;
         }
-        if (hasNoRoomFor(state)) {
-            return Outcome.NONE;
+        if (before == null && now.size() >= Parking.MAX_SUSPECTS) {
+            return Outcome.NOT_RECORDED;
         }
         int strikes = before == null ? 1 : before.strikes() + (before.lastOwner() == owner ? 0 : 1);
         if (before != null && epoch <= before.lastEpoch()) {
@@ -98,11 +100,6 @@ public final class Suspicions {
         put(new Suspect(state.slot(), strikes, clockMs, epoch, park, reason, owner));
         parked += park ? 1 : 0;
         return park ? Outcome.PARKED : Outcome.SUSPECTED;
-    }
-
-    /** True if so many others are suspected that a strike of this partition is not recorded. */
-    boolean hasNoRoomFor(PartitionState state) {
-        return !now.containsKey(state.slot()) && now.size() >= Parking.MAX_SUSPECTS;
     }
 
     /**
