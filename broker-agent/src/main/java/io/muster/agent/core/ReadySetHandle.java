@@ -7,7 +7,6 @@ import io.muster.agent.ReadySet;
 import io.muster.agent.ReplicationTracker;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -70,13 +69,7 @@ public final class ReadySetHandle implements ReadySet {
                     + " admits followers by its high watermark. Acknowledge by that, not by mayAcknowledge.");
         }
         ReadyProposals.Required required = proposals.required();
-        List<Integer> replicas = required.replicas();
-        for (int i = 0; i < replicas.size(); i++) {
-            if (!haveIt.contains(replicas.get(i))) {
-                return false;
-            }
-        }
-        return required.hasMinimum() && ownership.isValid();
+        return haveIt.containsAll(required.replicas()) && required.hasMinimum() && ownership.isValid();
     }
 
     @Override
