@@ -19,6 +19,7 @@ import io.muster.rpc.v1.StartOperationRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** The cluster as its controller reports it. Not thread-safe. */
@@ -66,10 +67,12 @@ public final class ClusterView implements AutoCloseable {
                 .getBrokersList();
     }
 
-    /** True if the quorum tolerates as many failures as its size allows. */
-    public boolean isQuorumWhole() {
+    /** True if every voter has answered the controller since then; a value of {@link System#nanoTime}. */
+    public boolean haveAllVotersAnsweredSince(long sinceNanos) {
+        long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
         return attempt(() -> Answers.await(quick.describeQuorum(DescribeQuorumRequest.getDefaultInstance())))
-                .filter(quorum -> quorum.getFailuresLeft() >= (quorum.getCurrentVotersCount() - 1) / 2)
+                .filter(quorum -> quorum.getCurrentVotersList().stream()
+                        .allMatch(voter -> voter.getLastCaughtUpMs() >= 0 && voter.getLastCaughtUpMs() < elapsedMs))
                 .isPresent();
     }
 

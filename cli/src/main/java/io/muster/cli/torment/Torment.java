@@ -138,7 +138,7 @@ final class Torment {
                     () -> isServed(journal, repairedNanos)
                             && areUnfenced(cluster, view, leaders)
                             // a broker can lead before its voter runs, and one more fault would then cost the majority
-                            && view.isQuorumWhole());
+                            && view.haveAllVotersAnsweredSince(repairedNanos));
             Optional<JournalGap> gap = journal.takeLongestGap();
             report.add(kind, gap.map(JournalGap::nanos).orElse(0L) / 1_000_000);
             gap.filter(report::isTooLong).ifPresent(this::showGap);
@@ -147,7 +147,9 @@ final class Torment {
                         + journal.servedSince(settings.resource(), repairedNanos) + " of "
                         + settings.spec().partitions() + " partitions had an owner that acts, and "
                         + unfenced(cluster, view, leaders) + " of " + settings.nodes() + " nodes led any"
-                        + (view.isQuorumWhole() ? "" : "; a voter had not rejoined the quorum"));
+                        + (view.haveAllVotersAnsweredSince(repairedNanos)
+                                ? ""
+                                : "; a voter had not rejoined the quorum"));
                 return;
             }
         }

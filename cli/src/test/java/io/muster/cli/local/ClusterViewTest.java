@@ -2,33 +2,44 @@ package io.muster.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.Workloads;
+import io.muster.agent.Ownership;
+import io.muster.agent.Workload;
 import io.muster.net.HostPort;
 import io.muster.testkit.cluster.TestCluster;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ClusterViewTest {
+    private static final class Idle implements Workload {
+        @Override
+        public void lead(Ownership ownership) {}
+
+        @Override
+        public void release(Ownership ownership, Duration timeLeft) {}
+    }
+
     @Test
-    void theQuorumIsNotWholeWhileAVoterIsDown() {
-        try (TestCluster cluster = TestCluster.start(3, id -> Workloads.byResource(Map.of()))) {
+    void aVoterThatWasJustKilledHasNotAnswered() {
+        try (TestCluster cluster = TestCluster.start(3, id -> new Idle())) {
             List<HostPort> nodes = Stream.of(cluster.bootstrap().split(",", -1))
                     .map(HostPort::parse)
                     .toList();
             try (ClusterView view = new ClusterView(LocalAccess.withoutTls(), nodes)) {
-                cluster.await("all voters run", view::isQuorumWhole);
+                long startedNanos = System.nanoTime();
+                cluster.await("all voters run", () -> view.haveAllVotersAnsweredSince(startedNanos));
                 int follower = cluster.controller() % 3 + 1;
 
-                cluster.stop(follower);
+                cluster.kill(follower);
+                long killedNanos = System.nanoTime();
                 cluster.await(
                         "a controller answers without it",
                         () -> view.tryBrokers().isPresent());
-                assertThat(view.isQuorumWhole()).isFalse();
+                assertThat(view.haveAllVotersAnsweredSince(killedNanos)).isFalse();
 
                 cluster.restart(follower);
-                cluster.await("the voter is back", view::isQuorumWhole);
+                cluster.await("the voter is back", () -> view.haveAllVotersAnsweredSince(killedNanos));
             }
         }
     }
