@@ -264,6 +264,11 @@ public final class Rig implements AutoCloseable {
             session.onClosed(SessionEnd.BY_PEER, nowNs);
         }
 
+        /** Ends the stream as a running agent does when the answers are late. */
+        public void giveUp() {
+            session.onClosed(SessionEnd.GOODBYE, nowNs);
+        }
+
         @Override
         public void end() {
             ended = true;

@@ -22,7 +22,7 @@ final class BrokerTrack {
     /** True once this controller has heard the broker itself. */
     volatile boolean heard;
 
-    /** It was heard again after a long silence; the last time at {@link #lateArrivalNs}. */
+    /** It was heard again after a long silence, or gave up its session; the last time at {@link #lateArrivalNs}. */
     boolean wasLate;
 
     long lateArrivalNs;
@@ -137,11 +137,16 @@ final class BrokerTrack {
         return Reachability.isBad(address.told);
     }
 
+    /** A message has shown that it runs, but that heartbeats or their answers are late. */
+    void late(long arrivalNs) {
+        wasLate = true;
+        lateArrivalNs = arrivalNs;
+    }
+
     /** Moves the last contact forward, never back. */
     void contact(long arrivalNs, LivenessSettings settings) {
         if (heard && isLive() && arrivalNs - lastContactNs > settings.lateRenewalNs()) {
-            wasLate = true;
-            lateArrivalNs = arrivalNs;
+            late(arrivalNs);
         }
         if (!heard || arrivalNs - lastContactNs > 0) {
             lastContactNs = arrivalNs;

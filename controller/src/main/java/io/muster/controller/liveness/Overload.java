@@ -1,8 +1,8 @@
 package io.muster.controller.liveness;
 
 /**
- * Tells an overloaded cluster from one with failed brokers. In an overload, brokers fall silent and are then heard again; a dead broker
- * is not. While that happens to several brokers, silence and lag count later, because fencing a broker that is only slow gives its work
+ * Tells an overloaded cluster from one with failed brokers. In an overload, brokers fall silent and are then heard again, or
+ * give up a session that answers too late; a dead broker does neither. While that happens to several brokers, silence and lag count later, because fencing a broker that is only slow gives its work
  * to others that are just as slow. Stateless.
  */
 final class Overload {

@@ -61,6 +61,7 @@ public final class BrokerSession implements RenewalSink {
     private final AtomicBoolean stateChangeUnderWay = new AtomicBoolean();
     private final AtomicBoolean over = new AtomicBoolean();
     private boolean registering;
+    private volatile boolean saidFarewell;
     private int broker = -1;
     private String incarnation = "";
     private String dataId = "";
@@ -105,6 +106,9 @@ public final class BrokerSession implements RenewalSink {
         dropReports();
         long e = epoch;
         if (e >= 0) {
+            if (how == SessionEnd.GOODBYE && !wantsToStop && !saidFarewell) {
+                context.registry().gaveUp(broker, e, this, nowNs);
+            }
             context.registry().close(broker, e, this, how, nowNs);
             // It need not have been told: its own image may have shown it that it is done.
             if (mayStop || (wantsToStop && context.registry().hasStopped(broker))) {
@@ -238,6 +242,7 @@ public final class BrokerSession implements RenewalSink {
     private void farewell(Farewell farewell) {
         long e = epoch;
         if (e >= 0 && farewell.getBrokerEpoch() == e && !over.get()) {
+            saidFarewell = true;
             CauseKind kind = wantsToStop ? CauseKind.GRACEFUL_STOP : CauseKind.PROOF_OF_DEATH;
             changeState(new FenceBroker(
                     broker,

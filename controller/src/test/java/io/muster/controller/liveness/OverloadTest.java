@@ -64,4 +64,21 @@ class OverloadTest {
         pass(2, 0);
         assertThat(isFenced()).isTrue();
     }
+
+    @Test
+    void brokersThatGiveUpTheirSessionsShowAnOverloadBeforeTheyReturn() {
+        rig.pass(1500, () -> others.forEach(Rig.Client::beat));
+        others.subList(0, 2).forEach(Rig.Client::giveUp);
+        rig.pass(2000, () -> others.stream().skip(2).forEach(Rig.Client::beat));
+        assertThat(isFenced()).isFalse();
+    }
+
+    @Test
+    void connectionsThatBreakShowNoOverload() {
+        rig.pass(1500, () -> others.forEach(Rig.Client::beat));
+        others.get(0).giveUp();
+        others.get(1).die();
+        rig.pass(2000, () -> others.stream().skip(2).forEach(Rig.Client::beat));
+        assertThat(isFenced()).isTrue();
+    }
 }
