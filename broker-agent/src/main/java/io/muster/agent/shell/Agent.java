@@ -27,6 +27,7 @@ import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.WatchControllerRequest;
 import io.muster.rpc.v1.WatchRequest;
+import io.muster.task.ComputeSlots;
 import io.muster.task.Threads;
 import io.muster.task.Waits;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public final class Agent implements AutoCloseable {
     private static final long LOOK_NS = 2_000_000L;
 
     private final AgentSettings settings;
-    private final Inbox inbox = new Inbox();
+    private final Inbox inbox = new Inbox(ComputeSlots.SHARED);
     private final LeaseClock clock = new SuspendAwareClock(System::nanoTime, System::currentTimeMillis, new BootTime());
     private final AgentCore core;
     private final LeadMarks marks;
@@ -215,6 +216,7 @@ public final class Agent implements AutoCloseable {
         }
         publish();
         timer.turnEnds();
+        inbox.turnEnds();
     }
 
     private void publish() {
@@ -328,6 +330,7 @@ public final class Agent implements AutoCloseable {
             return;
         }
         long deadlineNs = Waits.deadlineNs(timeout);
+        inbox.hurry();
         boolean done = false;
         if (graceful) {
             inbox.add((agent, nowNs) -> agent.stop(nowNs));

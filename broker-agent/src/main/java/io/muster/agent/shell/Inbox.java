@@ -11,6 +11,7 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.SessionDown;
+import io.muster.task.ComputeSlots;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * The queue of inputs for the agent's thread. Thread-safe. The session goes first, because the lease rests on it; then releases that
  * have ended, because the next owners wait for them. When {@link #MAX_FEED_STEPS} steps of the feed are waiting, the feed's thread blocks.
  * Other inputs are bounded by their causes: one callback for each partition, one renewal for each heartbeat.
+ *
+ * <p>All but those two kinds of input are bulk work, and are handed out only with a compute slot. The session is served meanwhile.
  */
 final class Inbox implements SessionClient.Events, FeedListener {
     /** Most steps of the feed that wait. */
@@ -39,26 +42,35 @@ final class Inbox implements SessionClient.Events, FeedListener {
     private final Queue<Input> session = new ConcurrentLinkedQueue<>();
     private final Queue<Input> urgent = new ConcurrentLinkedQueue<>();
     private final Queue<Input> others = new ConcurrentLinkedQueue<>();
-    /** One permit for each input that waits. */
-    private final Semaphore waiting = new Semaphore(0);
+    /** Has a permit if an input was added or the slot was granted since the reader last looked. */
+    private final Semaphore news = new Semaphore(0);
+
+    private final ComputeSlots.Slot slot;
+    /** The reader has taken bulk work in this turn. */
+    private boolean usesSlot;
 
     private final Semaphore feedRoom = new Semaphore(MAX_FEED_STEPS);
+    private volatile boolean hurries;
     private volatile boolean closed;
     private volatile Renewed newestRenewal = new Renewed(0, null);
 
+    Inbox(ComputeSlots slots) {
+        this.slot = slots.slot(news::release);
+    }
+
     void add(Input input) {
         others.add(input);
-        waiting.release();
+        news.release();
     }
 
     private void addUrgent(Input input) {
         urgent.add(input);
-        waiting.release();
+        news.release();
     }
 
     private void addSession(Input input) {
         session.add(input);
-        waiting.release();
+        news.release();
     }
 
     /** True if an event of the session waits. Timeouts of the session must not be checked before it is taken. */
@@ -73,24 +85,57 @@ final class Inbox implements SessionClient.Events, FeedListener {
     /** The next input; null if none arrives within {@code waitNs}. */
     @Nullable
     Input take(long waitNs) throws InterruptedException {
-        return waiting.tryAcquire(waitNs, TimeUnit.NANOSECONDS) ? next() : null;
+        long deadlineNs = System.nanoTime() + waitNs;
+        do {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            news.drainPermits();
+            Input input = poll();
+            if (input != null) {
+                return input;
+            }
+        } while (deadlineNs - System.nanoTime() > 0
+                && news.tryAcquire(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS));
+        return null;
     }
 
     /** The next input; null if none is waiting. */
     @Nullable
     Input poll() {
-        return waiting.tryAcquire() ? next() : null;
-    }
 
-    private @Nullable Input next() {
         Input first = session.poll();
         first = first == null ? urgent.poll() : first;
-        return first == null ? others.poll() : first;
+        if (first != null || others.isEmpty()) {
+            return first;
+        }
+        usesSlot = usesSlot || slot.tryAcquire() || hurries;
+        return usesSlot ? others.poll() : null;
+    }
+
+    /** From now on bulk work does not wait for a slot: the agent is closing, and has a deadline. */
+    void hurry() {
+        hurries = true;
+        news.release();
+    }
+
+    /** Lets other members compute. A request for a slot keeps its place. */
+    void turnEnds() {
+        if (usesSlot) {
+            usesSlot = false;
+            slot.release();
+        }
+    }
+
+    /** True if the feed has delivered steps that the agent has not taken yet. */
+    boolean hasFeedSteps() {
+        return feedRoom.availablePermits() < MAX_FEED_STEPS;
     }
 
     /** The queue is no longer read, so the feed must not block. */
     void close() {
         closed = true;
+        slot.release();
         feedRoom.release(MAX_FEED_STEPS);
     }
 

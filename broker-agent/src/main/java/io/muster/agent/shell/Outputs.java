@@ -50,7 +50,9 @@ record Outputs(
 
     @Override
     public void reopenFeed(String because) {
-        feed.reopen(because);
+        if (!inbox.hasFeedSteps()) { // otherwise the agent is behind, not the feed
+            feed.reopen(because);
+        }
     }
 
     @Override

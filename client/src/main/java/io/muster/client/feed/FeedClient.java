@@ -7,10 +7,13 @@ import io.muster.client.transport.Channels;
 import io.muster.client.transport.StreamFailure;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
+import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.InvariantViolation;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.FeedServiceGrpc;
 import io.muster.rpc.v1.WatchReply;
 import io.muster.rpc.v1.WatchRequest;
+import io.muster.task.ComputeSlots;
 import io.muster.task.Threads;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +48,9 @@ public final class FeedClient implements Feed {
     private final FeedFollower follower;
     private final ScheduledExecutorService thread;
 
+    /** Held while a reply is applied. */
+    private ComputeSlots.@Nullable Slot slot;
+
     private boolean closed;
     private boolean working;
     private long pauseMs = FIRST_PAUSE_MS;
@@ -62,8 +68,32 @@ public final class FeedClient implements Feed {
         this.request = request;
         this.sources = new FeedSources(bootstrap, nodeId);
         this.channels = channels;
-        this.follower = new FeedFollower(request.getClusterId(), listener);
+        this.follower = new FeedFollower(request.getClusterId(), withoutSlot(listener));
         this.thread = Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-feed"));
+    }
+
+    /** A listener may block until another thread has computed something. */
+    private FeedListener withoutSlot(FeedListener listener) {
+        return new FeedListener() {
+            @Override
+            public void replaced(MetadataImage image) {
+                releaseSlot();
+                listener.replaced(image);
+            }
+
+            @Override
+            public void applied(List<Applied> batches) {
+                releaseSlot();
+                listener.applied(batches);
+            }
+        };
+    }
+
+    private void releaseSlot() {
+        if (slot != null) {
+            slot.release();
+            slot = null;
+        }
     }
 
     @Override
@@ -233,16 +263,25 @@ public final class FeedClient implements Feed {
             if (current != this) {
                 return;
             }
-            heardNs = System.nanoTime();
             works(endpoint);
             try {
-                follower.take(reply);
+                take(reply);
                 if (call != null && current == this) {
                     call.request(1);
                 }
             } catch (RuntimeException e) {
                 boolean known = e instanceof InvariantViolation || e instanceof MusterException;
                 reload(this, known ? String.valueOf(e.getMessage()) : e.toString());
+            }
+        }
+
+        private void take(WatchReply reply) {
+            slot = ComputeSlots.SHARED.acquire();
+            try {
+                follower.take(reply);
+            } finally {
+                releaseSlot();
+                heardNs = System.nanoTime(); // the time spent here is not the voter's silence
             }
         }
 

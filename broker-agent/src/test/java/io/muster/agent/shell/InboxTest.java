@@ -1,0 +1,86 @@
+package io.muster.agent.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.muster.task.ComputeSlots;
+import io.muster.task.Threads;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class InboxTest {
+    private static final Inbox.Input BULK = (core, nowNs) -> {};
+
+    private final ComputeSlots slots = new ComputeSlots(1, () -> 0);
+    private final Inbox inbox = new Inbox(slots);
+    private final Inbox neighbour = new Inbox(slots);
+
+    private void neighbourComputes() {
+        neighbour.add(BULK);
+        assertThat(neighbour.poll()).isSameAs(BULK);
+    }
+
+    @Test
+    void theSessionIsServedWhileBulkWorkWaitsForASlot() throws InterruptedException {
+        neighbourComputes();
+        inbox.add(BULK);
+        assertThat(inbox.take(1_000_000)).isNull();
+
+        inbox.connected(1);
+
+        assertThat(inbox.take(0)).isNotNull().isNotSameAs(BULK);
+        assertThat(inbox.poll()).isNull();
+    }
+
+    @Test
+    void aWaitingReaderWakesWhenTheOtherTurnEnds() throws Exception {
+        neighbourComputes();
+        inbox.add(BULK);
+        FutureTask<Inbox.Input> taken =
+                new FutureTask<>(() -> inbox.take(Duration.ofHours(1).toNanos()));
+        Thread reader = Threads.daemon("reader", taken);
+        reader.start();
+        await().until(() -> reader.getState() == Thread.State.TIMED_WAITING);
+
+        neighbour.turnEnds();
+
+        assertThat(taken.get(30, TimeUnit.SECONDS)).isSameAs(BULK);
+    }
+
+    @Test
+    void aTurnWithoutBulkWorkKeepsThePlaceInTheQueue() {
+        neighbourComputes();
+        inbox.add(BULK);
+        assertThat(inbox.poll()).isNull();
+        inbox.turnEnds();
+
+        neighbour.turnEnds();
+        neighbour.add(BULK);
+
+        assertThat(neighbour.poll()).isNull();
+        assertThat(inbox.poll()).isSameAs(BULK);
+    }
+
+    @Test
+    void aClosingAgentDoesNotWaitForASlot() {
+        neighbourComputes();
+        inbox.add(BULK);
+        assertThat(inbox.poll()).isNull();
+
+        inbox.hurry();
+
+        assertThat(inbox.poll()).isSameAs(BULK);
+    }
+
+    @Test
+    void aClosedInboxGivesUpItsSlot() {
+        neighbourComputes();
+        inbox.add(BULK);
+
+        neighbour.close();
+
+        assertThat(inbox.poll()).isSameAs(BULK);
+    }
+}

@@ -1,0 +1,97 @@
+package io.muster.task;
+
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits how many threads do bulk computation at once. The operating system shares the processors equally among runnable threads, so
+ * hundreds of them would starve the I/O threads that carry heartbeats. Slots are granted in order of arrival. Thread-safe.
+ *
+ * <p>A slot that is held for longer than {@link #EXPIRY} no longer counts, so a holder that blocks cannot stop the others.
+ */
+public final class ComputeSlots {
+    static final Duration EXPIRY = Duration.ofSeconds(1);
+
+    /** Enough for the agent and the feeds of one member, which therefore does not wait. */
+    private static final int SLOTS_MIN = 4;
+
+    /** Shared by all members and clients of this JVM. */
+    public static final ComputeSlots SHARED =
+            new ComputeSlots(Math.max(SLOTS_MIN, Runtime.getRuntime().availableProcessors()), System::nanoTime);
+
+    private final int slots;
+    private final LongSupplier clock;
+    private final Set<Slot> waiting = new LinkedHashSet<>();
+    /** Oldest first; without those that have expired. */
+    private final Set<Slot> holding = new LinkedHashSet<>();
+
+    /** @param clock monotonic nanoseconds */
+    public ComputeSlots(int slots, LongSupplier clock) {
+        this.slots = slots;
+        this.clock = clock;
+    }
+
+    /** @param onGranted wakes the user of the slot; called on any thread, and must return at once */
+    public Slot slot(Runnable onGranted) {
+        return new Slot(onGranted);
+    }
+
+    /** Waits for a slot, which the caller must release. An interrupt ends the wait without one, and is kept. */
+    public Slot acquire() {
+        Thread caller = Thread.currentThread();
+        Slot slot = slot(() -> LockSupport.unpark(caller));
+        while (!slot.tryAcquire() && !caller.isInterrupted()) {
+            LockSupport.parkNanos(this, EXPIRY.toNanos());
+        }
+        return slot;
+    }
+
+    private void grant() {
+        long nowNs = clock.getAsLong();
+        holding.removeIf(slot -> nowNs - slot.grantedNs > EXPIRY.toNanos());
+        for (Iterator<Slot> queue = waiting.iterator(); queue.hasNext() && holding.size() < slots; ) {
+            Slot next = queue.next();
+            queue.remove();
+            holding.add(next);
+            next.isGranted = true;
+            next.grantedNs = nowNs;
+            next.onGranted.run();
+        }
+    }
+
+    /** One user's slot, which it may acquire and release repeatedly. */
+    public final class Slot {
+        private final Runnable onGranted;
+        private boolean isGranted;
+        private long grantedNs;
+
+        private Slot(Runnable onGranted) {
+            this.onGranted = onGranted;
+        }
+
+        /** True if the slot is held. Otherwise it is requested: call again when it is granted, and at least once a second. */
+        public boolean tryAcquire() {
+            synchronized (ComputeSlots.this) {
+                if (!isGranted) {
+                    waiting.add(this);
+                    grant();
+                }
+                return isGranted;
+            }
+        }
+
+        /** Releases the slot, or withdraws the request for it. */
+        public void release() {
+            synchronized (ComputeSlots.this) {
+                isGranted = false;
+                waiting.remove(this);
+                holding.remove(this);
+                grant();
+            }
+        }
+    }
+}
