@@ -367,7 +367,7 @@ class MutantSimulationTest {
                                 return true;
                             }
                         }),
-                Arguments.of("a prepare under an earlier leader still counts", 509, "invariant 16", new PlantedBugs() {
+                Arguments.of("a prepare under an earlier leader still counts", 580, "invariant 16", new PlantedBugs() {
                     @Override
                     public SessionUp up(SessionUp message) {
                         Heartbeat.Builder heartbeat = message.getHeartbeat().toBuilder();
@@ -402,7 +402,7 @@ class MutantSimulationTest {
                                         : message;
                             }
                         }),
-                Arguments.of("the repair after an overload costs leases", 42, "invariant 19", WITHHOLDS_LEASES));
+                Arguments.of("the repair after an overload costs leases", 205, "invariant 19", WITHHOLDS_LEASES));
     }
 
     /** Random faults rarely combine a controller that has the longer timeout with a cut of its own broker, so this arranges it. */
