@@ -29,13 +29,17 @@ public final class ComputeSlots {
     /** Oldest first; without those that have expired. */
     private final Set<Slot> holding = new LinkedHashSet<>();
 
-    /** @param clock monotonic nanoseconds */
+    /** Creates so many slots; {@code clock} gives monotonic nanoseconds. */
     public ComputeSlots(int slots, LongSupplier clock) {
         this.slots = slots;
         this.clock = clock;
     }
 
-    /** @param onGranted wakes the user of the slot; called on any thread, and must return at once */
+    /**
+     * A slot that is not requested yet.
+     *
+     * @param onGranted wakes the user of the slot; called on any thread, and must return at once
+     */
     public Slot slot(Runnable onGranted) {
         return new Slot(onGranted);
     }

@@ -103,7 +103,6 @@ final class Inbox implements SessionClient.Events, FeedListener {
     /** The next input; null if none is waiting. */
     @Nullable
     Input poll() {
-
         Input first = session.poll();
         first = first == null ? urgent.poll() : first;
         if (first != null || others.isEmpty()) {
