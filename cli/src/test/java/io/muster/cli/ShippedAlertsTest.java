@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.muster.agent.Ownership;
-import io.muster.agent.Workload;
 import io.muster.config.ConfigKey;
 import io.muster.config.ConfigKeys;
 import io.muster.metadata.storage.StorageDirectory;
@@ -51,14 +49,6 @@ class ShippedAlertsTest {
             Set.of("jvm_gc_pause_seconds_max", "muster_certificate_expiry_seconds", "muster_certificate_reload_failed");
 
     private static final Pattern METRIC = Pattern.compile("\\b(?:muster|ratis|jvm|process|system)_[a-z0-9_]+\\b");
-
-    private static final class Idle implements Workload {
-        @Override
-        public void lead(Ownership ownership) {}
-
-        @Override
-        public void release(Ownership ownership, Duration timeLeft) {}
-    }
 
     @Test
     @Tag("slow")
@@ -136,7 +126,7 @@ class ShippedAlertsTest {
                         + "\ncontroller.quorum.voters=1@127.0.0.1:" + ports[2]
                         + "\ncontroller.quorum.bootstrap.servers=127.0.0.1:" + ports[0] + "\n");
         StorageDirectory.format(dir.resolve("data"), StorageIdentity.randomUuid(), 1, false);
-        try (MusterNode node = MusterNode.start(NodeConfigReader.read(config), new Idle(), exit -> {})) {
+        try (MusterNode node = MusterNode.start(NodeConfigReader.read(config), new IdleWorkload(), exit -> {})) {
             assertThat(node.awaitUnfenced(Duration.ofSeconds(60))).isTrue();
             URI metrics = URI.create("http://127.0.0.1:" + ports[1] + "/metrics");
             return HttpClient.newHttpClient()

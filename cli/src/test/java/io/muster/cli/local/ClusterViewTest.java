@@ -2,27 +2,17 @@ package io.muster.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.agent.Ownership;
-import io.muster.agent.Workload;
+import io.muster.cli.IdleWorkload;
 import io.muster.net.HostPort;
 import io.muster.testkit.cluster.TestCluster;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ClusterViewTest {
-    private static final class Idle implements Workload {
-        @Override
-        public void lead(Ownership ownership) {}
-
-        @Override
-        public void release(Ownership ownership, Duration timeLeft) {}
-    }
-
     @Test
     void aVoterThatWasJustKilledHasNotAnswered() {
-        try (TestCluster cluster = TestCluster.start(3, id -> new Idle())) {
+        try (TestCluster cluster = TestCluster.start(3, id -> new IdleWorkload())) {
             List<HostPort> nodes = Stream.of(cluster.bootstrap().split(",", -1))
                     .map(HostPort::parse)
                     .toList();
