@@ -4,7 +4,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.muster.client.Credentials;
 import io.muster.client.MusterAdmin;
 import io.muster.client.transport.Channels;
 import io.muster.config.SecurityKeys;
@@ -30,7 +29,6 @@ final class NodeSecurity implements AutoCloseable {
     private final NodeConfig config;
     private final TransportSecurity transport;
     private final Optional<AccessControl> access;
-    private final Optional<Credentials> credentials;
 
     /** @throws MusterException INVALID_ARGUMENT if the certificate cannot be used, or is that of somebody else */
     NodeSecurity(NodeConfig config, MeterRegistry registry) {
@@ -46,12 +44,6 @@ final class NodeSecurity implements AutoCloseable {
         transport.identity().ifPresent(identity -> checkOwn(identity, config.nodeId()));
         transport.identity().ifPresent(identity -> measure(identity, registry));
         this.access = transport.identity().map(identity -> new AccessControl(identity, transport.refusals()));
-        this.credentials = transport.dialsTls()
-                ? Optional.of(Credentials.of(
-                        config.get(SecurityKeys.KEY_FILE),
-                        config.get(SecurityKeys.CERTIFICATE_FILE),
-                        config.get(SecurityKeys.CA_FILE)))
-                : Optional.empty();
     }
 
     private static List<String> hosts(NodeConfig config) {
@@ -115,15 +107,12 @@ final class NodeSecurity implements AutoCloseable {
 
     /** A client for this node's own cluster. The caller closes it before this. */
     MusterAdmin admin(Duration timeout) {
-        String servers = config.controllerAddresses();
-        return credentials
-                .map(known -> MusterAdmin.connect(servers, timeout, known))
-                .orElseGet(() -> MusterAdmin.connect(servers, timeout));
+        return NodeAdmin.connect(config.controllerAddresses(), timeout, channels());
     }
 
     @Override
     public void close() {
-        credentials.ifPresent(Credentials::close);
+
         transport.close();
     }
 }

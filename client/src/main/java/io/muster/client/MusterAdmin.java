@@ -163,6 +163,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
         return connect(nodes, timeout, credentials.channels());
     }
 
+    /** A node calls this too, by its name and parameter types ({@code NodeAdmin}). */
     private static MusterAdmin connect(String nodes, Duration timeout, Channels channels) {
         String user = OneLine.of(System.getProperty("user.name", "unknown"), ACTOR_CHARS_MAX);
         return new MusterAdmin(KnownCluster.of(nodes, channels), channels, timeout, user);

@@ -165,7 +165,10 @@ class TlsIT {
             replace(used.file("ca.pem"), nextAuthority);
             cluster.awaitThat("every node has dropped the old authority", () -> hasReloaded(cluster, 3));
 
-            assertThat(hasReloaded(cluster, 4)).as("each step is one reload").isFalse();
+            assertThat(cluster.nodes())
+                    .as("each step is one reload")
+                    .allSatisfy(node -> assertThat(Script.found("(TLS uses new files)", node.output()))
+                            .hasSize(3));
             assertThat(cluster.tryController(stub -> stub.describeQuorum(DescribeQuorumRequest.getDefaultInstance())))
                     .as("an answer on the open connections")
                     .isEmpty();
@@ -273,8 +276,7 @@ class TlsIT {
         }
     }
 
-    /** The error of a command that must fail. */
-    /** A client without TLS retries until its timeout, so that is short. */
+    /** The error of a command without TLS. It retries until its timeout, so that is short. */
     private static String refusedWithoutTls(ProcessCluster cluster) {
         Distribution.Result result =
                 Distribution.run("brokers", "list", "--bootstrap", cluster.bootstrap(), "--timeout", "5s");
