@@ -11,6 +11,8 @@ public enum SessionEnd {
     RESET,
     /** The broker completed or cancelled the stream, or said that it goes away: the act of a living process. */
     GOODBYE,
+    /** Like {@link #GOODBYE}, from a broker that keeps running: its heartbeats were not answered in time. */
+    ABANDONED,
     /** This node ended it. */
     BY_THIS_NODE,
     /** Silence, or nothing is known. */

@@ -83,18 +83,6 @@ public final class SessionRegistry {
         return true;
     }
 
-    /** The broker ends its session although it goes on: its heartbeats were not answered in time. Call it before {@link #close}. */
-    public void gaveUp(int broker, long epoch, RenewalSink sink, long nowNs) {
-        BrokerTrack track = term.tracks().track(broker, epoch);
-        if (track != null) {
-            synchronized (track) {
-                if (track.sink == sink) {
-                    track.late(nowNs);
-                }
-            }
-        }
-    }
-
     /** The session's stream is gone: that is no proof of death yet, however it ended. */
     public void close(int broker, long epoch, RenewalSink sink, SessionEnd how, long nowNs) {
         BrokerTracks tracks = term.tracks();
@@ -108,6 +96,9 @@ public final class SessionRegistry {
             }
             track.sink = null;
             track.sessionEnd = how;
+            if (how == SessionEnd.ABANDONED) {
+                track.late(nowNs);
+            }
             if (track.isLive()) {
                 track.lacksSession = true;
                 track.sessionLostNs = nowNs;

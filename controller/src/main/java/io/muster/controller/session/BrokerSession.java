@@ -106,10 +106,8 @@ public final class BrokerSession implements RenewalSink {
         dropReports();
         long e = epoch;
         if (e >= 0) {
-            if (how == SessionEnd.GOODBYE && !wantsToStop && !saidFarewell) {
-                context.registry().gaveUp(broker, e, this, nowNs);
-            }
-            context.registry().close(broker, e, this, how, nowNs);
+            boolean isAbandoned = how == SessionEnd.GOODBYE && !wantsToStop && !saidFarewell;
+            context.registry().close(broker, e, this, isAbandoned ? SessionEnd.ABANDONED : how, nowNs);
             // It need not have been told: its own image may have shown it that it is done.
             if (mayStop || (wantsToStop && context.registry().hasStopped(broker))) {
                 changeState(new FenceBroker(broker, e, CauseKind.GRACEFUL_STOP, "It stopped as it had asked to."));
