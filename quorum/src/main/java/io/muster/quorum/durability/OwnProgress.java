@@ -30,6 +30,7 @@ public final class OwnProgress implements AutoCloseable {
     private final Path configuration;
     private final Consumer<IOException> onDiskFailure;
     private final FirstReply firstReply;
+    private final Truncations truncations = new Truncations();
     private volatile boolean hasReplied;
     private volatile RaftServer.@Nullable Division division;
     private volatile @Nullable Runnable uncover;
@@ -81,6 +82,11 @@ public final class OwnProgress implements AutoCloseable {
         return term;
     }
 
+    /** The state machine must give this to Ratis. */
+    public Truncations truncations() {
+        return truncations;
+    }
+
     /** Until this is closed, the voter's own vote is made durable before it asks others for theirs. */
     public void coverVotes(ByteString groupId, ByteString peerId) {
         VoteDurability.cover(groupId, peerId, term);
@@ -95,20 +101,23 @@ public final class OwnProgress implements AutoCloseable {
     }
 
     /**
-     * Returns when the entries up to {@code index} are on the disk. They nearly always are. But Ratis acknowledges entries that it gets a second
-     * time at once, also if their first writing has not ended.
-     *
-     * @throws IllegalStateException if that takes too long; the leader then sends them again
+     * Waits until the entries up to {@code index} are on the disk; returns false after a timeout. They nearly always are. But Ratis
+     * acknowledges entries that it receives a second time at once, even if their first write is still in progress.
      */
-    void awaitFlushed(long index) {
+    boolean awaitFlushed(long index) {
         RaftServer.Division running = division;
         long beganNs = System.nanoTime();
-        while (running != null && running.getRaftLog().getFlushIndex() < index) {
+        while (running != null && durableIndex(running.getRaftLog()) < index) {
             if (System.nanoTime() - beganNs > FLUSH_NS_MAX) {
-                throw new IllegalStateException("Entry " + index + " is not on the disk yet");
+                return false;
             }
             LockSupport.parkNanos(FLUSH_POLL_NS);
         }
+        return true;
+    }
+
+    private long durableIndex(RaftLog log) {
+        return truncations.durableIndex(log::getFlushIndex);
     }
 
     /** Advances the mark to the last entry that is fsynced to the log. Cheap if nothing changed. */
@@ -119,8 +128,8 @@ public final class OwnProgress implements AutoCloseable {
         }
         RaftLog log = running.getRaftLog();
         try {
-            TermIndex written = log.getTermIndex(log.getFlushIndex());
-            if (written != null) {
+            TermIndex written = log.getTermIndex(durableIndex(log));
+            if (written != null && written.getIndex() <= durableIndex(log)) { // it may have been replaced meanwhile
                 mark.written(written.getTerm(), written.getIndex());
             }
         } catch (IOException e) {

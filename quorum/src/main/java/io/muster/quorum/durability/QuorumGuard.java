@@ -176,7 +176,8 @@ public final class QuorumGuard implements ServerInterceptor {
         }
     }
 
-    private void beforeAnswer(Object answer, boolean preVote) {
+    /** Makes durable what the reply promises. Returns false if the disk is too slow; the leader then sends its entries again. */
+    private boolean makeDurable(Object answer, boolean preVote) {
         own.takesPart();
         if (answer instanceof RequestVoteReplyProto vote) {
             if (preVote) {
@@ -187,12 +188,15 @@ public final class QuorumGuard implements ServerInterceptor {
         } else if (answer instanceof AppendEntriesReplyProto append) {
             own.term().beforeReply(append.getTerm());
             if (append.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
-                own.awaitFlushed(append.getMatchIndex());
+                if (!own.awaitFlushed(append.getMatchIndex())) {
+                    return false;
+                }
                 own.note();
             }
         } else if (answer instanceof InstallSnapshotReplyProto install) {
             own.term().beforeReply(install.getTerm());
         }
+        return true;
     }
 
     /** Passes messages from voters on. */
@@ -255,8 +259,10 @@ public final class QuorumGuard implements ServerInterceptor {
 
         @Override
         public void sendMessage(A message) {
-            beforeAnswer(message, toPreVote);
-            super.sendMessage(message);
+            // After an exception here, Ratis would never reply on this stream again.
+            if (makeDurable(message, toPreVote)) {
+                super.sendMessage(message);
+            }
         }
     }
 }

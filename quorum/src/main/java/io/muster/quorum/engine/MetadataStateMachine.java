@@ -10,6 +10,7 @@ import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.Replica;
 import io.muster.metadata.snapshot.SnapshotFile;
+import io.muster.quorum.durability.Truncations;
 import io.muster.quorum.files.DiskFailure;
 import io.muster.quorum.wire.ProtobufBridge;
 import io.muster.quorum.wire.QuorumMembers;
@@ -60,6 +61,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final QuorumMembers members;
     private final SnapshotWriter snapshots;
     private final LeadershipNotices leadership;
+    private final Truncations truncations;
     private final Runnable onFirstCommit;
     private final Runnable onApplied;
     private final Replica replica;
@@ -78,6 +80,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             Failure failure,
             QuorumMembers members,
             Executor snapshotThread,
+            Truncations truncations,
             Runnable onFirstCommit,
             Runnable onApplied) {
         this.store = store;
@@ -86,6 +89,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         this.members = members;
         this.snapshots = new SnapshotWriter(store, failure, snapshotThread);
         this.leadership = new LeadershipNotices(listener);
+        this.truncations = truncations;
         this.onFirstCommit = onFirstCommit;
         this.onApplied = onApplied;
         this.replica = new Replica(MetadataImage.EMPTY, new NotingIgnored());
@@ -114,6 +118,11 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     @Override
+    public DataApi data() {
+        return truncations;
+    }
+
+    @Override
     public void pause() {
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         try {
@@ -126,6 +135,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
+        truncations.discardQueued();
         try {
             store.syncNames();
             store.loadLatestSnapshot();

@@ -235,6 +235,7 @@ public final class RatisMetadataLog implements MetadataLog {
                     end,
                     members,
                     snapshotThread,
+                    own.truncations(),
                     this::noteFirstCommit,
                     () -> {
                         teller.applied();

@@ -2,11 +2,19 @@ package io.muster.quorum.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.wire.RatisIds;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -21,9 +29,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
 
 /** A leader sends entries again, with more behind them, while the follower still writes the first ones. Found by CrashPointsIT. */
 @Tag("slow")
@@ -36,15 +47,12 @@ class RepeatedAppendTest {
     void aFollowerHoldsAllThatItAcknowledges(@TempDir Path dir) throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(30_000, 60_000))) {
             Node follower = quorum.start(1);
-            ManagedChannel channel = NettyChannelBuilder.forAddress(
-                            "127.0.0.1", quorum.settings(1).bindPort())
-                    .usePlaintext()
-                    .build();
+            ManagedChannel channel = connect(quorum);
             try {
                 var leader = RaftServerProtocolServiceGrpc.newStub(channel).appendEntries(new Replies());
                 for (long first = 0; first < 160; first += 8) {
-                    leader.onNext(append(follower, first, 2));
-                    leader.onNext(append(follower, first, 8));
+                    leader.onNext(append(follower, TERM, first, 2));
+                    leader.onNext(append(follower, TERM, first, 8));
 
                     assertThat(acknowledged()).isEqualTo(first + 1);
                     assertThat(acknowledged()).isEqualTo(first + 7);
@@ -58,14 +66,53 @@ class RepeatedAppendTest {
         }
     }
 
+    @Test
+    void replacingEntriesAreNotAcknowledgedWhileTheTruncationIsInProgress(@TempDir Path dir) throws Exception {
+        try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(30_000, 60_000))) {
+            Node follower = quorum.start(1);
+            ManagedChannel channel = connect(quorum);
+            try {
+                var first = RaftServerProtocolServiceGrpc.newStub(channel).appendEntries(new Replies());
+                var second = RaftServerProtocolServiceGrpc.newStub(channel).appendEntries(new Replies());
+                first.onNext(append(follower, TERM, 0, 8));
+                assertThat(acknowledged()).isEqualTo(7);
+                AppendEntriesRequestProto replacing = append(follower, TERM + 1, 4, 2);
+
+                try (var stall = new TruncationStall(dir)) {
+                    first.onNext(replacing);
+                    assertThat(stall.reached.await(30, TimeUnit.SECONDS)).isTrue();
+                    second.onNext(replacing);
+
+                    assertThat(replies.poll(2, TimeUnit.SECONDS)).isNull();
+                    assertThat(follower.log.reached().lastIndex()).isEqualTo(3);
+                }
+
+                assertThat(acknowledged()).isEqualTo(5);
+                second.onNext(replacing);
+                assertThat(acknowledged())
+                        .as("on the stream whose reply was withheld")
+                        .isEqualTo(5);
+                assertThat(follower.log.reached().lastIndex()).isEqualTo(5);
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+    }
+
+    private static ManagedChannel connect(QuorumHarness quorum) {
+        return NettyChannelBuilder.forAddress("127.0.0.1", quorum.settings(1).bindPort())
+                .usePlaintext()
+                .build();
+    }
+
     private long acknowledged() throws InterruptedException {
         return Objects.requireNonNull(replies.poll(30, TimeUnit.SECONDS), "no reply")
                 .getMatchIndex();
     }
 
-    private static AppendEntriesRequestProto append(Node to, long first, int count) {
+    private static AppendEntriesRequestProto append(Node to, long term, long first, int count) {
         var request = AppendEntriesRequestProto.newBuilder()
-                .setLeaderTerm(TERM)
+                .setLeaderTerm(term)
                 .setLeaderCommit(-1)
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
                         .setCallId(first + count)
@@ -78,11 +125,44 @@ class RepeatedAppendTest {
         }
         for (int i = 0; i < count; i++) {
             request.addEntries(LogEntryProto.newBuilder()
-                    .setTerm(TERM)
+                    .setTerm(term)
                     .setIndex(first + i)
                     .setMetadataEntry(MetadataProto.getDefaultInstance()));
         }
         return request.build();
+    }
+
+    /** Holds Ratis's log thread in a truncation under {@code dir}, at a log statement, until it is closed. */
+    private static final class TruncationStall extends TurboFilter implements AutoCloseable {
+        final CountDownLatch reached = new CountDownLatch(1);
+
+        private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        private final LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
+        private final String dir;
+
+        TruncationStall(Path dir) {
+            this.dir = dir.toString();
+            start();
+            logging.addTurboFilter(this);
+        }
+
+        @Override
+        public FilterReply decide(
+                Marker marker, Logger logger, Level level, @Nullable String format, Object[] args, Throwable cause) {
+            if (format != null
+                    && format.contains("Truncated log file")
+                    && Arrays.toString(args).contains(dir)) {
+                reached.countDown();
+                closed.join();
+            }
+            return FilterReply.NEUTRAL;
+        }
+
+        @Override
+        public void close() {
+            logging.getTurboFilterList().remove(this);
+            closed.complete(true);
+        }
     }
 
     private final class Replies implements StreamObserver<AppendEntriesReplyProto> {
