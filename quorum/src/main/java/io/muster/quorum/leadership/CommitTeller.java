@@ -19,6 +19,8 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a leader announce a commit to its followers at once, and send to them at short intervals when it is idle.
@@ -103,6 +105,8 @@ public final class CommitTeller {
         private final long intervalMs;
         private volatile long told = -1;
 
+        private @Nullable Timestamp seemsLostSince;
+
         Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower, long intervalMs) {
             super(division, leader, follower);
             this.intervalMs = intervalMs;
@@ -148,6 +152,7 @@ public final class CommitTeller {
         @Override
         public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
+            rewindToUnacknowledgedEntry();
             AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
             // While entries are unacknowledged, an empty append would not carry the index.
             if (request == null
@@ -159,6 +164,25 @@ public final class CommitTeller {
                 told = Math.max(told, request.getLeaderCommit());
             }
             return request;
+        }
+
+        /**
+         * If the acknowledgement of the last entry is lost, Ratis does not send that entry again, and a reply to a heartbeat acknowledges
+         * nothing. The entry would stay uncommitted until the next one is appended; if it is the first of the term, there is no next one.
+         */
+        private void rewindToUnacknowledgedEntry() {
+            long last = getRaftLog().getNextIndex() - 1;
+            boolean seemsLost = !hasPendingDataRequests()
+                    && getFollower().getNextIndex() > last
+                    && Math.max(getFollower().getMatchIndex(), getRaftLog().getLastCommittedIndex()) < last;
+            // It also seems so for a moment while Ratis handles a reply, which it does without the lock.
+            if (!seemsLost) {
+                seemsLostSince = null;
+            } else if (seemsLostSince == null) {
+                seemsLostSince = Timestamp.currentTime();
+            } else if (seemsLostSince.elapsedTimeMs() >= intervalMs) {
+                getFollower().setNextIndex(last);
+            }
         }
     }
 }

@@ -1,54 +1,61 @@
 package io.muster.quorum.leadership;
 
 /**
- * Decides when a leader replaces its connections to a follower that does not reply. Time is counted in checks, so a pause of this process
+ * Decides when a leader replaces its connections to a follower that does not reply, or that lags and acknowledges nothing. Heartbeats have
+ * a connection of their own, so their replies say nothing about the one for entries. Time is counted in checks, so a pause of this process
  * is not part of it.
  *
- * <p>A slow link is silent too: Ratis sends up to 4 MB at once, and no heartbeat while it waits to send more. Replacing that connection
- * discards the transfer. So when a new connection replies and falls silent again without having delivered an entry, the timeout doubles,
- * until the follower has caught up. Not thread-safe.
+ * <p>A slow link looks the same: Ratis sends up to 4 MB at once. Replacing that connection discards the transfer. So when a new connection
+ * replies and times out without having delivered an entry, the timeout doubles, until the follower has caught up. Not thread-safe.
  */
 final class FollowerSilence {
     /** Ratis gives a chunk of a snapshot this long. */
     static final long TIMEOUT_MS_MAX = 24_000;
 
+    /** What a follower lacks of the log as it was at the previous check. */
+    enum Lag {
+        NONE,
+        ENTRIES,
+        SNAPSHOT
+    }
+
     private final long firstTimeoutMs;
     private long timeoutMs;
     private long silentMs;
     private boolean repliedSinceReconnect;
-    private long matchIndexAtReconnect = Long.MIN_VALUE;
+    private long acknowledgedAtLastCheck = Long.MIN_VALUE;
+    private long acknowledgedAtReconnect = Long.MIN_VALUE;
 
     FollowerSilence(long timeoutMs) {
         this.firstTimeoutMs = timeoutMs;
         this.timeoutMs = timeoutMs;
     }
 
-    /** The follower has replied since the last check. */
-    void replied(boolean hasCaughtUp) {
-        silentMs = 0;
-        repliedSinceReconnect = true;
-        if (hasCaughtUp) {
-            timeoutMs = firstTimeoutMs;
-            matchIndexAtReconnect = Long.MIN_VALUE;
-        }
-    }
-
     /**
-     * The follower has not replied for another {@code ms}. Returns true if the caller must reconnect.
+     * Records one check. Returns true if the caller must reconnect.
      *
-     * @param matchIndex the last entry that the follower has acknowledged
+     * @param ms the time since the previous check
+     * @param hasReplied whether any reply has arrived in that time
+     * @param acknowledged the last entry that the follower is known to have
      */
-    boolean silentFor(long ms, long matchIndex, boolean needsSnapshot) {
-        silentMs += ms;
-        if (silentMs < (needsSnapshot ? Math.max(timeoutMs, TIMEOUT_MS_MAX) : timeoutMs)) {
+    boolean check(long ms, boolean hasReplied, long acknowledged, Lag lag) {
+        boolean isStalled = lag == Lag.ENTRIES && acknowledged == acknowledgedAtLastCheck;
+        acknowledgedAtLastCheck = acknowledged;
+        repliedSinceReconnect |= hasReplied;
+        if (hasReplied && lag == Lag.NONE) {
+            timeoutMs = firstTimeoutMs;
+            acknowledgedAtReconnect = Long.MIN_VALUE;
+        }
+        silentMs = hasReplied && !isStalled ? 0 : silentMs + ms;
+        if (silentMs < (lag == Lag.SNAPSHOT ? Math.max(timeoutMs, TIMEOUT_MS_MAX) : timeoutMs)) {
             return false;
         }
-        if (repliedSinceReconnect && matchIndex == matchIndexAtReconnect) {
+        if (repliedSinceReconnect && acknowledged == acknowledgedAtReconnect) {
             timeoutMs = Math.max(timeoutMs, Math.min(2 * timeoutMs, TIMEOUT_MS_MAX));
         }
         silentMs = 0;
         repliedSinceReconnect = false;
-        matchIndexAtReconnect = matchIndex;
+        acknowledgedAtReconnect = acknowledged;
         return true;
     }
 }

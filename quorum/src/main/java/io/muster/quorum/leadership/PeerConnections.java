@@ -1,6 +1,7 @@
 package io.muster.quorum.leadership;
 
 import io.muster.quorum.QuorumSettings;
+import io.muster.quorum.leadership.FollowerSilence.Lag;
 import io.muster.quorum.wire.RaftHeader;
 import java.io.IOException;
 import java.util.HashMap;
@@ -45,7 +46,7 @@ public final class PeerConnections {
     private final Map<RaftPeerId, Timestamp> lastReplies = new HashMap<>();
     private final Map<RaftPeerId, CompletableFuture<?>> probes = new HashMap<>();
     private boolean wasLeaderless;
-    private long committedAtLastLook;
+    private long lastIndexAtLastLook;
 
     /** @param teller knows the appenders while this voter leads */
     public PeerConnections(RaftServer.Division division, QuorumSettings settings, CommitTeller teller) {
@@ -53,6 +54,8 @@ public final class PeerConnections {
         this.rpc = division.getRaftServer().getServerRpc();
         this.teller = teller;
         // Well above the silence after which PeerTraffic no longer takes a closed connection for a sign of death.
+        // A follower that still received heartbeats takes it for one, but starts no election unless the leader's ports
+        // refuse connections.
         this.timeoutMs = Math.max(TIMEOUT_MS_MIN, 2L * settings.electionTimeoutMaxMs());
         this.probeTimeoutMs = Math.max(TIMEOUT_MS_MIN, settings.electionTimeoutMaxMs());
     }
@@ -62,7 +65,7 @@ public final class PeerConnections {
         DivisionInfo info = division.getInfo();
         if (info.isLeader()) {
             teller.runningAppenders().forEach(this::watch);
-            committedAtLastLook = division.getRaftLog().getLastCommittedIndex();
+            lastIndexAtLastLook = division.getRaftLog().getNextIndex() - 1;
         } else {
             silences.clear();
             lastReplies.clear();
@@ -81,9 +84,16 @@ public final class PeerConnections {
         FollowerSilence silence = silences.computeIfAbsent(follower.getId(), id -> new FollowerSilence(timeoutMs));
         Timestamp lastReply = follower.getLastRpcResponseTime();
         Timestamp before = lastReplies.put(follower.getId(), lastReply);
-        if (before == null || before.compareTo(lastReply) != 0) {
-            silence.replied(follower.getMatchIndex() >= committedAtLastLook);
-        } else if (silence.silentFor(LOOK_MS, follower.getMatchIndex(), appender.shouldInstallSnapshot() != null)) {
+        boolean hasReplied = before == null || before.compareTo(lastReply) != 0;
+        // A lost acknowledgement of committed entries is never repeated.
+        // The follower's commit index shows that it has them.
+        if (follower.updateMatchIndex(follower.getCommitIndex())) {
+            appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
+        }
+        long acknowledged = follower.getMatchIndex();
+        Lag lag = acknowledged >= lastIndexAtLastLook ? Lag.NONE : Lag.ENTRIES;
+        if (silence.check(
+                LOOK_MS, hasReplied, acknowledged, appender.shouldInstallSnapshot() == null ? lag : Lag.SNAPSHOT)) {
             reconnect(follower.getId(), new TimeoutException("no reply to appends"));
         }
     }

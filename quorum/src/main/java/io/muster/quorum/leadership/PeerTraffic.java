@@ -84,7 +84,7 @@ public final class PeerTraffic extends ServerTransportFilter implements ServerIn
         long nowNs = clock.getAsLong();
         boolean isKnown = voters.containsKey(voter);
         Heard heard = voters.computeIfAbsent(voter, id -> new Heard());
-        // A leader replaces its connections after twice silenceNsMax at the earliest.
+        // A leader replaces silent connections after twice silenceNsMax at the earliest.
         if (isKnown && nowNs - heard.lastNs > silenceNsMax + silenceNsMax / 2) {
             heard.resumedNs = nowNs;
         }

@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Voters reconnect in bounded time, in every Raft role. */
 @Tag("slow")
@@ -57,6 +59,48 @@ class ReconnectTest {
         return leader.log.image().nextOffset() >= nextOffset
                 || QuorumHarness.outcome(QuorumHarness.append(leader, nextOffset - 1, record))
                         == AppendOutcome.COMMITTED;
+    }
+
+    /** Heartbeats have a connection of their own and acknowledge no entry, so they succeed throughout. */
+    @ParameterizedTest(name = "the follower has received the entry: {0}")
+    @ValueSource(booleans = {false, true})
+    void anEntryIsCommittedAlthoughItsConnectionStalls(boolean isDelivered) throws Exception {
+        try (var quorum = new QuorumHarness(dir, 2, QuorumHarness.PATIENT)) {
+            List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2));
+            quorum.startAll();
+            Node leader = quorum.awaitLeader();
+            QuorumHarness.appendMany(leader, 5);
+            Relay toFollower = relays.get(leader.storage.identity().nodeId() % 2);
+            toFollower.stallAt("the last entry", isDelivered);
+
+            var append = QuorumHarness.append(leader, QuorumHarness.request("last", "the last entry"));
+
+            assertThat(QuorumHarness.outcome(append)).isEqualTo(AppendOutcome.COMMITTED);
+            assertThat(toFollower.hasStalled()).isTrue();
+        }
+    }
+
+    @Test
+    void aLostAcknowledgementOfACommittedEntryLeavesNoLag() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 3, QuorumHarness.PATIENT)) {
+            List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
+            quorum.startAll();
+            Node leader = quorum.awaitLeader();
+            QuorumHarness.appendMany(leader, 5);
+            quorum.awaitOffset(5);
+            int follower = leader.storage.identity().nodeId() % 3 + 1;
+            relays.get(follower - 1).stallAt("the last entry", true);
+
+            var append = QuorumHarness.append(leader, QuorumHarness.request("last", "the last entry"));
+
+            assertThat(QuorumHarness.outcome(append)).isEqualTo(AppendOutcome.COMMITTED);
+            long last =
+                    leader.log.acknowledgedBy(follower % 3 + 1).orElseThrow().lastIndex();
+            await().atMost(Duration.ofSeconds(10))
+                    .until(() ->
+                            leader.log.acknowledgedBy(follower).orElseThrow().lastIndex() == last);
+            assertThat(relays.get(follower - 1).hasStalled()).isTrue();
+        }
     }
 
     @Test

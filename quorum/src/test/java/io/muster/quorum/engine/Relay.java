@@ -1,5 +1,7 @@
 package io.muster.quorum.engine;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.muster.task.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -8,8 +10,11 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards loopback connections to a voter. A connection that exists during a cut stays open and silent afterwards, like one whose TCP
@@ -27,6 +32,10 @@ final class Relay implements AutoCloseable {
     private final AtomicInteger changes = new AtomicInteger();
 
     private volatile long bytesPerSecond = Long.MAX_VALUE;
+
+    private final AtomicReference<@Nullable Stall> stall = new AtomicReference<>();
+
+    private record Stall(String text, boolean isDelivered) {}
 
     Relay(int port, int targetPort) throws IOException {
         this.listener = new ServerSocket(port, 0, LOOPBACK);
@@ -56,6 +65,15 @@ final class Relay implements AutoCloseable {
         changes.updateAndGet(count -> count + count % 2);
     }
 
+    /** Silences only the next connection that carries {@code text}: after that text if {@code isDelivered}, otherwise before it. */
+    void stallAt(String text, boolean isDelivered) {
+        stall.set(new Stall(text, isDelivered));
+    }
+
+    boolean hasStalled() {
+        return stall.get() == null;
+    }
+
     private void acceptAll() {
         while (!listener.isClosed()) {
             try {
@@ -76,27 +94,34 @@ final class Relay implements AutoCloseable {
         try {
             Socket to = new Socket(LOOPBACK, targetPort);
             sockets.add(to);
-            Threads.daemon("relay-in", () -> copy(from, to, since)).start();
-            Threads.daemon("relay-out", () -> copy(to, from, since)).start();
+            var isStalled = new AtomicBoolean();
+            Threads.daemon("relay-in", () -> copy(from, to, since, isStalled)).start();
+            Threads.daemon("relay-out", () -> copy(to, from, since, isStalled)).start();
         } catch (IOException e) {
             from.close();
         }
     }
 
-    private void copy(Socket from, Socket to, int since) {
+    private void copy(Socket from, Socket to, int since, AtomicBoolean isStalled) {
         byte[] bytes = new byte[8192];
         try {
             to.setTcpNoDelay(true);
             for (int count = from.getInputStream().read(bytes);
-                    count >= 0 && changes.get() == since;
+                    count >= 0 && changes.get() == since && !isStalled.get();
                     count = from.getInputStream().read(bytes)) {
+                Stall next = stall.get();
+                if (next != null && new String(bytes, 0, count, ISO_8859_1).contains(next.text())) {
+                    stall.set(null);
+                    isStalled.set(true);
+                    count = next.isDelivered() ? count : 0;
+                }
                 to.getOutputStream().write(bytes, 0, count);
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(count) / bytesPerSecond);
             }
         } catch (IOException e) {
             // One side has closed its connection.
         }
-        if (changes.get() == since) {
+        if (changes.get() == since && !isStalled.get()) {
             close(to);
         }
     }

@@ -2,30 +2,37 @@ package io.muster.quorum.leadership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.quorum.leadership.FollowerSilence.Lag;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class FollowerSilenceTest {
+    private static final long NEVER = 100;
+
     private final FollowerSilence silence = new FollowerSilence(2_000);
 
-    private long secondsToReconnect(long matchIndex, boolean needsSnapshot) {
+    private long secondsToReconnect(boolean replies, long acknowledged, Lag lag) {
         long seconds = 1;
-        while (!silence.silentFor(1_000, matchIndex, needsSnapshot)) {
+        while (seconds < NEVER && !silence.check(1_000, replies, acknowledged, lag)) {
             seconds++;
         }
         return seconds;
     }
 
-    private long secondsToReconnectAfterReply(long matchIndex) {
-        silence.replied(false);
-        return secondsToReconnect(matchIndex, false);
+    private void reply(long acknowledged, Lag lag) {
+        assertThat(silence.check(0, true, acknowledged, lag)).isFalse();
+    }
+
+    private long secondsToReconnectAfterReply(long acknowledged) {
+        reply(acknowledged, Lag.ENTRIES);
+        return secondsToReconnect(false, acknowledged, Lag.ENTRIES);
     }
 
     @Test
     void aLongOutageDoesNotRaiseTheTimeout() {
-        silence.replied(true);
+        reply(7, Lag.NONE);
 
-        assertThat(LongStream.range(0, 100).map(i -> secondsToReconnect(7, false)))
+        assertThat(LongStream.range(0, 100).map(i -> secondsToReconnect(false, 7, Lag.ENTRIES)))
                 .containsOnly(2L);
     }
 
@@ -37,19 +44,28 @@ class FollowerSilenceTest {
 
     @Test
     void theTimeoutDoublesWhileOnlyHeartbeatsArriveAndIsResetWhenTheFollowerHasCaughtUp() {
-        assertThat(LongStream.range(0, 7).map(i -> secondsToReconnectAfterReply(7)))
+        reply(7, Lag.NONE);
+
+        assertThat(LongStream.range(0, 7).map(i -> secondsToReconnect(true, 7, Lag.ENTRIES)))
                 .containsExactly(2L, 2L, 4L, 8L, 16L, 24L, 24L);
         assertThat(secondsToReconnectAfterReply(8))
                 .as("the next append is as large")
                 .isEqualTo(24);
 
-        silence.replied(true);
+        reply(9, Lag.NONE);
 
-        assertThat(secondsToReconnect(9, false)).isEqualTo(2);
+        assertThat(secondsToReconnect(false, 9, Lag.NONE)).isEqualTo(2);
+    }
+
+    @Test
+    void aFollowerThatIsIdleOrCatchesUpKeepsItsConnections() {
+        assertThat(secondsToReconnect(true, 7, Lag.NONE)).isEqualTo(NEVER);
+        assertThat(secondsToReconnect(true, 7, Lag.SNAPSHOT)).isEqualTo(NEVER);
+        assertThat(LongStream.range(8, 100)).noneMatch(index -> silence.check(1_000, true, index, Lag.ENTRIES));
     }
 
     @Test
     void aChunkOfASnapshotGetsTheLongestTimeout() {
-        assertThat(secondsToReconnect(7, true)).isEqualTo(24);
+        assertThat(secondsToReconnect(false, 7, Lag.SNAPSHOT)).isEqualTo(24);
     }
 }
