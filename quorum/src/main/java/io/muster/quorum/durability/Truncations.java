@@ -37,7 +37,7 @@ public final class Truncations implements StateMachine.DataApi {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** A snapshot has replaced the log; Ratis has discarded the truncations that were still queued. */
+    /** A snapshot is about to replace the log, and Ratis discards the truncations that are still queued. */
     public synchronized void discardQueued() {
         executed = requested;
     }

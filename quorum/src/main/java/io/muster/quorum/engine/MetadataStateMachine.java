@@ -125,6 +125,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         getLifeCycle().transition(LifeCycle.State.PAUSING);
+        truncations.discardQueued();
         try {
             store.syncReceived();
         } catch (IOException e) {
@@ -135,7 +136,6 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
-        truncations.discardQueued();
         try {
             store.syncNames();
             store.loadLatestSnapshot();

@@ -36,7 +36,7 @@ final class FollowerSilence {
      *
      * @param ms the time since the previous check
      * @param hasReplied whether any reply has arrived in that time
-     * @param acknowledged the last entry that the follower is known to have
+     * @param acknowledged the last entry that the follower is known to have received
      */
     boolean check(long ms, boolean hasReplied, long acknowledged, Lag lag) {
         boolean isStalled = lag == Lag.ENTRIES && acknowledged == acknowledgedAtLastCheck;

@@ -85,15 +85,12 @@ public final class PeerConnections {
         Timestamp lastReply = follower.getLastRpcResponseTime();
         Timestamp before = lastReplies.put(follower.getId(), lastReply);
         boolean hasReplied = before == null || before.compareTo(lastReply) != 0;
-        // A lost acknowledgement of committed entries is never repeated.
-        // The follower's commit index shows that it has them.
-        if (follower.updateMatchIndex(follower.getCommitIndex())) {
-            appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
-        }
-        long acknowledged = follower.getMatchIndex();
-        Lag lag = acknowledged >= lastIndexAtLastLook ? Lag.NONE : Lag.ENTRIES;
+        // A lost acknowledgement of committed entries is not repeated, but the commit index shows that they arrived.
+        // It must not raise the match index: Ratis reports it before those entries are on the disk.
+        long received = Math.max(follower.getMatchIndex(), follower.getCommitIndex());
+        Lag lag = received >= lastIndexAtLastLook ? Lag.NONE : Lag.ENTRIES;
         if (silence.check(
-                LOOK_MS, hasReplied, acknowledged, appender.shouldInstallSnapshot() == null ? lag : Lag.SNAPSHOT)) {
+                LOOK_MS, hasReplied, received, appender.shouldInstallSnapshot() == null ? lag : Lag.SNAPSHOT)) {
             reconnect(follower.getId(), new TimeoutException("no reply to appends"));
         }
     }

@@ -81,29 +81,6 @@ class ReconnectTest {
     }
 
     @Test
-    void aLostAcknowledgementOfACommittedEntryLeavesNoLag() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 3, QuorumHarness.PATIENT)) {
-            List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
-            QuorumHarness.appendMany(leader, 5);
-            quorum.awaitOffset(5);
-            int follower = leader.storage.identity().nodeId() % 3 + 1;
-            relays.get(follower - 1).stallAt("the last entry", true);
-
-            var append = QuorumHarness.append(leader, QuorumHarness.request("last", "the last entry"));
-
-            assertThat(QuorumHarness.outcome(append)).isEqualTo(AppendOutcome.COMMITTED);
-            long last =
-                    leader.log.acknowledgedBy(follower % 3 + 1).orElseThrow().lastIndex();
-            await().atMost(Duration.ofSeconds(10))
-                    .until(() ->
-                            leader.log.acknowledgedBy(follower).orElseThrow().lastIndex() == last);
-            assertThat(relays.get(follower - 1).hasStalled()).isTrue();
-        }
-    }
-
-    @Test
     void votersElectALeaderAfterANetworkCut() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings)) {
             List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));

@@ -1,6 +1,7 @@
 package io.muster.quorum.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -88,11 +89,12 @@ class RepeatedAppendTest {
                 }
 
                 assertThat(acknowledged()).isEqualTo(5);
-                second.onNext(replacing);
-                assertThat(acknowledged())
-                        .as("on the stream whose reply was withheld")
-                        .isEqualTo(5);
-                assertThat(follower.log.reached().lastIndex()).isEqualTo(5);
+                second.onNext(append(follower, TERM + 1, 4, 3));
+                await("a reply on the stream whose reply was withheld")
+                        .pollInSameThread()
+                        .atMost(30, TimeUnit.SECONDS)
+                        .until(() -> acknowledged() == 6);
+                assertThat(follower.log.reached().lastIndex()).isEqualTo(6);
             } finally {
                 channel.shutdownNow();
             }
