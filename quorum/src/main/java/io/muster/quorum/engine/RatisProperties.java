@@ -50,6 +50,15 @@ public final class RatisProperties {
         return p;
     }
 
+    /**
+     * Must be called after Ratis has built its server and before it creates the division. Ratis reads one property for two purposes: the
+     * server for the JVM pause after which a leader steps down, and the division for the time in which a leader that lost its majority does
+     * not become a candidate. Pre-votes make that time unnecessary, and it is an outage if no other voter's log is as long.
+     */
+    static void beforeDivision(RaftProperties p) {
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, TimeDuration.ZERO);
+    }
+
     private static void rpc(RaftProperties p, QuorumSettings settings) {
         // not Netty: no TLS on its RPC path
         RaftConfigKeys.Rpc.setType(p, SupportedRpcType.GRPC);
@@ -70,8 +79,7 @@ public final class RatisProperties {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(p, ms(Math.min(min, FIRST_ELECTION_MIN_MS)));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(p, ms(Math.min(max, FIRST_ELECTION_MAX_MS)));
         RaftServerConfigKeys.LeaderElection.setPreVote(p, true);
-        // with the default of 10 s, a leader that lost its majority does not become a candidate again for so long,
-        // which caused outages of 7 s; this is also the JVM pause after which a leader steps down
+        // the JVM pause after which a leader steps down; see also beforeDivision
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, ms(Math.max(1000, max)));
         // a process that resumes after a long pause should catch up as a follower, not close
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(1, TimeUnit.HOURS));

@@ -90,7 +90,10 @@ final class VoterServer implements AutoCloseable {
                 .setGroup(group)
                 // this option formats an empty directory; the alternative would delete the contents of a full one
                 .setOption(RaftStorage.StartupOption.RECOVER)
-                .setStateMachineRegistry(id -> machine)
+                .setStateMachineRegistry(id -> {
+                    RatisProperties.beforeDivision(properties);
+                    return machine;
+                })
                 .setProperties(properties)
                 .setParameters(parameters)
                 .build();

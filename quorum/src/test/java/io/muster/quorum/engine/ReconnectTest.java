@@ -9,6 +9,7 @@ import io.muster.quorum.engine.QuorumHarness.Node;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +79,33 @@ class ReconnectTest {
             assertThat(QuorumHarness.outcome(append)).isEqualTo(AppendOutcome.COMMITTED);
             assertThat(toFollower.hasStalled()).isTrue();
         }
+    }
+
+    /** Ratis begins its timeout again after a pause of the JVM, so one attempt of three is enough. */
+    @Test
+    void aLeaderThatLostItsMajorityIsElectedAgainBeforeASecondElectionTimeout() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 2, settings -> settings.withElectionTimeoutMs(3_000, 3_100))) {
+            quorum.startAll();
+
+            assertThat(Stream.generate(() -> timeWithoutLeader(quorum))
+                            .limit(3)
+                            .anyMatch(time -> time.toMillis() < 5_800))
+                    .isTrue();
+        }
+    }
+
+    /** The leader loses its only follower and appends an entry, so that no other voter can win the next election. */
+    private static Duration timeWithoutLeader(QuorumHarness quorum) {
+        Node leader = quorum.awaitLeader();
+        int follower = leader.storage.identity().nodeId() % 2 + 1;
+        quorum.stop(follower);
+        var unused = QuorumHarness.append(
+                leader, QuorumHarness.filler(leader.log.image().nextOffset()));
+        await().atMost(Duration.ofSeconds(20)).until(quorum::hasNoLeader);
+        long steppedDownNs = System.nanoTime();
+        quorum.start(follower);
+        assertThat(quorum.awaitLeader()).isSameAs(leader);
+        return Duration.ofNanos(System.nanoTime() - steppedDownNs);
     }
 
     @Test
