@@ -335,12 +335,13 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
                             + " on a log.dir with the same id, so the log.dir of this one, at " + endpoint()
                             + ", is a copy (a cloned machine, a restored volume, a lost file lock). " + COPIED);
         }
-        if (!sameDirectory && (oldHasSession || !old.isFenced())) {
+        if (oldHasSession) {
             throw new MusterException(
                     ErrorCode.ALREADY_EXISTS,
                     "node.id " + old.id() + " belongs to a running broker at " + old.endpoint()
                             + "; give this node an id of its own, or stop that broker first.");
         }
+        // Not final, whatever the directory: each new controller gives a dead process a whole session timeout.
         if (!old.isFenced() || image.work(old.id()).releasingCount() > 0) {
             throw new MusterException(
                     ErrorCode.OVERLOADED,

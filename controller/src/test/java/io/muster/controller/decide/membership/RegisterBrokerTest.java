@@ -125,7 +125,9 @@ class RegisterBrokerTest {
         Registration copy = Decider.record(1, "", 100, "another").toBuilder()
                 .setDirectoryId("elsewhere")
                 .build();
-        assertRefused(decider, new RegisterBroker(copy, false), ErrorCode.ALREADY_EXISTS, "node.id 1", "host1:9000");
+        assertRefused(decider, new RegisterBroker(copy, true), ErrorCode.ALREADY_EXISTS, "node.id 1", "host1:9000");
+        // The disk may have been replaced. A final refusal would end the node, and with it perhaps a voter.
+        assertRefused(decider, new RegisterBroker(copy, false), ErrorCode.OVERLOADED, "may still own work");
         decider.fence(1, CauseKind.SESSION_TIMEOUT);
         assertRefused(decider, new RegisterBroker(copy, true), ErrorCode.ALREADY_EXISTS, "node.id 1");
         assertThat(decider.run(new RegisterBroker(copy, false))).isEqualTo(decider.epoch(1));
