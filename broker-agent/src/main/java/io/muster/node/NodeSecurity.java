@@ -112,7 +112,6 @@ final class NodeSecurity implements AutoCloseable {
 
     @Override
     public void close() {
-
         transport.close();
     }
 }
