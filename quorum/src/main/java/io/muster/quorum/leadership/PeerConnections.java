@@ -1,5 +1,6 @@
 package io.muster.quorum.leadership;
 
+import io.muster.logging.SafeLogger;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.leadership.FollowerSilence.Lag;
 import io.muster.quorum.wire.RaftHeader;
@@ -34,6 +35,8 @@ public final class PeerConnections {
     /** Interval at which {@link #look} should be called. */
     public static final long LOOK_MS = 250;
 
+    private static final SafeLogger LOG = SafeLogger.of(PeerConnections.class);
+
     /** Enough for a TLS handshake over a slow link. Within this time, TCP retransmits at least once a second. */
     private static final long TIMEOUT_MS_MIN = 2_000;
 
@@ -64,8 +67,7 @@ public final class PeerConnections {
     public void look() {
         DivisionInfo info = division.getInfo();
         if (info.isLeader()) {
-            teller.runningAppenders().forEach(this::watch);
-            lastIndexAtLastLook = division.getRaftLog().getNextIndex() - 1;
+            watchFollowers();
         } else {
             silences.clear();
             lastReplies.clear();
@@ -77,6 +79,15 @@ public final class PeerConnections {
             probes.clear();
         }
         wasLeaderless = isLeaderless;
+    }
+
+    private void watchFollowers() {
+        try {
+            teller.runningAppenders().forEach(this::watch);
+            lastIndexAtLastLook = division.getRaftLog().getNextIndex() - 1;
+        } catch (IllegalStateException e) {
+            LOG.debug("The log was closed", e); // after a disk failure, which is reported elsewhere
+        }
     }
 
     private void watch(LogAppender appender) {
