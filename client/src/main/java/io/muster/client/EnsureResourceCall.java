@@ -94,7 +94,8 @@ final class EnsureResourceCall {
 
     private Optional<ResourceInfo> find(ControllerCall call) {
         return call
-                .ask(stub -> stub.listResources(ListResourcesRequest.getDefaultInstance()))
+                .ask(stub -> stub.listResources(
+                        ListResourcesRequest.newBuilder().setName(name).build()))
                 .getResourcesList()
                 .stream()
                 .filter(resource -> resource.getName().equals(name))

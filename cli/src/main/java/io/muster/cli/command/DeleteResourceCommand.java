@@ -42,7 +42,7 @@ final class DeleteResourceCommand extends ChangeCommand {
 
     private boolean isDurable(MusterAdmin admin) {
         ListResourcesRequest newest =
-                ListResourcesRequest.newBuilder().setStrict(true).build();
+                ListResourcesRequest.newBuilder().setName(name).setStrict(true).build();
         return Answers.await(admin.listResources(newest)).getResourcesList().stream()
                 .anyMatch(resource ->
                         resource.getName().equals(name) && resource.getStateKind() == StateKind.STATE_DURABLE);

@@ -165,8 +165,8 @@ public final class ControllerMetrics implements ControllerEvents {
     /** Partitions without a leader because an operator has paused their resource. */
     private static int paused(MetadataImage image) {
         int paused = 0;
-        for (Resource resource : image.resources()) {
-            paused += resource.isPaused() ? image.sets().leaderlessIn(resource) : 0;
+        for (Resource resource : image.resourceIndex().paused()) {
+            paused += image.sets().leaderlessIn(resource);
         }
         return paused;
     }

@@ -1,8 +1,12 @@
 package io.muster.controller.placement;
 
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.ResourceIndex;
+import io.muster.metadata.image.ResourcePolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * How much of each broker's capacity heavier partitions leave to lighter ones. Lighter ones are shared out by that, so that a broker
@@ -30,18 +34,30 @@ final class CapacityLeft {
         this.left = load;
     }
 
+    /** The capacity that new partitions are shared out by. Of resources that cannot be heavier, only the total is read. */
+    static double[] forNew(MetadataImage image, BrokerIndex brokers, PartitionGroup group, boolean[] counted) {
+        Set<Resource> read = PartitionGroup.possiblyHeavier(image, group.resource());
+        image.resource(group.resource().id()).ifPresent(read::add);
+        long otherWeight = image.resourceIndex().weight()
+                - read.stream().mapToLong(ResourceIndex::weightOf).sum();
+        double otherLoad = (double) otherWeight / ResourcePolicy.NORMAL_WEIGHT;
+        return of(image, PartitionGroup.of(image, read, resource -> false), otherLoad, brokers, group, counted);
+    }
+
     /**
      * The capacity that a group of partitions, new or old, is shared out by, as the image is.
      *
-     * @param groups all of the image
+     * @param groups of the image, including all that are heavier
+     * @param otherLoad of the groups that are left out
      */
     static double[] of(
             MetadataImage image,
             List<PartitionGroup> groups,
+            double otherLoad,
             BrokerIndex brokers,
             PartitionGroup group,
             boolean[] counted) {
-        double load = group.load();
+        double load = group.load() + otherLoad;
         List<PartitionGroup> heavier = new ArrayList<>();
         for (PartitionGroup each : groups) {
             if (each.weight() > group.weight()) {

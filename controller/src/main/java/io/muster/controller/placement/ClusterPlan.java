@@ -27,6 +27,7 @@ public final class ClusterPlan {
     private final List<List<ReplicaMoves>> groups = new ArrayList<>();
 
     private final Map<Long, List<ReplicaMoves>> byResource = new HashMap<>();
+    private final List<ReplicaMoves> pools = new ArrayList<>();
     private final List<Move> moves = new ArrayList<>();
     private final List<Reorder> reorders = new ArrayList<>();
     private final MoveBudget budget;
@@ -98,7 +99,8 @@ public final class ClusterPlan {
         Quotas quotas =
                 new Quotas(brokers, capacity.share(counted), counted, table.partitions(), resource.replicationFactor());
         ReplicaMoves moves = new ReplicaMoves(table, quotas, sink());
-        byResource.computeIfAbsent(resource.id(), id -> new ArrayList<>(1)).add(moves);
+        (table.group().isPool() ? pools : byResource.computeIfAbsent(resource.id(), id -> new ArrayList<>(1)))
+                .add(moves);
         return moves;
     }
 
@@ -128,7 +130,9 @@ public final class ClusterPlan {
 
             @Override
             public void move(ReplicaTable table, int partition, int from, int to) {
-                freezeNeighbours(table.resource().id(), table.group().number(partition));
+                if (!table.group().isPool()) {
+                    freezeNeighbours(table.resource().id(), table.group().number(partition));
+                }
                 if (budget.take(from, to)) {
                     int giver = from == ReplicaMoves.NOBODY ? PartitionState.NONE : brokers.id(from);
                     moves.add(new Move(table.group().slot(partition), giver, brokers.id(to)));
@@ -204,7 +208,12 @@ public final class ClusterPlan {
 
     /** Null for a co-located partition. */
     private @Nullable Place placeOf(PartitionState state) {
-        return placeOf(state.resource().id(), state.partition());
+        Place own = placeOf(state.resource().id(), state.partition());
+        for (int i = 0; own == null && i < pools.size(); i++) {
+            int partition = pools.get(i).table().group().indexOf(state);
+            own = partition < 0 ? null : new Place(pools.get(i), partition);
+        }
+        return own;
     }
 
     private @Nullable Place placeOf(long resource, int number) {

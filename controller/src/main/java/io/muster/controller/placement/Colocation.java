@@ -38,7 +38,7 @@ public final class Colocation {
     /** The resources that go with each other one, by the id of that. */
     static Map<Long, List<Resource>> followers(MetadataImage image) {
         Map<Long, List<Resource>> followers = new HashMap<>();
-        for (Resource resource : image.resources()) {
+        for (Resource resource : image.resourceIndex().colocated()) {
             if (isFollower(image, resource)) {
                 followers
                         .computeIfAbsent(resource.affinity().colocatedWith(), id -> new ArrayList<>())

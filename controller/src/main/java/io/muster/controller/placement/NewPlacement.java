@@ -42,7 +42,7 @@ public final class NewPlacement {
         PartitionGroup group = PartitionGroup.whole(resource);
         Quotas quotas = new Quotas(
                 brokers,
-                CapacityLeft.of(image, PartitionGroup.of(image), brokers, group, eligible),
+                CapacityLeft.forNew(image, brokers, group, eligible),
                 eligible,
                 resource.partitions(),
                 resource.replicationFactor());

@@ -8,16 +8,21 @@ import io.muster.metadata.image.Resource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PrimitiveIterator;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Partitions of one resource that are equally heavy. They are shared out together, apart from heavier and lighter ones. Most resources
- * are one group. Co-located partitions are in no group: they go with their anchors, and make these heavier. Immutable.
+ * are one group. Co-located partitions are in no group: they go with their anchors, and make these heavier. Many small
+ * resources together form one group, a {@linkplain ResourcePools pool}. Immutable.
  */
 final class PartitionGroup {
     private final Resource resource;
@@ -25,7 +30,15 @@ final class PartitionGroup {
     /** In order; null if these are all partitions of the resource. */
     private final int @Nullable [] numbers;
 
+    /** Of a pool, in order; otherwise null. */
+    private final int @Nullable [] pooledSlots;
+
     private PartitionGroup(Resource resource, long weight, int @Nullable [] numbers) {
+        this(resource, weight, numbers, null);
+    }
+
+    private PartitionGroup(Resource resource, long weight, int @Nullable [] numbers, int @Nullable [] pooledSlots) {
+        this.pooledSlots = pooledSlots;
         this.resource = resource;
         this.weight = weight;
         this.numbers = numbers;
@@ -36,16 +49,58 @@ final class PartitionGroup {
         return new PartitionGroup(resource, weight(resource, LoadSteps.NORMAL), null);
     }
 
+    /** Resources that are placed by the same rules; the first stands for all. */
+    static PartitionGroup pool(List<Resource> resources) {
+        BitSet slots = new BitSet();
+        for (Resource each : resources) {
+            for (int p = 0; p < each.partitions(); p++) {
+                slots.set(each.slotOf(p));
+            }
+        }
+        Resource first = resources.get(0);
+        return new PartitionGroup(
+                first, weight(first, LoadSteps.NORMAL), null, slots.stream().toArray());
+    }
+
     private static long weight(Resource resource, int load) {
         return (long) resource.policy().weight() * load;
     }
 
     /** All partitions of an image that are placed on their own, in the order of their resources. */
     static List<PartitionGroup> of(MetadataImage image) {
+        ResourcePools pools = new ResourcePools(image.brokerCount());
+        Separation separation = new Separation(image);
+        List<PartitionGroup> groups = of(
+                image,
+                image.resources(),
+                resource -> separation.neighbours(resource.id()).isEmpty() && pools.offer(resource));
+        groups.addAll(pools.groups());
+        groups.sort(Comparator.comparing(group -> group.resource.name()));
+        return groups;
+    }
+
+    /** The resources whose groups may be heavier than a normal partition of {@code resource}, and those that go with them. */
+    static Set<Resource> possiblyHeavier(MetadataImage image, Resource resource) {
+        Set<Resource> found = new TreeSet<>(Comparator.comparing(Resource::name));
+        found.addAll(image.resourceIndex().heavierThan(resource.policy().weight()));
+        for (Resource follower : image.resourceIndex().colocated()) {
+            found.add(follower);
+            image.resource(follower.affinity().colocatedWith()).ifPresent(found::add);
+        }
+        unusual(image).keySet().forEach(id -> image.resource(id).ifPresent(found::add));
+        return found;
+    }
+
+    /**
+     * The groups of some resources.
+     *
+     * @param isPooled is offered each resource whose partitions are all normal; true leaves it out
+     */
+    static List<PartitionGroup> of(MetadataImage image, Iterable<Resource> resources, Predicate<Resource> isPooled) {
         Map<Long, TreeMap<Integer, BitSet>> unusual = unusual(image);
         Map<Long, List<Resource>> followers = Colocation.followers(image);
         List<PartitionGroup> groups = new ArrayList<>();
-        for (Resource resource : image.resources()) {
+        for (Resource resource : resources) {
             if (Colocation.isFollower(image, resource)) {
                 continue;
             }
@@ -55,7 +110,9 @@ final class PartitionGroup {
             }
             TreeMap<Integer, BitSet> byLoad = unusual.get(resource.id());
             if (byLoad == null) {
-                groups.add(whole(resource));
+                if (!isPooled.test(resource)) {
+                    groups.add(whole(resource));
+                }
                 continue;
             }
             BitSet normal = new BitSet();
@@ -127,21 +184,36 @@ final class PartitionGroup {
 
     /** Number of partitions that exist. */
     int size() {
+        if (pooledSlots != null) {
+            return pooledSlots.length;
+        }
         return numbers == null ? resource.partitions() : numbers.length;
     }
 
-    /** The number of the {@code i}-th partition. */
+    /** The number of the {@code i}-th partition, unless this is a pool. */
     int number(int i) {
         return numbers == null ? i : numbers[i];
     }
 
     int slot(int i) {
-        return resource.slotOf(number(i));
+        return pooledSlots == null ? resource.slotOf(number(i)) : pooledSlots[i];
     }
 
-    /** The position of a partition, given by its number; negative if it is in another group. */
+    /** The position of a partition; negative if it is in another group. */
+    int indexOf(PartitionState state) {
+        if (pooledSlots != null) {
+            return Arrays.binarySearch(pooledSlots, state.slot());
+        }
+        return state.resource().id() == resource.id() ? indexOf(state.partition()) : -1;
+    }
+
+    /** The position of a partition, given by its number, unless this is a pool; negative if it is in another group. */
     int indexOf(int number) {
         return numbers == null ? number : Arrays.binarySearch(numbers, number);
+    }
+
+    boolean isPool() {
+        return pooledSlots != null;
     }
 
     /** How heavy each partition is, in ten thousandths of a normal one. */
@@ -156,19 +228,19 @@ final class PartitionGroup {
 
     /** The load of all replicas that the partitions are to have, those included that are yet to be created. */
     double load() {
-        long partitions = numbers == null ? resource.planned() : numbers.length;
+        long partitions = isPart() || isPool() ? size() : resource.planned();
         return load(partitions * resource.replicationFactor());
     }
 
     /** How many replicas each broker holds. */
     int[] replicas(MetadataImage image, BrokerIndex brokers) {
         int[] held = new int[brokers.size()];
-        if (numbers == null) {
+        if (!isPart() && !isPool()) {
             Arrays.setAll(held, b -> image.work(brokers.id(b)).replicasIn(resource));
             return held;
         }
-        for (int number : numbers) {
-            PartitionState state = image.partitionAt(resource.slotOf(number));
+        for (int p = 0; p < size(); p++) {
+            PartitionState state = image.partitionAt(slot(p));
             for (int i = 0; i < state.replicaCount(); i++) {
                 int b = brokers.indexOf(state.replica(i));
                 if (b >= 0) {

@@ -28,7 +28,7 @@ public final class Seating {
         this.brokers = brokers;
         List<PartitionGroup> groups = PartitionGroup.of(image);
         this.group = groups.stream()
-                .filter(each -> each.resource().id() == state.resource().id() && each.indexOf(state.partition()) >= 0)
+                .filter(each -> each.indexOf(state) >= 0)
                 .findAny()
                 .orElseThrow();
         this.held = group.replicas(image, brokers);
@@ -36,11 +36,13 @@ public final class Seating {
         boolean[] counted = new boolean[brokers.size()];
         for (int b = 0; b < counted.length; b++) {
             counted[b] = brokers.hasShare(
-                    b, resource.requiredTags(), image.work(brokers.id(b)).replicasIn(resource) > 0);
+                    b,
+                    resource.requiredTags(),
+                    held[b] > 0 || image.work(brokers.id(b)).replicasIn(resource) > 0);
         }
         this.quotas = new Quotas(
                 brokers,
-                CapacityLeft.of(image, groups, brokers, group, counted),
+                CapacityLeft.of(image, groups, 0, brokers, group, counted),
                 counted,
                 group.size(),
                 resource.replicationFactor());
@@ -65,7 +67,8 @@ public final class Seating {
         int floor = quotas.floor(b);
         int ceil = quotas.ceil(b);
         return "it has " + held[b] + (held[b] == 1 ? " replica of " : " replicas of ")
-                + state.resource().name() + (group.isPart() ? " as heavy as this one, and" : ", and")
+                + state.resource().name() + (group.isPool() ? " and small resources like it" : "")
+                + (group.isPart() ? " as heavy as this one, and" : ", and")
                 + " its fair share is " + floor + (ceil > floor ? " to " + ceil : "");
     }
 

@@ -25,7 +25,7 @@ public final class Separation {
 
     Separation(MetadataImage image) {
         this.image = image;
-        for (Resource resource : image.resources()) {
+        for (Resource resource : image.resourceIndex().apart()) {
             Resource other = other(image, resource).orElse(null);
             if (other != null) {
                 long id = other.id();

@@ -176,7 +176,10 @@ final class AdminReads {
         read(request.getStrict(), reply, image -> {
             ListResourcesReply.Builder list = ListResourcesReply.newBuilder().setOffset(image.nextOffset());
             Map<Long, Integer> underReplicated = View.underReplicated(image);
-            image.resources().forEach(resource -> list.addResources(View.resource(image, resource, underReplicated)));
+            Iterable<Resource> wanted = request.getName().isEmpty()
+                    ? image.resources()
+                    : image.resource(request.getName()).stream().toList();
+            wanted.forEach(resource -> list.addResources(View.resource(image, resource, underReplicated)));
             return list.build();
         });
     }

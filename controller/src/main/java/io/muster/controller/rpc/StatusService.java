@@ -23,15 +23,12 @@ import io.muster.rpc.v1.ReadHistoryReply;
 import io.muster.rpc.v1.ReadHistoryRequest;
 import io.muster.rpc.v1.ResourceSpread;
 import io.muster.rpc.v1.StatusServiceGrpc;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.stream.StreamSupport;
 
 /**
  * The cluster at a glance. It listens to the log on every voter, so a new controller knows the recent past and since when something is
@@ -45,9 +42,6 @@ public final class StatusService extends StatusServiceGrpc.StatusServiceImplBase
     private final AdminReads reads;
     private final Map<Kind, Long> sinceMs = new EnumMap<>(Kind.class);
     private RecentChanges changes = new RecentChanges();
-    /** Partitions of paused resources; -1 until they are counted. Counting visits all resources, so it is done only when it may differ. */
-    private int paused = -1;
-
     private volatile long controllerSinceMs;
 
     /** @param nanoClock the clock that the controller was given */
@@ -60,13 +54,8 @@ public final class StatusService extends StatusServiceGrpc.StatusServiceImplBase
     @Override
     public synchronized void onApplied(Applied applied, long term) {
         changes.add(applied);
-        boolean mayBeResized = paused > 0
-                && applied.before().partitionCount() != applied.after().partitionCount();
-        if (paused < 0 || mayBeResized || !applied.delta().altered().isEmpty()) {
-            paused = Troubles.paused(applied.after());
-        }
         for (Kind kind : Troubles.KINDS) {
-            if (Troubles.count(applied.after(), kind, paused) == 0) {
+            if (Troubles.count(applied.after(), kind) == 0) {
                 sinceMs.remove(kind);
             } else {
                 sinceMs.putIfAbsent(kind, applied.after().timestampMs());
@@ -78,7 +67,6 @@ public final class StatusService extends StatusServiceGrpc.StatusServiceImplBase
     public synchronized void onImageReplaced(MetadataImage image) {
         changes = new RecentChanges();
         sinceMs.clear();
-        paused = -1;
     }
 
     @Override
@@ -136,15 +124,11 @@ public final class StatusService extends StatusServiceGrpc.StatusServiceImplBase
 
     private static void addResources(MetadataImage image, ClusterStatus.Builder status) {
         status.setPartitions((int) image.partitionCount()).setResourceCount(image.resourceCount());
-        StreamSupport.stream(image.resources().spliterator(), false)
-                .filter(resource -> resource.isPaused() && resource.stateKind() == StateKind.STATE_DURABLE)
+        image.resourceIndex().paused().stream()
+                .filter(resource -> resource.stateKind() == StateKind.STATE_DURABLE)
                 .limit(RESOURCES_SHOWN)
                 .forEach(resource -> status.addPausedDurableResources(resource.name()));
-        List<Resource> largest = StreamSupport.stream(image.resources().spliterator(), false)
-                .sorted(Comparator.comparingInt(Resource::partitions).reversed())
-                .limit(RESOURCES_SHOWN)
-                .toList();
-        for (Resource resource : largest) {
+        for (Resource resource : image.resourceIndex().largest(RESOURCES_SHOWN)) {
             ResourceSpread.Builder spread = status.addResourcesBuilder()
                     .setName(resource.name())
                     .setPartitions(resource.partitions())
@@ -171,9 +155,9 @@ public final class StatusService extends StatusServiceGrpc.StatusServiceImplBase
             changes.describe(status);
             since = Map.copyOf(sinceMs);
         }
-        int pausedNow = Troubles.paused(image);
+
         for (Kind kind : Troubles.KINDS) {
-            int count = Troubles.count(image, kind, pausedNow);
+            int count = Troubles.count(image, kind);
             if (count == 0 && Troubles.OF_REPLICATED.contains(kind)) {
                 continue;
             }

@@ -3,7 +3,6 @@ package io.muster.controller.rpc;
 import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
 import io.muster.metadata.image.Suspect;
 import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.PartitionTrouble.Kind;
@@ -30,10 +29,9 @@ final class Troubles {
 
     private Troubles() {}
 
-    /** @param paused the number of partitions of paused resources */
-    static int count(MetadataImage image, Kind kind, int paused) {
+    static int count(MetadataImage image, Kind kind) {
         return switch (kind) {
-            case LEADERLESS -> leaderless(image, paused);
+            case LEADERLESS -> leaderless(image);
             case PARKED -> image.parkedCount();
             case UNSETTLED -> image.sets().unsettledCount();
             case UNDER_REPLICATED -> image.sets().underReplicatedCount();
@@ -42,8 +40,8 @@ final class Troubles {
         };
     }
 
-    private static int leaderless(MetadataImage image, int paused) {
-        int count = image.sets().leaderlessCount() - paused;
+    private static int leaderless(MetadataImage image) {
+        int count = image.sets().leaderlessCount() - image.resourceIndex().pausedPartitions();
         for (Suspect suspect : image.suspects()) {
             count -= suspect.parked()
                             && !image.partitionAt(suspect.slot()).resource().isPaused()
@@ -54,13 +52,6 @@ final class Troubles {
             count -= image.work(brokers.next().id()).releasingCount();
         }
         return Math.max(0, count);
-    }
-
-    static int paused(MetadataImage image) {
-        return StreamSupport.stream(image.resources().spliterator(), false)
-                .filter(Resource::isPaused)
-                .mapToInt(Resource::partitions)
-                .sum();
     }
 
     static List<PartitionInfo> examples(MetadataImage image, Kind kind) {

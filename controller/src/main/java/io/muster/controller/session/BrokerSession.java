@@ -17,7 +17,6 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Generation;
-import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.RemovedBroker;
 import io.muster.metadata.image.Resource;
 import io.muster.rpc.v1.Farewell;
@@ -37,7 +36,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -228,10 +226,8 @@ public final class BrokerSession implements RenewalSink {
     }
 
     private List<Long> leaderlessResources() {
-        MetadataImage image = context.controller().image();
-        return StreamSupport.stream(image.resources().spliterator(), false)
-                .filter(resource -> resource.stateKind() == StateKind.STATE_DURABLE
-                        && image.sets().leaderlessIn(resource) > 0)
+        return context.controller().image().leaderlessResources().stream()
+                .filter(resource -> resource.stateKind() == StateKind.STATE_DURABLE)
                 .map(Resource::id)
                 .toList();
     }

@@ -31,6 +31,7 @@ final class ImageEditor {
     private PersistentHashMap<Long, Resource> resourcesById;
     private PersistentTreeMap<String, Resource> resourcesByName;
     private PersistentTreeMap<Long, Resource> incomplete;
+    private ResourceIndex resourceIndex;
     private KeptRequests requests;
     private PersistentTreeMap<Integer, Suspect> suspects;
     private Switches switches;
@@ -53,6 +54,7 @@ final class ImageEditor {
         this.resourcesById = before.resourcesById;
         this.resourcesByName = before.resourcesByName;
         this.incomplete = before.incomplete;
+        this.resourceIndex = before.resourceIndex;
         this.requests = before.requests;
         this.suspects = before.suspects;
         this.switches = before.switches;
@@ -105,6 +107,7 @@ final class ImageEditor {
                 resourcesById,
                 resourcesByName,
                 incomplete,
+                resourceIndex,
                 partitions.table(),
                 partitions.freeSlots(),
                 partitions.sets(),
@@ -326,6 +329,7 @@ final class ImageEditor {
     }
 
     private void put(Resource resource) {
+        resourceIndex = resourceIndex.replace(resourcesById.get(resource.id()), resource);
         resourcesById = resourcesById.assoc(resource.id(), resource);
         resourcesByName = resourcesByName.assoc(resource.name(), resource);
         incomplete =
@@ -347,6 +351,7 @@ final class ImageEditor {
     }
 
     void forgetResource(Resource resource) {
+        resourceIndex = resourceIndex.replace(resourcesById.get(resource.id()), null);
         resourcesById = resourcesById.without(resource.id());
         resourcesByName = resourcesByName.without(resource.name());
         incomplete = incomplete.without(resource.id());

@@ -5,7 +5,10 @@ import static io.muster.metadata.image.InvariantViolation.check;
 import com.google.protobuf.ByteString;
 import io.muster.log.v1.Batch;
 import io.muster.metadata.record.LogCodec;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.organicdesign.fp.collections.PersistentHashMap;
 import org.organicdesign.fp.collections.PersistentTreeMap;
 import org.roaringbitmap.RoaringBitmap;
@@ -38,6 +41,7 @@ public final class MetadataImage {
     final PersistentHashMap<Long, Resource> resourcesById;
     final PersistentTreeMap<String, Resource> resourcesByName;
     final PersistentTreeMap<Long, Resource> incomplete;
+    final ResourceIndex resourceIndex;
     final PartitionTable table;
     final RoaringBitmap freeSlots;
     final PartitionSets sets;
@@ -62,6 +66,7 @@ public final class MetadataImage {
             PersistentHashMap<Long, Resource> resourcesById,
             PersistentTreeMap<String, Resource> resourcesByName,
             PersistentTreeMap<Long, Resource> incomplete,
+            ResourceIndex resourceIndex,
             PartitionTable table,
             RoaringBitmap freeSlots,
             PartitionSets sets,
@@ -84,6 +89,7 @@ public final class MetadataImage {
         this.resourcesById = resourcesById;
         this.resourcesByName = resourcesByName;
         this.incomplete = incomplete;
+        this.resourceIndex = resourceIndex;
         this.table = table;
         this.freeSlots = freeSlots;
         this.sets = sets;
@@ -110,6 +116,7 @@ public final class MetadataImage {
                 PersistentHashMap.empty(),
                 PersistentTreeMap.empty(),
                 PersistentTreeMap.empty(),
+                ResourceIndex.EMPTY,
                 table,
                 new RoaringBitmap(),
                 PartitionSets.EMPTY,
@@ -243,6 +250,38 @@ public final class MetadataImage {
     /** All resources in order of name. */
     public Iterable<Resource> resources() {
         return resourcesByName.values();
+    }
+
+    /** Totals and indexes that save a walk over {@link #resources}. */
+    public ResourceIndex resourceIndex() {
+        return resourceIndex;
+    }
+
+    /** The resources that have a partition without a leader. */
+    public Set<Resource> leaderlessResources() {
+        return resourcesAt(sets.leaderless);
+    }
+
+    /** The resources that have a replica on the broker. */
+    public Set<Resource> resourcesOn(int broker) {
+        return resourcesAt(work(broker).slots);
+    }
+
+    /** In order of name. Visits one slot of each run of a resource. */
+    private Set<Resource> resourcesAt(RoaringBitmap slots) {
+        Set<Resource> found = new TreeSet<>(Comparator.comparing(Resource::name));
+        var next = slots.getIntIterator();
+        while (next.hasNext()) {
+            int slot = next.next();
+            Resource resource = resource(partitionAt(slot).resource().id()).orElseThrow();
+            found.add(resource);
+            for (SlotRuns.Range run : resource.slots().ranges(resource.partitions())) {
+                if (run.from() <= slot && slot < run.to()) {
+                    next.advanceIfNeeded(run.to());
+                }
+            }
+        }
+        return found;
     }
 
     public int resourceCount() {

@@ -9,6 +9,7 @@ import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.ProofOfDeath;
 import io.muster.log.v1.Record;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,6 +45,7 @@ class RandomImageTest {
             Applied applied = cluster.apply(records);
             checkDelta(applied);
             checkIndexes(applied.after());
+            checkResourceIndex(applied.after());
             if (step % 25 == 0) {
                 kept.add(applied.after());
                 keptBytes.add(ImageFixture.bytes(applied.after()));
@@ -61,6 +63,7 @@ class RandomImageTest {
                 .isEqualTo(end);
         MetadataImage reloaded = ImageFixture.reloaded(cluster.image());
         checkIndexes(reloaded);
+        checkResourceIndex(reloaded);
         for (int n = 1; n < 20; n++) {
             assertThat(reloaded.allocateSlots(n)).isEqualTo(cluster.image().allocateSlots(n));
         }
@@ -313,5 +316,40 @@ class RandomImageTest {
                 .filter(s ->
                         !s.isFullyReady() || s.replicaCount() < s.resource().replicationFactor())
                 .count());
+    }
+
+    private static void checkResourceIndex(MetadataImage image) {
+        List<Resource> all = new ArrayList<>();
+        image.resources().forEach(all::add);
+        ResourceIndex index = image.resourceIndex();
+        List<Resource> paused = all.stream().filter(Resource::isPaused).toList();
+
+        assertThat(index.partitions()).isEqualTo(image.partitionCount());
+        assertThat(index.replicas())
+                .isEqualTo(all.stream()
+                        .mapToLong(each -> (long) each.planned() * each.replicationFactor())
+                        .sum());
+        assertThat(index.weight())
+                .isEqualTo(all.stream().mapToLong(ResourceIndex::weightOf).sum());
+        assertThat(index.paused()).isEqualTo(paused);
+        assertThat(index.pausedPartitions())
+                .isEqualTo(paused.stream().mapToInt(Resource::partitions).sum());
+        assertThat(index.largest(3))
+                .isEqualTo(all.stream()
+                        .sorted(Comparator.comparingInt(Resource::partitions).reversed())
+                        .limit(3)
+                        .toList());
+        assertThat(Set.copyOf(index.heavierThan(100)))
+                .isEqualTo(Set.copyOf(all.stream()
+                        .filter(each -> each.policy().weight() > 100)
+                        .toList()));
+        assertThat(List.copyOf(image.leaderlessResources()))
+                .isEqualTo(all.stream()
+                        .filter(each -> image.sets().leaderlessIn(each) > 0)
+                        .toList());
+        assertThat(List.copyOf(image.resourcesOn(1)))
+                .isEqualTo(all.stream()
+                        .filter(each -> image.work(1).replicasIn(each) > 0)
+                        .toList());
     }
 }

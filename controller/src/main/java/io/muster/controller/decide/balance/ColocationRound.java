@@ -34,8 +34,8 @@ final class ColocationRound {
 
     /** False if there is more to do than one batch may change. */
     boolean run() {
-        for (Resource resource : image.resources()) {
-            for (int p = 0; resource.affinity().isColocated() && p < resource.partitions(); p++) {
+        for (Resource resource : image.resourceIndex().colocated()) {
+            for (int p = 0; p < resource.partitions(); p++) {
                 if (transitions.isFull()) {
                     return false;
                 }

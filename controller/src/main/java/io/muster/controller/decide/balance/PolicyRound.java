@@ -31,8 +31,8 @@ final class PolicyRound {
 
     /** Takes back the leaderships of paused resources; false if there is more to do than one batch may change. */
     boolean pause() {
-        for (Resource resource : image.resources()) {
-            int led = resource.isPaused() ? resource.partitions() - image.sets().leaderlessIn(resource) : 0;
+        for (Resource resource : image.resourceIndex().paused()) {
+            int led = resource.partitions() - image.sets().leaderlessIn(resource);
             for (int p = 0; p < resource.partitions() && led > 0; p++) {
                 PartitionState state = transitions.now(resource.slotOf(p));
                 if (state.leader() == PartitionState.NONE) {

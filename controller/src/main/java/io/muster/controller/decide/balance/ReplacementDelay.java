@@ -32,7 +32,7 @@ public record ReplacementDelay(long ms) {
     /** Those that occur, where this is the cluster's. */
     Set<ReplacementDelay> all(MetadataImage image) {
         Set<ReplacementDelay> all = new HashSet<>(Set.of(this));
-        image.resources().forEach(resource -> all.add(of(resource)));
+        image.resourceIndex().replacementDelaysMs().forEach(own -> all.add(new ReplacementDelay(own)));
         return all;
     }
 

@@ -8,7 +8,7 @@ import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Resource;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Whether the other brokers can take what some have. Stateless. */
 final class RoomElsewhere {
@@ -93,12 +94,8 @@ final class RoomElsewhere {
     }
 
     private static List<Resource> resourcesOf(MetadataImage image, List<Broker> brokers) {
-        List<Resource> resources = new ArrayList<>();
-        for (Resource resource : image.resources()) {
-            if (brokers.stream().anyMatch(broker -> image.work(broker.id()).replicasIn(resource) > 0)) {
-                resources.add(resource);
-            }
-        }
-        return resources;
+        Set<Resource> resources = new TreeSet<>(Comparator.comparing(Resource::name));
+        brokers.forEach(broker -> resources.addAll(image.resourcesOn(broker.id())));
+        return List.copyOf(resources);
     }
 }

@@ -3,7 +3,6 @@ package io.muster.controller.decide.resource;
 import io.muster.metadata.image.Affinity;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Resource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -89,13 +88,9 @@ final class AffinityChecks {
 
     /** The resources that are co-located with one, but for those that are being deleted. */
     static List<Resource> followers(MetadataImage image, long id) {
-        List<Resource> followers = new ArrayList<>();
-        for (Resource each : image.resources()) {
-            if (each.affinity().colocatedWith() == id && !each.isShrinking()) {
-                followers.add(each);
-            }
-        }
-        return followers;
+        return image.resourceIndex().colocatedWith(id).stream()
+                .filter(each -> !each.isShrinking())
+                .toList();
     }
 
     /** "billing, jobs". */

@@ -11,7 +11,19 @@ public final class ClusterRoom {
     /** Most replicas of all partitions together: each takes memory on every node. */
     public static final int MAX_TOTAL_REPLICAS = 6_000_000;
 
+    /** Most resources: each takes memory on every voter, and a round of balance reads them all. */
+    public static final int MAX_RESOURCES = 200_000;
+
     private ClusterRoom() {}
+
+    /** A clause that says what to do if no further resource may be created; empty if there is room. */
+    static Optional<String> problemWithOneMore(int resources) {
+        return resources < MAX_RESOURCES
+                ? Optional.empty()
+                : Optional.of(
+                        "the cluster has " + resources + " resources and its limit is " + MAX_RESOURCES
+                                + "; delete resources that are no longer needed, or let several users share the partitions of one");
+    }
 
     /**
      * What is wrong with more partitions or replicas, a clause that says what to do; empty if there is room.
@@ -21,13 +33,8 @@ public final class ClusterRoom {
      * @param moreReplicas new replicas, of old partitions too
      */
     static Optional<String> problem(Resource resource, int morePartitions, long moreReplicas, MetadataImage image) {
-        long partitions = morePartitions;
-        long replicas = moreReplicas;
-        for (Resource each : image.resources()) { // what is still to be created counts as well
-            int count = Math.max(each.partitions(), each.planned());
-            partitions += count;
-            replicas += (long) count * each.replicationFactor();
-        }
+        long partitions = image.resourceIndex().partitions() + morePartitions;
+        long replicas = image.resourceIndex().replicas() + moreReplicas;
         if (partitions > MAX_TOTAL_PARTITIONS) {
             return Optional.of(tooMany(morePartitions, partitions, MAX_TOTAL_PARTITIONS, "partitions"));
         }

@@ -69,9 +69,11 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, refused(problem));
         });
         long replicas = (long) resource.planned() * resource.replicationFactor();
-        ClusterRoom.problem(resource, resource.planned(), replicas, image).ifPresent(problem -> {
-            throw new MusterException(ErrorCode.FAILED_PRECONDITION, refused(problem));
-        });
+        ClusterRoom.problemWithOneMore(image.resourceCount())
+                .or(() -> ClusterRoom.problem(resource, resource.planned(), replicas, image))
+                .ifPresent(problem -> {
+                    throw new MusterException(ErrorCode.FAILED_PRECONDITION, refused(problem));
+                });
         BrokerIndex brokers = new BrokerIndex(image, context.rules());
         ResourceSizeRecord plan = NewPartitions.plan(image, resource, 0, brokers)
                 .orElseThrow(() -> new MusterException(
