@@ -15,6 +15,7 @@ replicas=${3:-3}
 jvms=${4:-1}
 warm=${5:-0}
 lib=$(echo cli/target/muster-*/lib)
+heap_mb=$((100 + brokers / jvms * 5 + (partitions + warm) * replicas / jvms * 1100 / 1000000)) # as docs/sizing.md gives it
 
 ask() { # ask JVM COMMAND
     local answer
@@ -27,7 +28,7 @@ format_nodes 3 controller
 run_nodes 3
 for ((j = 0; j < jvms; j++)); do
     mkfifo "$dir/to$j" "$dir/from$j"
-    java -Xmx1g "-Dlogback.configurationFile=${lib%lib}conf/logback.xml" -cp "benchmarks/target/classes:$lib/*" \
+    java "-Xmx${heap_mb}m" "-Dlogback.configurationFile=${lib%lib}conf/logback.xml" -cp "benchmarks/target/classes:$lib/*" \
         io.muster.bench.ManyMembers "$dir" "$cluster" "$MUSTER_BOOTSTRAP" $((10 + j * brokers / jvms)) $((brokers / jvms)) \
         $((30000 + RANDOM % 2000)) <"$dir/to$j" >"$dir/from$j" 2>"$dir/members$j.log" &
     pids+=($!)
@@ -44,9 +45,9 @@ printf '%s brokers in %s JVMs are ready\n' "$brokers" "$jvms"
 create() { # create NAME PARTITIONS EXPECTED: waits until EXPECTED partitions in all are led
     local began led=0 j
     began=$(now)
-    bin/muster resources create "$1" --partitions "$2" --replicas "$replicas" --timeout 120s >/dev/null
+    bin/muster resources create "$1" --partitions "$2" --replicas "$replicas" --timeout 900s >/dev/null
     printf 'create %s x %s: %s ms\n' "$2" "$replicas" $(($(now) - began))
-    while ((led < $3)) && (($(now) - began < 120000)); do
+    while ((led < $3)) && (($(now) - began < 900000)); do
         sleep 0.2
         led=0
         for ((j = 0; j < jvms; j++)); do led=$((led + $(ask "$j" leads))); done

@@ -5,14 +5,14 @@ import io.muster.agent.core.AgentState;
 import io.muster.logging.SafeLogger;
 import io.muster.task.Threads;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
 
 /** Tells a program of the states of its member, on a thread of its own: the agent must not wait for it. */
 final class StateTeller implements AgentListener {
     private static final SafeLogger LOG = SafeLogger.of(StateTeller.class);
 
     private final MemberListener listener;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(Threads.daemons("muster-state"));
+    private final ExecutorService thread = Threads.serial("muster-state", new ThreadPoolExecutor.DiscardPolicy());
 
     StateTeller(MemberListener listener) {
         this.listener = listener;

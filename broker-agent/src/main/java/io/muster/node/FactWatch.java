@@ -6,7 +6,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
 import io.muster.rpc.v1.DescribeNodeReply;
-import io.muster.task.Threads;
+import io.muster.task.Periodic;
 import io.muster.text.OneLine;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,10 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Regularly compares settings that are stored in several places, and logs those that differ. Thread-safe. */
@@ -29,15 +25,20 @@ final class FactWatch implements AutoCloseable {
     private static final long SOON_MS = 5_000;
 
     private static final int SOON_TIMES = 24;
-    /** Long, because hundreds of brokers may ask a few voters. */
     private static final long LATER_MS = 60_000;
+
+    /** Limits the questions that a voter gets from all brokers together. */
+    private static final long LATER_MS_PER_BROKER = 2_000;
 
     private final FactComparison comparison;
     private final NodeConfig config;
     private final NodeQuestions questions;
     private final Supplier<MetadataImage> image;
     private final Supplier<List<String>> logVoters;
-    private final ScheduledExecutorService asking;
+    private final Periodic asking =
+            new Periodic("the comparison of settings with other nodes", this::round, this::pauseMs);
+    private int rounds;
+    private boolean isSettled;
     private volatile List<String> own = List.of();
     private Set<String> overruled = Set.of();
     private volatile List<String> ofOthers = List.of();
@@ -58,30 +59,22 @@ final class FactWatch implements AutoCloseable {
         this.comparison = comparison;
         this.image = image;
         this.logVoters = logVoters;
-        this.asking = Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-facts"));
     }
 
     /** Starts comparing. This node's own listener should be open. */
     void start() {
-        next(FIRST_MS, 1);
+        asking.start(FIRST_MS);
     }
 
-    private void next(long delayMs, int round) {
-        try {
-            var unused = asking.schedule(() -> round(round), delayMs, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException closed) {
-            LOG.debug("Settings are no longer compared: the node is closing");
-        }
+    private void round() {
+        rounds++;
+        isSettled = false; // in case of an exception
+        isSettled = compare() && own.isEmpty();
     }
 
-    private void round(int round) {
-        boolean complete = false;
-        try {
-            complete = compare() && own.isEmpty();
-        } catch (RuntimeException e) {
-            LOG.warn("Could not compare settings with other nodes, will retry: {}", e.toString());
-        }
-        next(complete || round >= SOON_TIMES ? LATER_MS : SOON_MS, round + 1);
+    private long pauseMs() {
+        long laterMs = Math.max(LATER_MS, image.get().brokerCount() * LATER_MS_PER_BROKER);
+        return isSettled || rounds >= SOON_TIMES ? laterMs : SOON_MS;
     }
 
     /** The differences that this node has found, one sentence each. */
@@ -139,6 +132,6 @@ final class FactWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        asking.shutdownNow();
+        asking.close();
     }
 }

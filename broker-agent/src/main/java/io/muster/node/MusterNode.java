@@ -15,6 +15,7 @@ import io.muster.client.feed.Feed;
 import io.muster.client.feed.FeedClient;
 import io.muster.client.feed.FeedListener;
 import io.muster.client.locate.NodeQuestions;
+import io.muster.client.transport.EventLoops;
 import io.muster.client.transport.SeverableChannels;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Role;
@@ -32,7 +33,6 @@ import io.muster.node.http.HealthCheck;
 import io.muster.node.http.HttpEndpoint;
 import io.muster.node.http.Site;
 import io.muster.node.metrics.NodeMeters;
-import io.muster.node.rpc.ListenerCheck;
 import io.muster.node.rpc.NodeService;
 import io.muster.node.rpc.RpcServer;
 import io.muster.node.status.StatusSite;
@@ -41,7 +41,8 @@ import io.muster.node.voter.VoterRole;
 import io.muster.node.voter.VoterRoles;
 import io.muster.routes.RouteSource;
 import io.muster.rpc.v1.WatchRequest;
-import io.muster.task.Surviving;
+import io.muster.task.Periodic;
+import io.muster.task.SharedThreads;
 import io.muster.task.Threads;
 import io.muster.task.Waits;
 import java.time.Duration;
@@ -54,9 +55,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -68,9 +66,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MusterNode implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(MusterNode.class);
-    private static final long HEALTH_MS = 500;
-    private static final long LISTENER_CHECK_MS = 5_000;
-    private static final long ROUTES_CHECK_MS = 1_000;
+    private static final long REMOVAL_CHECK_MS = 500;
     private static final long CALLERS_CHECK_MS = 1_000;
     /** How long the parts of a node may take to close once it owns nothing. */
     private static final Duration PARTS_CLOSE_MAX = Duration.ofSeconds(10);
@@ -135,7 +131,7 @@ public final class MusterNode implements AutoCloseable {
             String roles = config.roles().stream().map(Role::word).sorted().collect(Collectors.joining(","));
             this.meters = keep(new NodeMeters(NodeVersion.CURRENT, config.nodeId(), roles, host.meters()));
             this.security = keep(new NodeSecurity(config, meters.registry()));
-            this.channels = new SeverableChannels(security.channels());
+            this.channels = new SeverableChannels(keep(EventLoops.shared()).hosting(security.channels()));
             this.questions = new NodeQuestions(channels);
             String incarnation = UUID.randomUUID().toString();
             this.voter = config.isController() ? keep(voter()) : null;
@@ -238,12 +234,19 @@ public final class MusterNode implements AutoCloseable {
             services.addAll(voter.services());
         }
         HostPort listener = config.listener();
-        RpcServer rpc =
-                keep(RpcServer.open(listener.bindAddress(), services, server -> security.prepare(server, voter)));
+        RpcServer rpc = keep(RpcServer.open(
+                listener.bindAddress(),
+                services,
+                server -> security.prepare(server, voter),
+                voter == null ? EventLoops.shared() : EventLoops.dedicated(),
+                health::isReady));
         config.httpListener()
                 .ifPresent(http -> keep(HttpEndpoint.open(
                         http.bindAddress(), meters.page(), health.routes(), routes, statusPage(), security.forHttp())));
-        mirrorHealth(rpc);
+        var unusedLoss = rpc.listenerLost().thenRun(() -> {
+            var unusedTask = SharedThreads.after(0, this::listenerLost); // not on an event loop
+        });
+        startChecks();
         if (voter != null) {
             voter.start();
         }
@@ -268,41 +271,26 @@ public final class MusterNode implements AutoCloseable {
         return config.statusPage().isPresent() ? keep(new StatusSite(config, security::admin)) : Site.NONE;
     }
 
-    /** Keeps the gRPC health service in step with {@code /readyz}, and checks this node's own listener. */
-    private void mirrorHealth(RpcServer rpc) {
-        ScheduledExecutorService mirror = Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-health"));
-        keep(mirror::shutdownNow);
-        var unused = mirror.scheduleWithFixedDelay(
-                Surviving.failures("the update of the gRPC health service", () -> rpc.serving(health.isReady())),
-                0,
-                HEALTH_MS,
-                TimeUnit.MILLISECONDS);
-        var unusedRemoval = mirror.scheduleWithFixedDelay(
-                Surviving.failures("the check for the removal of this node's broker", this::isBrokerRemoved),
-                HEALTH_MS,
-                HEALTH_MS,
-                TimeUnit.MILLISECONDS);
-        var routing = mirror.scheduleWithFixedDelay(
-                Surviving.failures("the check of this node's routes", routes::check),
-                ROUTES_CHECK_MS,
-                ROUTES_CHECK_MS,
-                TimeUnit.MILLISECONDS);
-        NewestRevocations revocations = keep(new NewestRevocations(this::others));
-        var callers = mirror.scheduleWithFixedDelay(
-                Surviving.failures(
-                        "the check of open calls",
-                        () -> security.check(revocations.look(
-                                image(), voter != null && voter.leaderProblem().isPresent()))),
-                CALLERS_CHECK_MS,
-                CALLERS_CHECK_MS,
-                TimeUnit.MILLISECONDS);
-        ListenerCheck check = new ListenerCheck(
-                rpc.address(), why -> ending.fail(why, new MusterException(ErrorCode.UNAVAILABLE, why)));
-        var also = mirror.scheduleWithFixedDelay(
-                Surviving.failures("the check of this node's listener", check),
-                LISTENER_CHECK_MS,
-                LISTENER_CHECK_MS,
-                TimeUnit.MILLISECONDS);
+    /** Starts only the checks that this node needs: a broker without TLS has none. */
+    private void startChecks() {
+        if (removal != null) {
+            keep(Periodic.every(REMOVAL_CHECK_MS, "the check for the removal of this node's broker", removal::check));
+        }
+        if (security.transport().identity().isPresent()) {
+            NewestRevocations revocations = keep(new NewestRevocations(this::others));
+            keep(Periodic.every(
+                    CALLERS_CHECK_MS,
+                    "the check of open calls",
+                    () -> security.check(revocations.look(
+                            image(), voter != null && voter.leaderProblem().isPresent()))));
+        }
+    }
+
+    private void listenerLost() {
+        String why = "The listener " + config.listener()
+                + " accepts no connections any more, so other nodes cannot reach this one. The log may show the"
+                + " cause (memory, file descriptors). Restart the node.";
+        ending.fail(why, new MusterException(ErrorCode.UNAVAILABLE, why));
     }
 
     /** True if this node continues as a voter only, because its broker was removed from the cluster. */

@@ -8,6 +8,7 @@ import io.muster.routes.RouteSource;
 import io.muster.routes.Routes;
 import io.muster.routes.RoutesListener;
 import io.muster.routes.RoutesWatch;
+import io.muster.task.Periodic;
 import io.muster.task.Waits;
 import java.time.Duration;
 import java.util.function.Function;
@@ -22,11 +23,14 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
     /** How long questions wait for the first image. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
+    private static final long CHECK_MS = 1_000;
+
     private final Supplier<@Nullable MetadataImage> voter;
     private final Supplier<MetadataImage> node;
     private final Function<FeedListener, Feed> log;
     private final RouteBoard board = new RouteBoard();
     private @Nullable Feed feed;
+    private @Nullable Periodic checking;
     private boolean closed;
     private long deadlineNs;
     /** The offset of this node at the last check. */
@@ -71,6 +75,7 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
             feed = made;
             deadlineNs = Waits.deadlineNs(PATIENCE);
             made.start();
+            checking = Periodic.every(CHECK_MS, "the check of this node's routes", this::check);
         }
         return deadlineNs;
     }
@@ -100,6 +105,9 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
     public synchronized void close() {
         closed = true;
         board.close();
+        if (checking != null) {
+            checking.close();
+        }
         if (feed != null) {
             feed.close();
         }

@@ -6,6 +6,7 @@ import io.muster.rpc.v1.CanStopRequest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /** Asks the controller whether this node can be stopped now without harm. Thread-safe. */
 final class StopQuestion implements AutoCloseable {
@@ -13,17 +14,31 @@ final class StopQuestion implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMillis(900);
 
     private final int nodeId;
-    private final MusterAdmin admin;
+    private final NodeSecurity security;
+    private @Nullable MusterAdmin admin;
+    private boolean closed;
 
     StopQuestion(int nodeId, NodeSecurity security) {
         this.nodeId = nodeId;
-        this.admin = security.admin(PATIENCE);
+        this.security = security;
+    }
+
+    /** Made on first use, because most nodes are never asked. Null once this is closed. */
+    private synchronized @Nullable MusterAdmin admin() {
+        if (admin == null && !closed) {
+            admin = security.admin(PATIENCE);
+        }
+        return closed ? null : admin;
     }
 
     /** What speaks against it; empty if nothing does. Blocks for a second at most. */
     Optional<String> problem() {
+        MusterAdmin client = admin();
+        if (client == null) {
+            return Optional.of("this node is closing");
+        }
         try {
-            CanStopReply reply = admin.canStop(CanStopRequest.newBuilder()
+            CanStopReply reply = client.canStop(CanStopRequest.newBuilder()
                             .addBrokers(nodeId)
                             .setStrict(true)
                             .build())
@@ -41,7 +56,10 @@ final class StopQuestion implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        admin.close();
+    public synchronized void close() {
+        closed = true;
+        if (admin != null) {
+            admin.close();
+        }
     }
 }

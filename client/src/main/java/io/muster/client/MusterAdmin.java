@@ -86,7 +86,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -136,7 +135,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
         this.cluster = cluster;
         this.timeout = timeout;
         this.actor = actor;
-        this.threads = Executors.newCachedThreadPool(Threads.numberedDaemons("muster-admin-"));
+        this.threads = Threads.elastic(Threads.numberedDaemons("muster-admin-"));
     }
 
     /**

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,10 +15,9 @@ import java.util.function.LongSupplier;
 public final class ComputeSlots {
     static final Duration EXPIRY = Duration.ofSeconds(1);
 
-    /** Enough for the agent and the feeds of one member, which therefore does not wait. */
-    private static final int SLOTS_MIN = 4;
+    private static final int SLOTS_MIN = 2;
 
-    /** Shared by all members and clients of this JVM. */
+    /** Shared by all members of this JVM. */
     public static final ComputeSlots SHARED =
             new ComputeSlots(Math.max(SLOTS_MIN, Runtime.getRuntime().availableProcessors()), System::nanoTime);
 
@@ -42,16 +40,6 @@ public final class ComputeSlots {
      */
     public Slot slot(Runnable onGranted) {
         return new Slot(onGranted);
-    }
-
-    /** Waits for a slot, which the caller must release. An interrupt ends the wait without one, and is kept. */
-    public Slot acquire() {
-        Thread caller = Thread.currentThread();
-        Slot slot = slot(() -> LockSupport.unpark(caller));
-        while (!slot.tryAcquire() && !caller.isInterrupted()) {
-            LockSupport.parkNanos(this, EXPIRY.toNanos());
-        }
-        return slot;
     }
 
     private void grant() {

@@ -1,7 +1,6 @@
 package io.muster.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -75,19 +74,5 @@ class ComputeSlotsTest {
         a.release();
 
         assertThat(granted).containsExactly("a", "b", "c", "d");
-    }
-
-    @Test
-    void acquireWaitsForARelease() {
-        ComputeSlots.Slot a = requested("a");
-        requested("b");
-        Thread waiter = Threads.daemon("waiter", slots::acquire);
-        waiter.start();
-        await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
-
-        a.release();
-
-        await().until(() -> !waiter.isAlive());
-        assertThat(a.tryAcquire()).isFalse();
     }
 }

@@ -397,6 +397,9 @@ public final class AgentCore {
         if (!started || state().isFinal()) {
             return;
         }
+        int crowd = CrowdFactor.of(image().brokerCount());
+        controller.crowd(crowd);
+        feed.crowd(crowd, leases.lengthNs());
         controller.tick(nowNs);
         leases.update(image().nextOffset(), nowNs);
         replicas.tick(nowNs);

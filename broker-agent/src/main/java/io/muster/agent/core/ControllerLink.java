@@ -37,6 +37,9 @@ final class ControllerLink {
     private final ControllerFinder finder;
     private final Session session;
 
+    private final RandomGenerator random;
+
+    private int crowd = 1;
     private long brokerEpoch = -1;
     /** Of the controller of the last session, or of a later one that has announced itself. */
     private long controllerEpoch;
@@ -63,6 +66,7 @@ final class ControllerLink {
     ControllerLink(AgentSettings settings, AgentOutputs outputs, RandomGenerator random) {
         this.settings = settings;
         this.me = settings.nodeId();
+        this.random = random;
         this.finder = new ControllerFinder(settings.bootstrapServers(), me, random);
         this.session = new Session(settings, outputs);
     }
@@ -72,6 +76,12 @@ final class ControllerLink {
     /** From now on a controller is looked for. */
     synchronized void start(long nowNs) {
         finder.holdOff(nowNs, 0);
+    }
+
+    /** Sets the {@link CrowdFactor}. */
+    synchronized void crowd(int factor) {
+        crowd = factor;
+        session.crowd(factor);
     }
 
     /** False for a stream that was given up: whatever it still says is ignored. */
@@ -138,15 +148,20 @@ final class ControllerLink {
             next = successor;
             finder.succeeded();
         }
-        if (isOpen() && announcedEpoch == controllerEpoch) {
+        boolean awaitsAnnouncement = isOpen() && announcedEpoch == controllerEpoch;
+        if (awaitsAnnouncement) {
             // The controller may still be there. If not, its successor announces itself; hundreds of brokers that
             // poll the voters meanwhile would slow the election down.
             next = next.isEmpty() ? session.endpoint() : next;
-            searchFromNs = nowNs + Nanos.ofMillis(settings.rpcTimeoutMs()) * 3 / 2;
+            searchFromNs = nowNs + Nanos.ofMillis(settings.rpcTimeoutMs()) * (2 + crowd) / 2;
         }
         session.close(tellController);
         finder.hint(next);
         finder.failed(nowNs, brokerEpoch >= 0 ? MAX_PAUSE_REGISTERED_NS : MAX_PAUSE_JOINING_NS);
+        if (crowd > 1 && nextController.isEmpty() && (awaitsAnnouncement || next.isEmpty())) {
+            // Spread the attempts of all brokers. An announcement or a hint is still followed at once.
+            finder.holdOff(nowNs, 1 + random.nextLong(crowd * MAX_PAUSE_REGISTERED_NS));
+        }
     }
 
     private long nextAttemptNs() {

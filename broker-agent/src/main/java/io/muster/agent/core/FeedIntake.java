@@ -62,6 +62,11 @@ final class FeedIntake {
         return step;
     }
 
+    /** Sets the {@link CrowdFactor}. */
+    void crowd(int factor, long leaseNs) {
+        watch.crowd(factor, leaseNs);
+    }
+
     /** The controller has committed everything below {@code offset}. */
     void committed(long offset, long nowNs) {
         watch.committed(offset, nowNs);

@@ -14,6 +14,7 @@ final class Patience {
     private final int endpoints;
     private long answerNs;
     private long factor = 1;
+    private int crowd = 1;
     private int timedOut;
     private int unconfirmed;
 
@@ -38,6 +39,11 @@ final class Patience {
         unconfirmed = 0;
         factor = 1;
         answerNs = tookNs > answerNs ? tookNs : answerNs - (answerNs - tookNs) / FALL;
+    }
+
+    /** Sets the {@link CrowdFactor}. */
+    void crowd(int crowdFactor) {
+        crowd = crowdFactor;
     }
 
     /** A connection attempt timed out. */
@@ -65,7 +71,7 @@ final class Patience {
     /** How long to wait for an answer. */
     long answerNs() {
         long longest = LONGEST_FACTOR * configuredNs;
-        return Math.min(longest, Math.max(factor * configuredNs, 2 * answerNs));
+        return Math.min(longest, Math.max(Math.max(factor, crowd) * configuredNs, 2 * answerNs));
     }
 
     /** How long the controller has taken lately to confirm a heartbeat. */

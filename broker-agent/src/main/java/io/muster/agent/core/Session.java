@@ -79,6 +79,10 @@ final class Session {
         generation = newerGeneration;
     }
 
+    void crowd(int factor) {
+        patience.crowd(factor);
+    }
+
     SessionPhase phase() {
         return phase;
     }

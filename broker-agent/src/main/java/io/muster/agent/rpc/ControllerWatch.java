@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ public final class ControllerWatch implements AutoCloseable {
     private volatile Map<Integer, String> voters = Map.of();
 
     private boolean closed;
+    private volatile int crowd = 1;
 
     /** @param onController gets the endpoint and the epoch of a voter that says that it is the controller; must return at once */
     public ControllerWatch(
@@ -53,6 +55,11 @@ public final class ControllerWatch implements AutoCloseable {
         this.request = request;
         this.bootstrap = bootstrap;
         this.onController = onController;
+    }
+
+    /** Sets the {@link io.muster.agent.core.CrowdFactor}. */
+    public void crowd(int factor) {
+        crowd = factor;
     }
 
     /** Opens the watches that are missing, and closes those of former voters. Call it several times a second. */
@@ -108,6 +115,9 @@ public final class ControllerWatch implements AutoCloseable {
         private @Nullable ManagedChannel channel;
         private @Nullable ClientCallStreamObserver<WatchControllerRequest> call;
         private long openedNs;
+
+        /** When the next attempt is made, once the stream has ended. */
+        private OptionalLong dueNs = OptionalLong.empty();
         /** When the voter became the controller while this stream was open; empty if it has not. */
         private volatile OptionalLong announcedNs = OptionalLong.empty();
 
@@ -128,7 +138,14 @@ public final class ControllerWatch implements AutoCloseable {
                 return;
             }
             disconnect();
-            if (nowNs - openedNs >= pauseNs) {
+            if (dueNs.isEmpty()) {
+                // In a large cluster, the attempts of all brokers are spread, and begin after the election.
+                long spreadNs = (crowd - 1)
+                        * (RETRY_NS / 4 + ThreadLocalRandom.current().nextLong(RETRY_NS / 2));
+                dueNs = OptionalLong.of(nowNs + Math.max(openedNs + pauseNs - nowNs, spreadNs));
+            }
+            if (nowNs - dueNs.getAsLong() >= 0) {
+                dueNs = OptionalLong.empty();
                 openedNs = nowNs;
                 retryNs = 0;
                 connect();

@@ -36,9 +36,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -54,16 +51,19 @@ public final class Agent implements AutoCloseable {
 
     /** How long inputs are processed before the core sends, nanoseconds: a flood of inputs must not delay a heartbeat. */
     private static final long TURN_NS = 10_000_000L;
-    /** The longest sleep, so that the application's health is checked often enough; nanoseconds. */
-    private static final long LONGEST_SLEEP_NS = 250_000_000L;
+    /** The longest sleep, so that a hanging health check and an expired compute slot are noticed; nanoseconds. */
+    private static final long LONGEST_SLEEP_NS = 1_000_000_000L;
     /** Time for a step that waits for nobody; nanoseconds. */
     private static final long SOON_NS = 1_000_000_000L;
     /** Pause between two checks of the guards of an agent that failed; nanoseconds. */
     private static final long LOOK_NS = 2_000_000L;
 
+    /** One for all agents, because it reads a file several times a second. */
+    private static final LeaseClock CLOCK =
+            new SuspendAwareClock(System::nanoTime, System::currentTimeMillis, new BootTime());
+
     private final AgentSettings settings;
     private final Inbox inbox = new Inbox(ComputeSlots.SHARED);
-    private final LeaseClock clock = new SuspendAwareClock(System::nanoTime, System::currentTimeMillis, new BootTime());
     private final AgentCore core;
     private final LeadMarks marks;
     private final Application application;
@@ -75,14 +75,7 @@ public final class Agent implements AutoCloseable {
     private final LeaseNotifier leaseEvents;
 
     /** Completes the stages of ready sets; its thread exists only while it is needed. Once the agent has ended, the caller does. */
-    private final ExecutorService stages = new ThreadPoolExecutor(
-            0,
-            1,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Threads.daemons("muster-ready-sets"),
-            (task, pool) -> task.run());
+    private final ExecutorService stages = Threads.serial("muster-ready-sets", (task, pool) -> task.run());
 
     private final Feed feed;
     private final Thread thread;
@@ -137,11 +130,11 @@ public final class Agent implements AutoCloseable {
         this.feed = feeds.choose(inbox, this::follow);
         this.core = new AgentCore(
                 settings,
-                clock,
+                CLOCK,
                 new SplittableRandom(),
                 new Outputs(session, feed, application, runner, stages, inbox),
                 new AgentListeners(listener, leaseEvents));
-        this.timer = new SessionTimer(core, inbox, clock, watch);
+        this.timer = new SessionTimer(core, inbox, CLOCK, watch);
         this.leaseNs = core.leaseNs();
         this.releaseNs = core.releaseTime().toNanos();
         this.status = new AgentStatus(AgentState.JOINING, "not started", -1, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, "");
@@ -164,7 +157,7 @@ public final class Agent implements AutoCloseable {
 
     /** Starts the agent's thread, the session and the feed; returns at once. This broker's gRPC listener must be open. */
     public void start() {
-        health.start(settings.heartbeatIntervalMs());
+        health.start(settings.heartbeatIntervalMs(), inbox::wake);
         feed.start();
         timer.start();
         inbox.add((agent, nowNs) -> agent.start(nowNs));
@@ -173,7 +166,7 @@ public final class Agent implements AutoCloseable {
 
     private void run() {
         try {
-            while (!abandoned && !core.isOver(System.nanoTime())) {
+            while (!abandoned && !core.isOver(CLOCK.getAsLong())) {
                 turn();
             }
             harmless = !abandoned;
@@ -200,15 +193,15 @@ public final class Agent implements AutoCloseable {
     }
 
     private void turn() throws InterruptedException {
-        long sleepNs = Math.min(core.nextTickNs() - clock.getAsLong(), LONGEST_SLEEP_NS);
+        long sleepNs = Math.min(core.nextTickNs() - CLOCK.getAsLong(), LONGEST_SLEEP_NS);
         Inbox.Input input = inbox.take(Math.max(0, sleepNs));
         timer.turnBegins();
         long beganNs = System.nanoTime();
         while (input != null) {
-            input.to(core, clock.getAsLong());
+            input.to(core, CLOCK.getAsLong());
             input = System.nanoTime() - beganNs < TURN_NS || inbox.hasSessionInput() ? inbox.poll() : null;
         }
-        long nowNs = clock.getAsLong();
+        long nowNs = CLOCK.getAsLong();
         core.health(health.unhealthyReason(), nowNs);
         core.tick(nowNs);
         if (core.brokerEpoch() >= 0) {

@@ -2,6 +2,7 @@ package io.muster.agent.shell;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
@@ -27,8 +28,10 @@ final class BootTime implements LongSupplier {
             // "12345.67 4567.89": seconds since boot, and seconds that processors were idle.
             String text = Files.readString(uptime);
             return (long) (Double.parseDouble(text.substring(0, text.indexOf(' '))) * 1e9);
-        } catch (IOException | RuntimeException e) {
+        } catch (NoSuchFileException | RuntimeException e) {
             unknown = true;
+            return -1;
+        } catch (IOException e) { // may pass, such as a lack of file descriptors
             return -1;
         }
     }

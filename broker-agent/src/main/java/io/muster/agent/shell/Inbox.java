@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class Inbox implements SessionClient.Events, FeedListener {
     /** Most steps of the feed that wait. */
     private static final int MAX_FEED_STEPS = 64;
+
+    /** How soon a reader that waits for a slot asks again, because that is how a slot expires. */
+    private static final long SLOT_RETRY_NS = 250_000_000L;
 
     /** One input of the core, with the time at which it is given. */
     interface Input {
@@ -73,6 +77,11 @@ final class Inbox implements SessionClient.Events, FeedListener {
         news.release();
     }
 
+    /** Makes the agent take a turn. */
+    void wake() {
+        addUrgent((core, nowNs) -> {});
+    }
+
     /** True if an event of the session waits. Timeouts of the session must not be checked before it is taken. */
     boolean hasSessionInput() {
         return !session.isEmpty();
@@ -85,7 +94,7 @@ final class Inbox implements SessionClient.Events, FeedListener {
     /** The next input; null if none arrives within {@code waitNs}. */
     @Nullable
     Input take(long waitNs) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + waitNs;
+        long deadlineNs = System.nanoTime() + (others.isEmpty() ? waitNs : Math.min(waitNs, SLOT_RETRY_NS));
         do {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
@@ -174,11 +183,31 @@ final class Inbox implements SessionClient.Events, FeedListener {
         if (closed) {
             return;
         }
-        feedRoom.acquireUninterruptibly();
+        awaitFeedRoom();
         add((core, nowNs) -> {
             feedRoom.release();
             step.to(core, nowNs);
         });
+    }
+
+    /** All feeds share a few threads, so the pool replaces this one while it waits. */
+    private void awaitFeedRoom() {
+        try {
+            ForkJoinPool.managedBlock(new ForkJoinPool.ManagedBlocker() {
+                @Override
+                public boolean isReleasable() {
+                    return feedRoom.tryAcquire();
+                }
+
+                @Override
+                public boolean block() {
+                    feedRoom.acquireUninterruptibly();
+                    return true;
+                }
+            });
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     void callbackReturned(Callback callback, @Nullable Throwable failure) {

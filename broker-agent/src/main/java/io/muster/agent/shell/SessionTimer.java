@@ -1,20 +1,20 @@
 package io.muster.agent.shell;
 
 import io.muster.agent.core.AgentCore;
+import io.muster.agent.core.CrowdFactor;
 import io.muster.agent.core.LeaseClock;
 import io.muster.agent.rpc.ControllerWatch;
+import io.muster.task.SharedThreads;
 import io.muster.task.Surviving;
-import io.muster.task.Threads;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Does what must not wait behind the work of an agent's thread. It keeps the lease while that thread handles one long input, such as an
- * image with a million replicas, and it keeps the watches of the voters open. All agents of a process share one thread for it. Thread-safe.
+ * image with a million replicas, and it keeps the watches of the voters open. All agents of a process share one tick for it. Thread-safe.
  */
 final class SessionTimer implements AutoCloseable {
     /** The agent's thread counts as busy after this time in one turn. */
@@ -29,7 +29,7 @@ final class SessionTimer implements AutoCloseable {
     private static final Set<Runnable> TICKS = new CopyOnWriteArraySet<>();
 
     /** Runs while there are timers. Guarded by {@link #TICKS}. */
-    private static @Nullable ScheduledExecutorService thread;
+    private static @Nullable Future<?> ticking;
 
     private final Runnable tick = Surviving.failures("the session's timer", this::tick);
     private final AgentCore core;
@@ -54,10 +54,8 @@ final class SessionTimer implements AutoCloseable {
     private static void add(Runnable tick) {
         synchronized (TICKS) {
             TICKS.add(tick);
-            if (thread == null) {
-                thread = Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-session-timer"));
-                var unused = thread.scheduleWithFixedDelay(
-                        () -> TICKS.forEach(Runnable::run), PERIOD_MS, PERIOD_MS, TimeUnit.MILLISECONDS);
+            if (ticking == null) {
+                ticking = SharedThreads.tickEvery(PERIOD_MS, () -> TICKS.forEach(Runnable::run));
             }
         }
     }
@@ -65,9 +63,9 @@ final class SessionTimer implements AutoCloseable {
     private static void remove(Runnable tick) {
         synchronized (TICKS) {
             TICKS.remove(tick);
-            if (TICKS.isEmpty() && thread != null) {
-                thread.shutdown();
-                thread = null;
+            if (TICKS.isEmpty() && ticking != null) {
+                ticking.cancel(false);
+                ticking = null;
             }
         }
     }
@@ -87,6 +85,7 @@ final class SessionTimer implements AutoCloseable {
             Inbox.Renewed newest = inbox.newestRenewal();
             core.keepAlive(newest.stream(), newest.renewal(), clock.getAsLong());
         }
+        watch.crowd(CrowdFactor.of(core.image().brokerCount()));
         watch.maintain(System.nanoTime());
     }
 

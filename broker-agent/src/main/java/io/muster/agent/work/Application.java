@@ -34,12 +34,16 @@ public final class Application {
         }
     }
 
-    private boolean isDefault(String method, Class<?> parameter) {
+    private boolean isDefault(String method, Class<?>... parameters) {
         try {
-            return workload.getClass().getMethod(method, parameter).getDeclaringClass() == Workload.class;
+            return workload.getClass().getMethod(method, parameters).getDeclaringClass() == Workload.class;
         } catch (NoSuchMethodException e) {
             throw new AssertionError(e);
         }
+    }
+
+    boolean hasHealthCheck() {
+        return !isDefault("unhealthyReason");
     }
 
     /** True if a call of this kind would do nothing: a million replicas need not wait for a thread each. */

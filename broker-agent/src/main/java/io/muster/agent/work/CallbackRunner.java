@@ -8,6 +8,7 @@ import io.muster.agent.core.PreparationHandle;
 import io.muster.logging.FlightRecording;
 import io.muster.logging.LogFields;
 import io.muster.logging.SafeLogger;
+import io.muster.task.SharedThreads;
 import io.muster.task.Surviving;
 import io.muster.task.Threads;
 import java.time.Duration;
@@ -17,10 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
@@ -51,7 +49,7 @@ public final class CallbackRunner implements AutoCloseable {
     private final LeadMarks marks;
     private final Completion completion;
     private final ExecutorService threads;
-    private final ScheduledThreadPoolExecutor watch;
+
     private final AtomicBoolean looksLater = new AtomicBoolean();
     private final Map<CallbackKind, Lane> lanes = new EnumMap<>(CallbackKind.class);
     private volatile int delayed;
@@ -82,9 +80,7 @@ public final class CallbackRunner implements AutoCloseable {
         this.listener = listener;
         this.marks = marks;
         this.completion = completion;
-        this.threads = Executors.newCachedThreadPool(Threads.numberedDaemons("muster-work-"));
-        this.watch = new ScheduledThreadPoolExecutor(1, Threads.numberedDaemons("muster-work-watch-"));
-        watch.prestartCoreThread(); // later there may be no thread left to make
+        this.threads = Threads.elastic(Threads.numberedDaemons("muster-work-"));
         for (CallbackKind kind : CallbackKind.values()) {
             lanes.put(kind, new Lane(maxThreads, maxThreads * CAP_FACTOR, clock, threads, this::call));
         }
@@ -132,22 +128,15 @@ public final class CallbackRunner implements AutoCloseable {
 
     /** Checks again in a moment, as long as calls wait: those that run may turn out to be slow. */
     private void lookLater() {
-        if (waiting() > 0 && !looksLater.getAndSet(true)) {
-            try {
-                var unused = watch.schedule(
-                        Surviving.failures("the check for slow calls", () -> {
-                            looksLater.set(false);
-                            try {
-                                look();
-                            } finally {
-                                lookLater();
-                            }
-                        }),
-                        LOOK_MS,
-                        TimeUnit.MILLISECONDS);
-            } catch (RejectedExecutionException closed) {
-                LOG.debug("Calls that waited were dropped: the runner was closed", closed);
-            }
+        if (!looksLater.get() && waiting() > 0 && !looksLater.getAndSet(true)) {
+            var unused = SharedThreads.after(LOOK_MS, Surviving.failures("the check for slow calls", () -> {
+                looksLater.set(false);
+                try {
+                    look();
+                } finally {
+                    lookLater();
+                }
+            }));
         }
     }
 
@@ -219,7 +208,7 @@ public final class CallbackRunner implements AutoCloseable {
     /** Interrupts the calls that are running and starts no others. */
     @Override
     public void close() {
-        watch.shutdownNow();
+
         lanes.values().forEach(Lane::close);
         threads.shutdownNow();
     }

@@ -26,13 +26,20 @@ public final class HealthProbe implements AutoCloseable {
         this.thread = Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-health"));
     }
 
-    /** Starts checking, with this pause between two checks. */
-    public void start(long pauseMs) {
+    /** Starts checking, with this pause between two checks, unless the application has no check. */
+    public void start(long pauseMs, Runnable onChange) {
+        if (!application.hasHealthCheck()) {
+            return;
+        }
+        Runnable check = () -> {
+            String before = answer;
+            ask();
+            if (!answer.equals(before)) {
+                onChange.run();
+            }
+        };
         var unused = thread.scheduleWithFixedDelay(
-                Surviving.failures("the check of the application's health", this::ask),
-                0,
-                pauseMs,
-                TimeUnit.MILLISECONDS);
+                Surviving.failures("the check of the application's health", check), 0, pauseMs, TimeUnit.MILLISECONDS);
     }
 
     void ask() {

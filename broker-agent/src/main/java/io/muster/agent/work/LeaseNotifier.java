@@ -3,23 +3,16 @@ package io.muster.agent.work;
 import io.muster.agent.core.AgentListener;
 import io.muster.logging.SafeLogger;
 import io.muster.task.Threads;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /** Tells the application when the lease is suspended and resumed, in order, on a thread that exists only while it is needed. */
 public final class LeaseNotifier implements AgentListener, AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(LeaseNotifier.class);
 
     private final Application application;
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            0,
-            1,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Threads.daemons("muster-lease-events"),
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final ExecutorService thread =
+            Threads.serial("muster-lease-events", new ThreadPoolExecutor.DiscardPolicy());
 
     public LeaseNotifier(Application application) {
         this.application = application;

@@ -5,17 +5,16 @@ import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
-import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
+import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
+import io.grpc.netty.shaded.io.netty.util.concurrent.FutureListener;
+import io.grpc.netty.shaded.io.netty.util.concurrent.ImmediateEventExecutor;
+import io.muster.client.transport.EventLoops;
 import io.muster.client.transport.MessageLimits;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -27,11 +26,15 @@ import io.muster.task.Threads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,29 +48,36 @@ public final class RpcServer implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(RpcServer.class);
     private static final int METADATA_BYTES_MAX = 16 << 10;
     private static final long CLOSE_MS_MAX = 500;
-    private static final boolean EPOLL = Epoll.isAvailable();
-
     private static final int THREADS = 32;
-    private static final int LOOPS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
     private final Server server;
-    private final ExecutorService executor;
-    private final EventLoopGroup loops;
-    private final HealthStatusManager health = new HealthStatusManager();
+    private final ExecutorService executor = threads();
+    private final EventLoops loops;
+    private final HealthOnDemand health;
 
-    private RpcServer(InetSocketAddress address, List<BindableService> services, Consumer<NettyServerBuilder> voter) {
-        executor = threads();
-        loops = new MultiThreadIoEventLoopGroup(
-                LOOPS,
-                Threads.numberedDaemons("muster-rpc-io-"),
-                EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    /** The loops may outlive this server, so it closes connections that are still in their handshake itself. */
+    private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
+
+    private final List<ServerChannel> listeners = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Void> listenerLost = new CompletableFuture<>();
+    private final FutureListener<Object> onEnd = ended -> noteEnd();
+    private volatile boolean closed;
+
+    private RpcServer(
+            InetSocketAddress address,
+            List<BindableService> services,
+            Consumer<NettyServerBuilder> voter,
+            EventLoops loops,
+            BooleanSupplier isReady) {
+        this.loops = loops;
+        this.health = new HealthOnDemand(isReady);
         RequestBudget budget = new RequestBudget(ServerLimits.REQUESTS_BYTES_MAX, ServerLimits.CALLS_OF_ONE_CALLER_MAX);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
                 .executor(executor)
                 .callExecutor(new Inline())
-                .bossEventLoopGroup(loops)
-                .workerEventLoopGroup(loops)
-                .channelFactory(RpcServer::listener)
+                .bossEventLoopGroup(loops.group())
+                .workerEventLoopGroup(loops.group())
+                .channelFactory(this::listener)
                 .maxConcurrentCallsPerConnection(ServerLimits.CALLS_PER_CONNECTION_MAX)
                 .flowControlWindow(ServerLimits.WINDOW_BYTES)
                 .maxInboundMessageSize(MessageLimits.REQUEST_BYTES_MAX)
@@ -78,7 +88,7 @@ public final class RpcServer implements AutoCloseable {
                 .keepAliveTimeout(5, TimeUnit.SECONDS)
                 .intercept(budget)
                 .addStreamTracerFactory(budget)
-                .addService(health.getHealthService());
+                .addService(health.service());
         services.forEach(builder::addService);
         voter.accept(builder);
         server = builder.build();
@@ -89,7 +99,7 @@ public final class RpcServer implements AutoCloseable {
         ThreadPoolExecutor made = new ThreadPoolExecutor(
                 THREADS,
                 THREADS,
-                60,
+                Threads.IDLE_S,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 Threads.numberedDaemons("muster-rpc-"));
@@ -97,10 +107,21 @@ public final class RpcServer implements AutoCloseable {
         return made;
     }
 
-    private static ServerChannel listener() {
-        ServerChannel made = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    private ServerChannel listener() {
+        ServerChannel made = loops.newListener();
         made.pipeline()
-                .addFirst(new Doorkeeper(ServerLimits.CONNECTIONS_MAX, ServerLimits.CONNECTIONS_OF_ONE_ADDRESS_MAX));
+                .addFirst(
+                        new Doorkeeper(ServerLimits.CONNECTIONS_MAX, ServerLimits.CONNECTIONS_OF_ONE_ADDRESS_MAX),
+                        new ChannelInboundHandlerAdapter() {
+                            @Override
+                            public void channelRead(ChannelHandlerContext context, Object message) {
+                                context.fireChannelRead(message);
+                                if (message instanceof Channel connection) {
+                                    connections.add(connection);
+                                }
+                            }
+                        });
+        listeners.add(made);
         return made;
     }
 
@@ -123,17 +144,26 @@ public final class RpcServer implements AutoCloseable {
      * Opens the port and serves.
      *
      * @param voter configures the server for a voter
+     * @param loops closed with the server
+     * @param isReady answers the gRPC health service
      * @throws MusterException UNAVAILABLE if the port cannot be opened
      */
     public static RpcServer open(
-            InetSocketAddress address, List<BindableService> services, Consumer<NettyServerBuilder> voter) {
-        RpcServer rpc = new RpcServer(address, services, voter);
+            InetSocketAddress address,
+            List<BindableService> services,
+            Consumer<NettyServerBuilder> voter,
+            EventLoops loops,
+            BooleanSupplier isReady) {
         try {
+            RpcServer rpc = new RpcServer(address, services, voter, loops, isReady);
             rpc.server.start();
+            rpc.watchListeners();
             return rpc;
+        } catch (RuntimeException | Error e) {
+            loops.close();
+            throw e;
         } catch (IOException e) {
-            rpc.executor.shutdownNow();
-            rpc.stopLoops();
+            loops.close();
             Throwable root = e.getCause() == null ? e : e.getCause();
             throw new MusterException(
                     ErrorCode.UNAVAILABLE,
@@ -141,6 +171,12 @@ public final class RpcServer implements AutoCloseable {
                             + root.getMessage() + ". Stop the process that uses the port, or choose another port.",
                     e);
         }
+    }
+
+    /** Opens a server that has its own event loops and always reports that it is serving. */
+    public static RpcServer open(
+            InetSocketAddress address, List<BindableService> services, Consumer<NettyServerBuilder> voter) {
+        return open(address, services, voter, EventLoops.dedicated(), () -> true);
     }
 
     /** The port in use. */
@@ -153,17 +189,30 @@ public final class RpcServer implements AutoCloseable {
         return (InetSocketAddress) server.getListenSockets().get(0);
     }
 
-    /** Sets what the gRPC health service answers for the whole node. */
-    public void serving(boolean ready) {
-        health.setStatus(
-                HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
-                ready ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+    /**
+     * Completes if the port closes, or an event loop ends, before {@link #close}; Netty does that after an OutOfMemoryError, for
+     * example. Such a node looks dead to others, so it has to end.
+     */
+    public CompletionStage<Void> listenerLost() {
+        return listenerLost;
+    }
+
+    private void watchListeners() {
+        listeners.forEach(listener -> listener.closeFuture().addListener(onEnd));
+        loops.group().forEach(loop -> loop.terminationFuture().addListener(onEnd));
+    }
+
+    private void noteEnd() {
+        if (!closed) {
+            listenerLost.complete(null);
+        }
     }
 
     /** Ends every call and closes the port. Idempotent. */
     @Override
     public void close() {
-        health.enterTerminalState();
+        closed = true;
+        health.close();
         server.shutdownNow();
         try {
             if (!server.awaitTermination(CLOSE_MS_MAX, TimeUnit.MILLISECONDS)) {
@@ -173,10 +222,8 @@ public final class RpcServer implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         executor.shutdown();
-        stopLoops();
-    }
-
-    private void stopLoops() {
-        var unused = loops.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS);
+        connections.close().awaitUninterruptibly(CLOSE_MS_MAX);
+        loops.group().forEach(loop -> loop.terminationFuture().removeListener(onEnd));
+        loops.close();
     }
 }

@@ -2,6 +2,7 @@ package io.muster.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PatienceTest {
@@ -76,5 +77,14 @@ class PatienceTest {
         assertThat(slowAnswers.check(1_100 * ms, 500 * ms, 0, 1_400_000 * ms))
                 .as("a fenced broker")
                 .isEmpty();
+    }
+
+    @Test
+    void aBrokerOfALargeClusterWaitsLonger() {
+        assertThat(IntStream.of(0, 49, 100, 300, 5000).mapToObj(brokers -> {
+                    patience.crowd(CrowdFactor.of(brokers));
+                    return patience.answerNs();
+                }))
+                .containsExactly(500L, 500L, 2_000L, 4_000L, 4_000L);
     }
 }

@@ -101,6 +101,22 @@ class ControllerWatchTest {
     }
 
     @Test
+    void inALargeClusterALostVoterIsNotCalledAgainDuringTheElection() {
+        Voter voter = new Voter("a:1", 1, 0, Map.of());
+        watch.crowd(8);
+        maintainUntil(() -> voter.last != null);
+        Objects.requireNonNull(voter.last).onCompleted();
+        long lostNs = nowNs.addAndGet(100 * SECOND);
+
+        await().until(() -> {
+            watch.maintain(nowNs.addAndGet(SECOND / 2));
+            return voter.open.get() == 2;
+        });
+
+        assertThat(nowNs.get() - lostNs).isGreaterThan(2 * SECOND);
+    }
+
+    @Test
     void votersBeyondTheBootstrapServersAreWatchedAndNoneTwice() {
         Map<Integer, String> known = Map.of(1, "alias-of-a:1", 3, "c:1");
         Voter alias = new Voter("alias-of-a:1", 1, 0, known);

@@ -63,7 +63,7 @@ class HealthProbeTest {
             }
             return "";
         })) {
-            probe.start(10);
+            probe.start(10, () -> {});
             await().until(() -> asked.getCount() == 0);
             assertThat(probe.unhealthyReason()).isEmpty();
             clock.addAndGet(6_000_000_000L);

@@ -1,26 +1,21 @@
 package io.muster.client.feed;
 
 import io.grpc.ManagedChannel;
+import io.grpc.SynchronizationContext;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.muster.client.transport.Channels;
 import io.muster.client.transport.StreamFailure;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
-import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.InvariantViolation;
-import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.FeedServiceGrpc;
 import io.muster.rpc.v1.WatchReply;
 import io.muster.rpc.v1.WatchRequest;
-import io.muster.task.ComputeSlots;
-import io.muster.task.Threads;
+import io.muster.task.SharedThreads;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Follows the metadata log from any voter and keeps an image of it. If the feed breaks, it resumes at another voter
  * from the local offset. If a feed does not apply to the local image, it reloads a complete snapshot. Thread-safe.
- * Everything runs on one thread of its own, including the calls of the listener. So a slow listener slows down the
- * voter's stream instead of filling memory.
+ * Its tasks, including the calls of the listener, run one at a time on {@link SharedThreads#COMPUTE}. So a slow listener
+ * slows down the voter's stream instead of filling memory.
  */
 public final class FeedClient implements Feed {
     private static final SafeLogger LOG = SafeLogger.of(FeedClient.class);
@@ -46,10 +41,8 @@ public final class FeedClient implements Feed {
     private final FeedSources sources;
     private final Channels channels;
     private final FeedFollower follower;
-    private final ScheduledExecutorService thread;
-
-    /** Held while a reply is applied. */
-    private ComputeSlots.@Nullable Slot slot;
+    private final SynchronizationContext tasks =
+            new SynchronizationContext((thread, failure) -> LOG.error("A task of the feed failed", failure));
 
     private boolean closed;
     private boolean working;
@@ -68,37 +61,12 @@ public final class FeedClient implements Feed {
         this.request = request;
         this.sources = new FeedSources(bootstrap, nodeId);
         this.channels = channels;
-        this.follower = new FeedFollower(request.getClusterId(), withoutSlot(listener));
-        this.thread = Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-feed"));
-    }
-
-    /** A listener may block until another thread has computed something. */
-    private FeedListener withoutSlot(FeedListener listener) {
-        return new FeedListener() {
-            @Override
-            public void replaced(MetadataImage image) {
-                releaseSlot();
-                listener.replaced(image);
-            }
-
-            @Override
-            public void applied(List<Applied> batches) {
-                releaseSlot();
-                listener.applied(batches);
-            }
-        };
-    }
-
-    private void releaseSlot() {
-        if (slot != null) {
-            slot.release();
-            slot = null;
-        }
+        this.follower = new FeedFollower(request.getClusterId(), listener);
     }
 
     @Override
     public void start() {
-        thread.execute(this::follow);
+        execute(this::follow);
     }
 
     @Override
@@ -137,14 +105,14 @@ public final class FeedClient implements Feed {
                 current = null;
             }
         });
-        thread.shutdown();
     }
 
     private void execute(Runnable task) {
+        tasks.executeLater(task);
         try {
-            thread.execute(task);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("The feed is already closed", e);
+            SharedThreads.COMPUTE.execute(tasks::drain);
+        } catch (OutOfMemoryError e) { // it stays in the queue, and runs before the next task
+            LOG.warn("No thread could run the feed: {}", e.toString());
         }
     }
 
@@ -180,7 +148,7 @@ public final class FeedClient implements Feed {
             wait += pauseMs / 2 + ThreadLocalRandom.current().nextLong(pauseMs / 2 + 1);
             pauseMs = Math.min(LONGEST_PAUSE_MS, pauseMs * 3 / 2);
         }
-        var unused = thread.schedule(this::follow, wait, TimeUnit.MILLISECONDS);
+        var unused = SharedThreads.after(wait, this::start);
     }
 
     private long offset() {
@@ -211,7 +179,7 @@ public final class FeedClient implements Feed {
         lost(following, because, LONGEST_PAUSE_MS);
     }
 
-    /** One stream from one voter. All but {@link #open} and {@link #end} runs on the feed's thread, through the channel's executor. */
+    /** One stream from one voter. All but {@link #open} and {@link #end} runs as a task of the feed, through the channel's executor. */
     private final class Following implements ClientResponseObserver<WatchRequest, WatchReply> {
         private final String endpoint;
         private @Nullable ManagedChannel channel;
@@ -276,13 +244,8 @@ public final class FeedClient implements Feed {
         }
 
         private void take(WatchReply reply) {
-            slot = ComputeSlots.SHARED.acquire();
-            try {
-                follower.take(reply);
-            } finally {
-                releaseSlot();
-                heardNs = System.nanoTime(); // the time spent here is not the voter's silence
-            }
+            follower.take(reply);
+            heardNs = System.nanoTime(); // the time spent here is not the voter's silence
         }
 
         @Override

@@ -17,8 +17,11 @@ final class AddressChecks {
     private static final long MS = 1_000_000;
     private static final long FIRST_RETRY_NS = 100 * MS;
     private static final long INTERVAL_NS = 10_000 * MS;
-    /** At most twenty checks a second, however many brokers there are. */
+    /** At most twenty first checks a second, however many brokers there are. */
     private static final long SHARE_NS = 50 * MS;
+
+    /** At most one repeated check of a verified address a second. */
+    private static final long RECHECK_SHARE_NS = 1_000 * MS;
     /** Nobody is told before a broker that has just opened its session had this long. */
     private static final long GRACE_NS = 3_000 * MS;
     /** One failed check may be the death itself, or a moment of it. */
@@ -47,7 +50,7 @@ final class AddressChecks {
 
     /** At once, unless many sessions open together, as after a change of controller: their leases need the time more. */
     private synchronized long firstCheckNs(long nowNs) {
-        queueEndNs = Math.min(nowNs + INTERVAL_NS, Math.max(queueEndNs, nowNs) + SHARE_NS);
+        queueEndNs = Math.min(nowNs + 3 * INTERVAL_NS, Math.max(queueEndNs, nowNs) + SHARE_NS);
         return Math.max(nowNs, queueEndNs - MAX_CHECKS * SHARE_NS);
     }
 
@@ -95,7 +98,7 @@ final class AddressChecks {
         if (address.failures > 0) {
             return Math.min(FIRST_RETRY_NS << Math.min(address.failures - 1, 10), INTERVAL_NS);
         }
-        return Math.max(INTERVAL_NS, tracks.byId.size() * SHARE_NS);
+        return Math.max(INTERVAL_NS, tracks.byId.size() * RECHECK_SHARE_NS);
     }
 
     /** When {@link #check} has something to do. */

@@ -22,7 +22,7 @@ final class BrokerTrack {
     /** True once this controller has heard the broker itself. */
     volatile boolean heard;
 
-    /** It was heard again after a long silence, or gave up its session; the last time at {@link #lateArrivalNs}. */
+    /** It was heard after a long silence, also for the first time in this term, or gave up its session; the last time at {@link #lateArrivalNs}. */
     boolean wasLate;
 
     long lateArrivalNs;
@@ -145,7 +145,7 @@ final class BrokerTrack {
 
     /** Moves the last contact forward, never back. */
     void contact(long arrivalNs, LivenessSettings settings) {
-        if (heard && isLive() && arrivalNs - lastContactNs > settings.lateRenewalNs()) {
+        if (isLive() && arrivalNs - lastContactNs > settings.lateRenewalNs()) {
             late(arrivalNs);
         }
         if (!heard || arrivalNs - lastContactNs > 0) {

@@ -4,6 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.muster.metadata.image.ExcerptBoard;
 import io.muster.rpc.v1.WatchReply;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -13,7 +14,14 @@ import java.util.function.LongSupplier;
 final class ExcerptWatcher extends Watcher {
     static final long OTHERS_EVERY_MS = 50;
 
+    /** With many watching brokers the pause grows by so much for each, which bounds the messages that one voter sends in a second. */
+    private static final long MS_PER_BROKER = 10;
+
+    /** Half of the time after which a broker gives up a feed that is behind, by default. */
+    private static final long LONGEST_PAUSE_MS = 1_000;
+
     private final ExcerptBoard.Reader reader;
+    private final IntSupplier brokers;
     private long sentNs;
 
     ExcerptWatcher(
@@ -21,9 +29,15 @@ final class ExcerptWatcher extends Watcher {
             ExcerptBoard.Reader reader,
             ServerCallStreamObserver<WatchReply> call,
             Backlog backlog,
+            IntSupplier brokers,
             LongSupplier nanoClock) {
         super(name, call, backlog, nanoClock);
         this.reader = reader;
+        this.brokers = brokers;
+    }
+
+    private long pauseMs() {
+        return Math.min(LONGEST_PAUSE_MS, Math.max(OTHERS_EVERY_MS, brokers.getAsInt() * MS_PER_BROKER));
     }
 
     @Override
@@ -39,8 +53,7 @@ final class ExcerptWatcher extends Watcher {
     @Override
     boolean sendNext() {
         long nowNs = nanoClock.getAsLong();
-        if (!reader.hasNext()
-                || (!reader.isUrgent() && nowNs - sentNs < TimeUnit.MILLISECONDS.toNanos(OTHERS_EVERY_MS))) {
+        if (!reader.hasNext() || (!reader.isUrgent() && nowNs - sentNs < TimeUnit.MILLISECONDS.toNanos(pauseMs()))) {
             return false;
         }
         sentNs = nowNs;

@@ -103,6 +103,7 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
                         ring.excerpts().read(request.getExcerptFor(), request.getFromOffset()),
                         call,
                         backlog,
+                        ring.excerpts()::brokerCount,
                         nanoClock)
                 : new LogWatcher(name, request.getFromOffset(), ring, call, snapshots, backlog, nanoClock);
         call.setOnReadyHandler(() -> run(watcher::drain));

@@ -81,4 +81,16 @@ class OverloadTest {
         rig.pass(2000, () -> others.stream().skip(2).forEach(Rig.Client::beat));
         assertThat(isFenced()).isTrue();
     }
+
+    @Test
+    void brokersThatReachANewControllerLateShowAnOverload() {
+        rig.controller.onLeading(rig.controller.epoch(), rig.log.image());
+        rig.pass(1500);
+        List<Rig.Client> arrived =
+                others.stream().map(old -> rig.new Client(old.id).register()).toList();
+
+        rig.pass(3000, () -> arrived.forEach(Rig.Client::beat));
+
+        assertThat(isFenced()).isFalse();
+    }
 }

@@ -43,6 +43,11 @@ public final class ExcerptBoard {
         readers.values().forEach(same -> same.forEach(Reader::startAgain));
     }
 
+    /** The number of brokers that read excerpts here. */
+    public synchronized int brokerCount() {
+        return readers.size();
+    }
+
     private MetadataImage image() {
         if (image == null) {
             image = newest.get();

@@ -1,0 +1,87 @@
+package io.muster.node.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.ManagedChannel;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import io.muster.client.transport.Channels;
+import io.muster.client.transport.EventLoops;
+import io.muster.metadata.net.Knock;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class RpcServerTest {
+    private final AtomicBoolean ready = new AtomicBoolean(true);
+    private final AtomicInteger checks = new AtomicInteger();
+
+    private RpcServer open(EventLoops loops) {
+        return RpcServer.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), List.of(), server -> {}, loops, () -> {
+                    checks.incrementAndGet();
+                    return ready.get();
+                });
+    }
+
+    @Test
+    void readinessIsCheckedOnlyForCallersAndWatchersSeeChanges() {
+        try (RpcServer server = open(EventLoops.shared())) {
+            ManagedChannel channel =
+                    Channels.plain().to("127.0.0.1:" + server.port()).build();
+            var health = HealthGrpc.newBlockingStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
+            assertThat(checks).hasValue(0);
+
+            Iterator<HealthCheckResponse> watch = health.watch(HealthCheckRequest.getDefaultInstance());
+            assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.SERVING);
+            ready.set(false);
+            assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
+            ready.set(true);
+            assertThat(health.check(HealthCheckRequest.getDefaultInstance()).getStatus())
+                    .isEqualTo(ServingStatus.SERVING);
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
+    void closingOneServerEndsItsConnectionsAndLeavesAnotherOnTheSameLoops() throws IOException {
+        try (RpcServer other = open(EventLoops.shared())) {
+            RpcServer server = open(EventLoops.shared());
+            int port = server.port();
+            try (Socket client = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+                client.setSoTimeout(30_000);
+                assertThat(client.getInputStream().read()).isNotNegative();
+
+                server.close();
+
+                client.getInputStream().readAllBytes();
+                assertThat(client.getInputStream().read()).isEqualTo(-1);
+            }
+            assertThat(server.listenerLost().toCompletableFuture()).isNotDone();
+            assertThat(Knock.at(InetAddress.getLoopbackAddress(), port, 500)).isEqualTo(Knock.REFUSED);
+            assertThat(Knock.at(InetAddress.getLoopbackAddress(), other.port(), 500))
+                    .isEqualTo(Knock.ACCEPTED);
+        }
+    }
+
+    @Test
+    void aListenerThatEndsByItselfIsReported() {
+        EventLoops loops = EventLoops.dedicated();
+        try (RpcServer server = open(loops)) {
+            var unused = loops.group().shutdownGracefully(0, 0, TimeUnit.SECONDS);
+
+            await().untilAsserted(() ->
+                    assertThat(server.listenerLost().toCompletableFuture()).isDone());
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.muster.client.transport;
+
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.InternalNettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.util.NetUtil;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import io.muster.net.HostPort;
+import io.muster.task.SharedThreads;
+import io.muster.task.Threads;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/** One user's reference to event loops for listeners and channels. The loops end after the last reference is closed. Thread-safe. */
+public final class EventLoops implements AutoCloseable {
+    private static final boolean EPOLL = Epoll.isAvailable();
+    private static final int SHARED_THREADS = 2;
+
+    /** Time for the last messages of closed channels, such as a broker's farewell. */
+    private static final long LINGER_MS = 1_000;
+
+    /** Guarded by the class, like the count of each group. */
+    private static @Nullable Group shared;
+
+    private final Group group;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    private static final class Group {
+        final EventLoopGroup loops;
+        int users;
+
+        Group(int threads, String name) {
+            AtomicInteger count = new AtomicInteger();
+            ThreadFactory factory = task -> SharedThreads.shared(Threads.daemon(name + count.incrementAndGet(), task));
+            loops = new MultiThreadIoEventLoopGroup(
+                    threads, factory, EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        }
+
+        boolean isWhole() {
+            return StreamSupport.stream(loops.spliterator(), false).noneMatch(EventExecutor::isShuttingDown);
+        }
+    }
+
+    private EventLoops(Group group) {
+        this.group = group;
+        group.users++;
+    }
+
+    /** The loops that all members of this JVM share. */
+    public static synchronized EventLoops shared() {
+        if (shared == null || !shared.isWhole()) {
+            shared = new Group(SHARED_THREADS, "muster-io-");
+        }
+        return new EventLoops(shared);
+    }
+
+    /** Loops for a listener that serves a whole cluster, one for each processor. */
+    public static synchronized EventLoops dedicated() {
+        return new EventLoops(
+                new Group(Math.max(SHARED_THREADS, Runtime.getRuntime().availableProcessors()), "muster-rpc-io-"));
+    }
+
+    /** The loops; valid until this is closed. */
+    public EventLoopGroup group() {
+        return group.loops;
+    }
+
+    /** An unbound listening channel of the type that these loops support. */
+    public ServerChannel newListener() {
+        return EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    }
+
+    /** Makes a channel run on these loops. A fixed window saves the ping with which gRPC measures the link after each message. */
+    private ManagedChannelBuilder<?> hosted(ManagedChannelBuilder<?> builder) {
+        if (builder instanceof NettyChannelBuilder netty) {
+            netty.eventLoopGroup(group.loops)
+                    .channelType(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class)
+                    .offloadExecutor(SharedThreads.BLOCKING)
+                    .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW);
+            // Otherwise gRPC searches the class path for OpenCensus each time that it builds a channel.
+            InternalNettyChannelBuilder.setStatsEnabled(netty, false);
+            InternalNettyChannelBuilder.setTracingEnabled(netty, false);
+        }
+        return builder;
+    }
+
+    /** {@code channels}, running on these loops. */
+    public Channels hosting(Channels channels) {
+        return new Channels() {
+            @Override
+            public ManagedChannelBuilder<?> to(String endpoint) {
+                HostPort where = HostPort.parse(endpoint);
+                InetAddress literal = NetUtil.createInetAddressFromIpAddressString(where.host());
+                // A lookup would take a thread, and IPv4 has one spelling, which TLS can check.
+                return literal instanceof Inet4Address ? to(literal, where.port()) : hosted(channels.to(endpoint));
+            }
+
+            @Override
+            public ManagedChannelBuilder<?> to(InetAddress address, int port) {
+                return hosted(channels.to(address, port));
+            }
+
+            @Override
+            public Runnable onChange(Runnable renewal) {
+                return channels.onChange(renewal);
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        if (!closed.getAndSet(true)) {
+            var unused = SharedThreads.after(LINGER_MS, () -> release(group));
+        }
+    }
+
+    private static synchronized void release(Group group) {
+        if (--group.users == 0) {
+            shared = shared == group ? null : shared;
+            var unused = group.loops.shutdownGracefully(0, LINGER_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+}
