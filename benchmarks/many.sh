@@ -15,7 +15,7 @@ replicas=${3:-3}
 jvms=${4:-1}
 warm=${5:-0}
 lib=$(echo cli/target/muster-*/lib)
-heap_mb=$((100 + brokers / jvms * 5 + (partitions + warm) * replicas / jvms * 1100 / 1000000)) # as docs/sizing.md gives it
+heap_mb=$((100 + (brokers * 5 + (partitions + warm) * replicas * 1100 / 1000000) / jvms)) # as docs/sizing.md gives it
 
 ask() { # ask JVM COMMAND
     local answer
