@@ -213,6 +213,18 @@ public final class RpcServer implements AutoCloseable {
     public void close() {
         closed = true;
         health.close();
+        if (loops.isWhole()) {
+            stopServer();
+        } else { // gRPC would wait forever for a loop that has ended
+            listeners.forEach(listener -> listener.close().awaitUninterruptibly(CLOSE_MS_MAX));
+        }
+        executor.shutdown();
+        connections.close().awaitUninterruptibly(CLOSE_MS_MAX);
+        loops.group().forEach(loop -> loop.terminationFuture().removeListener(onEnd));
+        loops.close();
+    }
+
+    private void stopServer() {
         server.shutdownNow();
         try {
             if (!server.awaitTermination(CLOSE_MS_MAX, TimeUnit.MILLISECONDS)) {
@@ -221,9 +233,5 @@ public final class RpcServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        executor.shutdown();
-        connections.close().awaitUninterruptibly(CLOSE_MS_MAX);
-        loops.group().forEach(loop -> loop.terminationFuture().removeListener(onEnd));
-        loops.close();
     }
 }

@@ -78,7 +78,7 @@ class RpcServerTest {
     void aListenerThatEndsByItselfIsReported() {
         EventLoops loops = EventLoops.dedicated();
         try (RpcServer server = open(loops)) {
-            var unused = loops.group().shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            loops.group().shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
 
             await().untilAsserted(() ->
                     assertThat(server.listenerLost().toCompletableFuture()).isDone());

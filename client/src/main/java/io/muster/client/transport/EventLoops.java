@@ -81,6 +81,11 @@ public final class EventLoops implements AutoCloseable {
         return group.loops;
     }
 
+    /** False once a loop has ended, as it may after an error. */
+    public boolean isWhole() {
+        return group.isWhole();
+    }
+
     /** An unbound listening channel of the type that these loops support. */
     public ServerChannel newListener() {
         return EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
