@@ -129,17 +129,23 @@ class CrashPointsIT {
     /** Proves the judge: disks that forget what was synced are no disks to vote on. */
     @Test
     void aDiskThatForgetsIsNoticed() throws Exception {
-        // Directly after a snapshot or a new segment, the open segment holds nothing that could be lost.
-        assertThat(isLossNoticed(60) || isLossNoticed(67) || isLossNoticed(74)).isTrue();
+        // Until the first segment is closed there is no snapshot either, so every change is in an open segment.
+        Point point = new Point("rename log_#-#", 1, true);
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            int[] ports = ports();
+            Path files = dir.resolve("forgets-" + attempt);
+            Remains left = runUntil(point, files, ports, disk -> disk.forget("log_inprogress_"));
+            assertThat(left.exitCode()).isEqualTo(KILLED);
+            if (left.acknowledged() > 0) { // an early second election closes the segment before any change
+                assertThat(isLossNoticed(left, files, ports)).isTrue();
+                return;
+            }
+        }
+        throw new AssertionError("No change was acknowledged before the first segment was closed.");
     }
 
     /** True if acknowledged changes are missing, or a voter refuses its shortened log. Any other failure is thrown. */
-    private boolean isLossNoticed(int nthSync) throws Exception {
-        int[] ports = ports();
-        Path files = dir.resolve("forgets-" + nthSync);
-        Point late = new Point("sync log_inprogress_#", nthSync, true);
-        Remains left = runUntil(late, files, ports, disk -> disk.forget("log_inprogress_"));
-        assertThat(left.acknowledged()).isPositive();
+    private static boolean isLossNoticed(Remains left, Path files, int[] ports) throws Exception {
         try (FragileQuorum quorum = new FragileQuorum(files, ports, offset -> {})) {
             return quorum.goOn() < left.acknowledged();
         } catch (MusterException | CompletionException e) {
