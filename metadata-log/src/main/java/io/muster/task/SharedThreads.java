@@ -1,5 +1,7 @@
 package io.muster.task;
 
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
@@ -21,9 +23,12 @@ public final class SharedThreads {
     /** For tasks that block. */
     public static final Executor BLOCKING = Threads.elastic(task -> shared(Threads.daemon("muster-task", task)));
 
-    /** For computation, with one thread for each processor. A task that waits must use {@link ForkJoinPool#managedBlock}. */
-    public static final Executor COMPUTE = new ForkJoinPool(
-            PROCESSORS, SharedThreads::worker, null, true, 0, Short.MAX_VALUE, PROCESSORS, null, 1, TimeUnit.SECONDS);
+    /**
+     * For computation, with one thread for each processor. Tasks start in order of arrival. A task that waits must use {@link
+     * ForkJoinPool#managedBlock}.
+     */
+    public static final Executor COMPUTE = inOrderOfArrival(new ForkJoinPool(
+            PROCESSORS, SharedThreads::worker, null, true, 0, Short.MAX_VALUE, PROCESSORS, null, 1, TimeUnit.SECONDS));
 
     private SharedThreads() {}
 
@@ -33,6 +38,19 @@ public final class SharedThreads {
         timer.allowCoreThreadTimeOut(true);
         timer.setRemoveOnCancelPolicy(true);
         return timer;
+    }
+
+    /** By itself the pool prefers tasks that its own threads have submitted, which can starve all others. */
+    private static Executor inOrderOfArrival(ForkJoinPool pool) {
+        Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+        return task -> {
+            tasks.add(task);
+            pool.execute(() -> {
+                for (Runnable next = tasks.poll(); next != null; next = tasks.poll()) {
+                    next.run();
+                }
+            });
+        };
     }
 
     private static ForkJoinWorkerThread worker(ForkJoinPool pool) {

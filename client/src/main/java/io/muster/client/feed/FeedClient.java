@@ -109,8 +109,12 @@ public final class FeedClient implements Feed {
 
     private void execute(Runnable task) {
         tasks.executeLater(task);
+        compute(tasks::drain);
+    }
+
+    private static void compute(Runnable task) {
         try {
-            SharedThreads.COMPUTE.execute(tasks::drain);
+            SharedThreads.COMPUTE.execute(task);
         } catch (OutOfMemoryError e) { // it stays in the queue, and runs before the next task
             LOG.warn("No thread could run the feed: {}", e.toString());
         }
@@ -234,8 +238,10 @@ public final class FeedClient implements Feed {
             works(endpoint);
             try {
                 take(reply);
-                if (call != null && current == this) {
-                    call.request(1);
+                ClientCallStreamObserver<WatchRequest> open = call;
+                if (open != null && current == this) {
+                    // Behind the other feeds of this JVM: a busy one would otherwise keep its thread.
+                    compute(() -> open.request(1));
                 }
             } catch (RuntimeException e) {
                 boolean known = e instanceof InvariantViolation || e instanceof MusterException;
