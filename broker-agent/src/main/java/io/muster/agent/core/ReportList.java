@@ -15,8 +15,20 @@ import java.util.Set;
 final class ReportList {
     private static final long REPEAT_AFTER_NS = 1_000_000_000L;
 
+    private final int repeatsPerSecond;
+
     private final Set<LocalReplica> unsent = new LinkedHashSet<>();
     private final Map<LocalReplica, Long> sentAtNs = new LinkedHashMap<>();
+
+    /** Repeats every report each second, which those that expire at the controller depend on. */
+    ReportList() {
+        this(Integer.MAX_VALUE);
+    }
+
+    /** @param repeatsPerSecond with more open reports the pause grows, because the controller is still working through them */
+    ReportList(int repeatsPerSecond) {
+        this.repeatsPerSecond = repeatsPerSecond;
+    }
 
     /** Puts {@code replica} on the list, or takes it off. */
     void update(LocalReplica replica, boolean needed) {
@@ -40,10 +52,11 @@ final class ReportList {
 
     /** At most {@code max} replicas to report now; they count as sent. */
     List<LocalReplica> take(int max, long nowNs) {
+        long pauseNs = REPEAT_AFTER_NS * (1 + sentAtNs.size() / repeatsPerSecond);
         Iterator<Map.Entry<LocalReplica, Long>> sent = sentAtNs.entrySet().iterator();
         while (sent.hasNext()) {
             Map.Entry<LocalReplica, Long> entry = sent.next();
-            if (nowNs - entry.getValue() < REPEAT_AFTER_NS) {
+            if (nowNs - entry.getValue() < pauseNs) {
                 break; // in order of sending
             }
             unsent.add(entry.getKey());

@@ -21,7 +21,10 @@ final class Reports {
     /** Most partitions in one heartbeat that failed to lead, or lead though suspected. */
     private static final int MAX_LEADS_PER_HEARTBEAT = 200;
 
-    private final ReportList ready = new ReportList();
+    /** A large creation makes ready reports queue at the controller, and repeats would make that queue longer. */
+    private static final int READY_REPEATS_PER_SECOND = 1000;
+
+    private final ReportList ready = new ReportList(READY_REPEATS_PER_SECOND);
     private final ReportList unready = new ReportList();
     private final ReportList released = new ReportList();
     private final ReportList failing = new ReportList();

@@ -44,16 +44,21 @@ class AgentWorkTest {
         rig.pass(10);
         assertThat(rig.heartbeats()).hasSize(before + 1);
         assertThat(refs(rig.heartbeat())).isEqualTo(10_000);
-        rig.renew();
-        rig.pass(500);
-        assertThat(refs(rig.heartbeat())).isZero();
+        for (int i = 0; i < 21; i++) { // one second, and another for each thousand
+            rig.renew();
+            rig.pass(500);
+            assertThat(refs(rig.heartbeat())).isZero();
+        }
         rig.renew();
         rig.pass(600);
         rig.renew();
         assertThat(refs(rig.heartbeat())).isEqualTo(10_000);
         rig.apply(rig.log.change("orders", edit -> edit.ready(ME, true).adding(ME, false)));
-        rig.pass(1200);
-        assertThat(refs(rig.heartbeat())).isZero();
+        for (int i = 0; i < 24; i++) {
+            rig.renew();
+            rig.pass(500);
+            assertThat(refs(rig.heartbeat())).isZero();
+        }
     }
 
     @Test
