@@ -150,14 +150,19 @@ final class BrokerTracks {
         return null;
     }
 
-    /** At least half of the live brokers with a session have applied the log up to here; {@link Long#MAX_VALUE} without any. */
-    long reachedByMost() {
+    /**
+     * The offset that the live brokers with a session have applied, apart from the slowest one in {@code share}, and from at least one of
+     * several; {@link Long#MAX_VALUE} without any.
+     */
+    long reachedByAllBut(int share) {
         long[] offsets = byId.values().stream()
                 .filter(track -> track.isLive() && track.hasSession())
                 .mapToLong(BrokerTrack::appliedOffset)
                 .toArray();
         Arrays.sort(offsets);
-        return offsets.length == 0 ? Long.MAX_VALUE : offsets[offsets.length / 2];
+        return offsets.length == 0
+                ? Long.MAX_VALUE
+                : offsets[Math.min(offsets.length - 1, Math.max(1, offsets.length / share))];
     }
 
     void withhold(BrokerTrack track) {

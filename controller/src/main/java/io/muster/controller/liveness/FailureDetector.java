@@ -81,9 +81,22 @@ public final class FailureDetector {
         return track != null && track.isLive();
     }
 
-    /** At least half of the live brokers with a session say that they have applied every batch below this; the largest number without any. */
+    /**
+     * The live brokers with a session, apart from the slowest one or tenth, have applied every batch below this offset; the largest
+     * number without any.
+     */
+    public long reachedByNearlyAll() {
+        return term.tracks().reachedByAllBut(LATE_SHARE);
+    }
+
+    /** Like {@link #reachedByNearlyAll}, for at least half of them. */
     public long reachedByMost() {
-        return term.tracks().reachedByMost();
+        return term.tracks().reachedByAllBut(2);
+    }
+
+    /** A broker that was not heard for this long has missed a heartbeat. */
+    public long lateNs() {
+        return 2 * settings.get().heartbeatIntervalNs();
     }
 
     /**
@@ -92,7 +105,7 @@ public final class FailureDetector {
     public boolean areSeveralLate(long nowNs) {
         int live = 0;
         int late = 0;
-        long lateNs = 2 * settings.get().heartbeatIntervalNs();
+        long lateNs = lateNs();
         for (BrokerTrack track : term.tracks().byId.values()) {
             if (track.isLive()) {
                 live++;

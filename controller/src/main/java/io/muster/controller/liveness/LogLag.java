@@ -19,7 +19,7 @@ final class LogLag {
 
     /** Compares all brokers; call this before the questions about one. */
     void compare(BrokerTracks tracks, long nowNs) {
-        mostReached = tracks.reachedByMost();
+        mostReached = tracks.reachedByAllBut(2);
         for (BrokerTrack track : tracks.byId.values()) {
             synchronized (track) {
                 boolean behind = track.sink != null && track.appliedOffset < mostReached;

@@ -81,6 +81,12 @@ final class CommandQueue {
         return next;
     }
 
+    /** Whether {@link #nextRest} is the rest of an urgent command. */
+    boolean isNextRestUrgent() {
+        PendingCommand<?> rest = rests.peekFirst();
+        return rest != null && !rest.command.canWait();
+    }
+
     /** Whether there is something that can wait. */
     boolean hasPatient() {
         return !rests.isEmpty() || !patient.isEmpty();

@@ -52,8 +52,8 @@ public final class DecisionLoop implements Submitter, DutyQueue {
     /** What lasts for one epoch in which this is the controller. */
     private record Leadership(
             Speculation speculation, OutcomeBarrier barrier, ClusterClock clock, Duties duties, PiecePace pace) {
-        boolean mayGoOn(long nowNs) {
-            return pace.mayGoOn(duties.brokers(), nowNs);
+        boolean mayGoOn(boolean isUrgent, long nowNs) {
+            return pace.mayGoOn(duties.brokers(), isUrgent, nowNs);
         }
     }
 
@@ -317,10 +317,14 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         l.clock().beginIfNew(wallMs, nowNs);
         l.duties().run(l.speculation().committed(), nowNs, l.clock().nowMs(nowNs));
         while (l.speculation().entriesInFlight() < settings.entriesInFlightMax()
-                && (queue.hasNext() || (queue.hasPatient() && l.mayGoOn(nowNs)))
+                && (queue.hasNext() || hasDuePatient(l, nowNs))
                 && !l.barrier().isAwaited()) {
             appendOne(l, nowNs, wallMs);
         }
+    }
+
+    private boolean hasDuePatient(Leadership l, long nowNs) {
+        return queue.hasPatient() && l.mayGoOn(queue.isNextRestUrgent(), nowNs);
     }
 
     /** When {@link #poll} is due if nothing happens before. */
@@ -339,7 +343,7 @@ public final class DecisionLoop implements Submitter, DutyQueue {
     /** One piece at most of a decision that comes in pieces, and what else waits: neither holds up the other. */
     private void appendOne(Leadership l, long nowNs, long wallMs) {
         InFlightEntry entry = new InFlightEntry();
-        PendingCommand<?> rest = queue.hasPatient() && l.mayGoOn(nowNs) ? queue.nextRest() : null;
+        PendingCommand<?> rest = hasDuePatient(l, nowNs) ? queue.nextRest() : null;
         for (PendingCommand<?> next = rest == null ? next(l, nowNs) : rest; next != null; next = next(l, nowNs)) {
             if (next == rest) {
                 l.pace().goesOn(nowNs);
@@ -352,7 +356,7 @@ public final class DecisionLoop implements Submitter, DutyQueue {
                     entry = new InFlightEntry();
                 }
                 entry.add(batch, size);
-                l.pace().decided(l.speculation().image().nextOffset(), size);
+                l.pace().decided(l.speculation().image().nextOffset(), size, nowNs);
             }
             if (entry.batches >= settings.batchesPerEntryMax() || entry.bytes >= settings.bytesPerEntryMax()) {
                 break;
@@ -367,7 +371,7 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         if (queue.hasNext()) {
             return queue.next();
         }
-        if (!queue.hasPatient() || !l.mayGoOn(nowNs)) {
+        if (!queue.hasPatient() || !l.mayGoOn(false, nowNs)) {
             return null;
         }
         l.pace().goesOn(nowNs);

@@ -1,37 +1,70 @@
 package io.muster.controller.loop;
 
 import io.muster.controller.liveness.FailureDetector;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /**
- * How fast what can wait goes on: the rest of large decisions, balance, and reports that are many and not urgent. It waits while it is too far
- * ahead of what most brokers have applied, and while several brokers are late with their heartbeats. So nobody is handed more at once than
- * the cluster has shown that it can take up, and an overload that this causes ends by itself. Even then it goes on slowly, for it may be what
- * the brokers wait for. Not thread-safe.
+ * Flow control for commands that can wait: the rest of large decisions, balance, and bulk reports. They wait while the log is a whole
+ * window ahead of what the brokers have applied, and while several brokers are late with their heartbeats. So an overload that they
+ * cause ends by itself. Even then they proceed slowly, because the brokers may be waiting for them. Not thread-safe.
+ *
+ * <p>Brokers report their offset only with a heartbeat, so the window doubles whenever they have applied all of it at once. It shrinks
+ * when they need more than two heartbeats for a step, which keeps their queues short.
  */
 final class PiecePace {
-    /** Steps that may be ahead; brokers say only twice a second how far they are. */
+    /** The initial window, in steps. */
     static final int AHEAD = 6;
-    /** Something is due after so long however busy the brokers are. */
+
+    private static final int AHEAD_MIN = 2;
+    static final int AHEAD_MAX = 4 * AHEAD;
+    /** The pause after which a command proceeds anyway.  */
     static final long SLOWEST_NS = 1_000_000_000;
+
+    private static final int PAUSES_MAX = 5;
+    /** After this time without a step, the window has its initial size again. */
+    private static final long IDLE_NS = 5_000_000_000L;
     /** How soon to ask again while something waits. */
     static final long LOOK_NS = 20_000_000;
 
     private final int stepBytes;
-    /** Where the last steps end in the log; a ring. */
-    private final long[] ends = new long[AHEAD];
+    /** The newest steps that the brokers have not applied, oldest first. */
+    private final Deque<Step> unapplied = new ArrayDeque<>();
 
-    private int oldest;
+    private int window = AHEAD;
     private int bytes;
     private long lastNs;
+    private long lastStepNs;
+
+    /** The log after it begins at {@code end}. */
+    private record Step(long end, long decidedNs) {}
 
     /** @param stepBytes size of a step: as large as one piece of a decision */
     PiecePace(int stepBytes) {
         this.stepBytes = stepBytes;
     }
 
-    boolean mayGoOn(FailureDetector brokers, long nowNs) {
-        return nowNs - lastNs >= SLOWEST_NS
-                || (ends[oldest] <= brokers.reachedByMost() && !brokers.areSeveralLate(nowNs));
+    /** @param isUrgent false for what never gets more than the initial window, such as balance, which should see the effects of its moves */
+    boolean mayGoOn(FailureDetector brokers, boolean isUrgent, long nowNs) {
+        boolean wasFull = unapplied.size() >= window;
+        long reached = brokers.reachedByNearlyAll();
+        unapplied.removeIf(step -> step.end() <= reached);
+        boolean areLate = brokers.areSeveralLate(nowNs);
+        Step oldest = unapplied.peekFirst();
+        if (areLate || (oldest != null && nowNs - oldest.decidedNs() > brokers.lateNs())) {
+            window = AHEAD_MIN;
+        } else if (wasFull && oldest == null) {
+            window = Math.min(2 * window, AHEAD_MAX);
+        }
+        int allowed = isUrgent ? window : Math.min(window, AHEAD);
+        return (unapplied.size() < allowed && !areLate) || nowNs - lastNs >= longestPauseNs(brokers);
+    }
+
+    /** It grows only while most brokers fall behind: a stalled minority must not delay a failover for the others any further. */
+    private long longestPauseNs(FailureDetector brokers) {
+        long reached = brokers.reachedByMost();
+        long behind = unapplied.stream().filter(step -> step.end() > reached).count();
+        return SLOWEST_NS * Math.max(1, Math.min(behind - AHEAD + 1, PAUSES_MAX));
     }
 
     /** Something that could have waited goes on. */
@@ -40,12 +73,16 @@ final class PiecePace {
     }
 
     /** A batch was decided, whatever it is; the log after it begins at {@code end}. */
-    void decided(long end, int size) {
+    void decided(long end, int size, long nowNs) {
         bytes += size;
         if (bytes >= stepBytes) {
             bytes = 0;
-            ends[oldest] = end;
-            oldest = (oldest + 1) % AHEAD;
+            window = nowNs - lastStepNs > IDLE_NS ? AHEAD : window;
+            lastStepNs = nowNs;
+            unapplied.addLast(new Step(end, nowNs));
+            if (unapplied.size() > AHEAD_MAX) {
+                unapplied.removeFirst();
+            }
         }
     }
 }

@@ -19,6 +19,7 @@ import io.muster.rpc.v1.CreateResourceRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -166,5 +167,55 @@ class PiecesOfDecisionsTest {
                 return command.decide(image, context);
             }
         };
+    }
+
+    private List<Rig.Client> createOnBrokers(int brokers) {
+        rig.lead();
+        List<Rig.Client> clients =
+                IntStream.rangeClosed(1, brokers).mapToObj(rig::client).toList();
+        clients.forEach(client -> client.applied = rig.log.image().nextOffset());
+        clients.forEach(Rig.Client::beat);
+        var unused = rig.submit(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("r")
+                .setPartitions(5000)
+                .setReplicas(2)
+                .build()));
+        rig.settle();
+        return clients;
+    }
+
+    /** Half a second passes, and these brokers have applied the whole log. Returns the number of pieces that follow. */
+    private long piecesAfterHeartbeat(List<Rig.Client> all, List<Rig.Client> caughtUp) {
+        rig.pass(500);
+        long before = rig.log.image().nextOffset();
+        caughtUp.forEach(client -> client.applied = before);
+        all.forEach(Rig.Client::beat);
+        rig.settle();
+        return rig.log.image().nextOffset() - before;
+    }
+
+    @Test
+    void brokersThatKeepUpGetMorePiecesForEachHeartbeat() {
+        List<Rig.Client> clients = createOnBrokers(3);
+        piecesAfterHeartbeat(clients, clients);
+        piecesAfterHeartbeat(clients, clients);
+        assertThat(piecesAfterHeartbeat(clients, clients))
+                .isBetween(PiecePace.AHEAD_MAX - 1L, 2L * PiecePace.AHEAD_MAX);
+    }
+
+    @Test
+    void oneSlowBrokerDelaysNothingButASlowThirdDoes() {
+        List<Rig.Client> clients = createOnBrokers(9);
+        assertThat(piecesAfterHeartbeat(clients, clients.subList(1, 9))).isPositive();
+        assertThat(piecesAfterHeartbeat(clients, clients.subList(3, 9))).isZero();
+    }
+
+    @Test
+    void aStalledThirdStillLetsAPiecePassEachSecond() {
+        List<Rig.Client> clients = createOnBrokers(9);
+        clients.subList(3, 9).forEach(client -> client.applied = -1);
+        long before = rig.log.image().nextOffset();
+        rig.pass(8000, () -> clients.forEach(Rig.Client::beat));
+        assertThat(rig.log.image().nextOffset() - before).isBetween(7L, 12L);
     }
 }

@@ -92,7 +92,7 @@ class MutantSimulationTest {
                                         .build();
                     }
                 })),
-                mutant("a snapshot forgets the phase of a hand-over", 12, tampered(new InMemoryQuorum.Tampering() {
+                mutant("a snapshot forgets the phase of a hand-over", 14, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public SnapshotChunk stored(SnapshotChunk chunk) {
                         PartitionChangesRecord rows = chunk.getPartitions();
@@ -133,7 +133,7 @@ class MutantSimulationTest {
                                         .build());
                     }
                 })),
-                mutant("an owner ignores the end of its lease", 6, new PlantedBugs() {
+                mutant("an owner ignores the end of its lease", 7, new PlantedBugs() {
                     @Override
                     public LongSupplier guardClock(LongSupplier clock, LongSupplier wallMs) {
                         long stopped = clock.getAsLong();
@@ -147,7 +147,7 @@ class MutantSimulationTest {
                         return () -> wallMs.getAsLong() * 1_000_000 + apartNs;
                     }
                 }),
-                mutant("a node closes its port before its last guard", 271, new PlantedBugs() {
+                mutant("a node closes its port before its last guard", 283, new PlantedBugs() {
                     @Override
                     public boolean closesPortBeforeTheLastGuard() {
                         return true;
@@ -171,7 +171,7 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a deposed controller confirms by its own state for 1.5 s", 90, new PlantedBugs() {
+                mutant("a deposed controller confirms by its own state for 1.5 s", 147, new PlantedBugs() {
                     @Override
                     public long confirmsByReadForNs() {
                         return 1_500_000_000;
@@ -183,7 +183,7 @@ class MutantSimulationTest {
                         return withLease(message, 2900);
                     }
                 }),
-                mutant("a heartbeat is answered before anything confirms it", 90, new PlantedBugs() {
+                mutant("a heartbeat is answered before anything confirms it", 147, new PlantedBugs() {
                     @Override
                     public boolean answersWithoutBarrier() {
                         return true;
@@ -212,7 +212,7 @@ class MutantSimulationTest {
                         return how == SessionEnd.RESET ? SessionEnd.BY_PEER : how;
                     }
                 }),
-                mutant("a suspended owner resumes before it has caught up", 208, new PlantedBugs() {
+                mutant("a suspended owner resumes before it has caught up", 495, new PlantedBugs() {
                     @Override
                     public SessionDown down(SessionDown message) {
                         // The offset only says from where a new lease may be used; its generation must stay.
@@ -243,7 +243,7 @@ class MutantSimulationTest {
                         return SessionEnd.BY_PEER;
                     }
                 }),
-                mutant("an answer of another node is proof of death", 71, new PlantedBugs() {
+                mutant("an answer of another node is proof of death", 75, new PlantedBugs() {
                     @Override
                     public Dialled verified(Dialled met, List<String> claimed) {
                         return trusted(met, claimed, Dialled.Kind.ANSWERED);
@@ -281,7 +281,7 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a new controller does not restart the clocks", 17, new PlantedBugs() {
+                mutant("a new controller does not restart the clocks", 27, new PlantedBugs() {
                     @Override
                     public long activationLagNs() {
                         return 4_000_000_000L;
@@ -367,7 +367,7 @@ class MutantSimulationTest {
                                 return true;
                             }
                         }),
-                Arguments.of("a prepare under an earlier leader still counts", 580, "invariant 16", new PlantedBugs() {
+                Arguments.of("a prepare under an earlier leader still counts", 598, "invariant 16", new PlantedBugs() {
                     @Override
                     public SessionUp up(SessionUp message) {
                         Heartbeat.Builder heartbeat = message.getHeartbeat().toBuilder();
@@ -388,7 +388,7 @@ class MutantSimulationTest {
                 Arguments.of("a late release costs its broker the lease", 1, "invariant 18", WITHHOLDS_LEASES),
                 Arguments.of(
                         "a lease after a gap waits for a change that never comes",
-                        3,
+                        4,
                         "invariant 19: 5 s",
                         new PlantedBugs() {
                             @Override
