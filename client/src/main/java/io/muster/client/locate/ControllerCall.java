@@ -7,7 +7,6 @@ import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.ErrorStatus;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.metadata.image.Generation;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceBlockingStub;
@@ -38,6 +37,13 @@ public final class ControllerCall {
     static final String GIVE_BOOTSTRAP = ". Give --bootstrap the address of a running node (its 'listener').";
 
     private static final long PAUSE_MS = 100;
+
+    /** The first pauses of a search are shorter, because an election usually takes a few hundred milliseconds. */
+    private static final long SHORT_PAUSE_MS = 25;
+
+    private static final int SHORT_PAUSES = 20;
+    static final long OFFSET_MAX_AGE_MS = 1_000;
+
     /** How long a node may take to identify itself in the first round. The time doubles in each further round. */
     private static final long DESCRIBE_MS = 2_000;
 
@@ -47,6 +53,7 @@ public final class ControllerCall {
     private final Map<HostPort, String> failures = new LinkedHashMap<>();
     private long describeMs = DESCRIBE_MS;
     private boolean everAnswered;
+    private int pauses;
     /** The request may have been applied, and its outcome is unknown. */
     private boolean inDoubt;
     /** A node was too slow to identify itself; the next round may succeed. */
@@ -113,6 +120,9 @@ public final class ControllerCall {
      */
     public <T> T change(ChangeOptions options, BiFunction<AdminServiceBlockingStub, ChangeOptions, T> call) {
         ChangeOptions.Builder sent = options.toBuilder();
+        if (sent.getRequestId().isEmpty()) {
+            refreshOffset();
+        }
         try {
             return ask(admin -> {
                 if (sent.getRequestId().isEmpty()) {
@@ -196,7 +206,9 @@ public final class ControllerCall {
             everAnswered = true;
             cluster.controller = null;
             failures.put(target, CallFailure.description(e.getStatus()));
-            pauseOrGiveUp();
+            if (!pause(0)) {
+                throw giveUp();
+            }
         } else if (CallFailure.isUnreachable(e, channel)) {
             cluster.controller = null;
             failures.put(target, CallFailure.why(e, channel));
@@ -226,19 +238,15 @@ public final class ControllerCall {
         for (HostPort node : cluster.bootstrap) {
             ManagedChannel channel = cluster.channels.to(node);
             try {
-                long limitMs = Math.max(1, Math.min(describeMs, leftMs()));
-                DescribeNodeReply reply = NodeServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(limitMs, TimeUnit.MILLISECONDS)
-                        .describeNode(DescribeNodeRequest.getDefaultInstance());
-                everAnswered = true;
-                if (Generation.of(reply.getAppliedOffset()) < Generation.of(cluster.seenOffset)) {
+                DescribeNodeReply reply = describe(channel);
+                if (!cluster.noteOffset(reply.getAppliedOffset())) {
                     failures.put(
                             node,
                             "node " + reply.getNodeId() + " belongs to the quorum of before its recovery, or has not"
                                     + " caught up with it");
                     continue;
                 }
-                cluster.seenOffset = reply.getAppliedOffset();
+
                 if (reply.getControllerId() >= 0 && reply.getControllerId() == reply.getNodeId()) {
                     return node;
                 }
@@ -259,23 +267,50 @@ public final class ControllerCall {
         return null;
     }
 
+    private DescribeNodeReply describe(ManagedChannel channel) {
+        DescribeNodeReply reply = NodeServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(Math.max(1, Math.min(describeMs, leftMs())), TimeUnit.MILLISECONDS)
+                .describeNode(DescribeNodeRequest.getDefaultInstance());
+        everAnswered = true;
+        return reply;
+    }
+
+    /** A new request id needs a recent offset, or a busy controller refuses it as a retry that is too old to be recognized. */
+    private void refreshOffset() {
+        HostPort known = cluster.controller;
+        if (known == null || System.nanoTime() - cluster.seenNs < TimeUnit.MILLISECONDS.toNanos(OFFSET_MAX_AGE_MS)) {
+            return;
+        }
+        try {
+            if (!cluster.noteOffset(describe(cluster.channels.to(known)).getAppliedOffset())) {
+                cluster.controller = null;
+            }
+        } catch (StatusRuntimeException e) {
+            cluster.controller = null; // the search that follows reports the failure
+        }
+    }
+
     private long leftMs() {
         return (deadlineNanos - System.nanoTime()) / 1_000_000;
     }
 
     private void pauseOrGiveUp() {
-        if (!pause(0)) {
+        if (!pause(pauses++ < SHORT_PAUSES ? SHORT_PAUSE_MS : PAUSE_MS, 0)) {
             throw giveUp();
         }
     }
 
     /** Pauses before a retry. Returns false at once unless more than {@code reserveMs} would be left for the retry. */
     public boolean pause(long reserveMs) {
+        return pause(PAUSE_MS, reserveMs);
+    }
+
+    private boolean pause(long pauseMs, long reserveMs) {
         if (leftMs() <= PAUSE_MS + reserveMs) {
             return false;
         }
         try {
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+            TimeUnit.MILLISECONDS.sleep(pauseMs);
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

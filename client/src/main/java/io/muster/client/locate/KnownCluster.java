@@ -2,6 +2,7 @@ package io.muster.client.locate;
 
 import io.muster.client.transport.Channels;
 import io.muster.client.transport.OpenChannels;
+import io.muster.metadata.image.Generation;
 import io.muster.net.HostPort;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +18,11 @@ public final class KnownCluster implements AutoCloseable {
     final OpenChannels channels;
     /** The last known controller; null if unknown. */
     volatile @Nullable HostPort controller;
-    /** The offset of the node that named the controller; 0 if unknown. */
+    /** The offset of the node that described itself last; 0 if unknown. */
     volatile long seenOffset;
+
+    /** When that was, by {@link System#nanoTime}. */
+    volatile long seenNs = System.nanoTime();
 
     /**
      * @param bootstrap gRPC listeners of the nodes to ask first; any nodes will do
@@ -56,6 +60,16 @@ public final class KnownCluster implements AutoCloseable {
     /** The last known controller; empty if unknown. */
     public Optional<HostPort> controller() {
         return Optional.ofNullable(controller);
+    }
+
+    /** Notes the offset that a node has just reported; false if it belongs to an older generation of the quorum, and is ignored. */
+    boolean noteOffset(long offset) {
+        if (Generation.of(offset) < Generation.of(seenOffset)) {
+            return false;
+        }
+        seenOffset = offset;
+        seenNs = System.nanoTime();
+        return true;
     }
 
     /** Cancels all calls. */

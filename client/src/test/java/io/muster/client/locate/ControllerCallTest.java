@@ -8,25 +8,26 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.Channels;
 import io.muster.net.HostPort;
+import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 class ControllerCallTest {
     /** gRPC gives UNKNOWN, not UNAVAILABLE, if the channel closes before it has noticed why. */
     @Test
     void aControllerThatDiesDuringTheCallIsLookedForAgain() throws Exception {
-        Server node = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new OnlyController())
-                .build()
-                .start();
+        Server node = serve(new OnlyController());
         HostPort address = HostPort.parse("127.0.0.1:" + node.getPort());
         AtomicInteger calls = new AtomicInteger();
         try (KnownCluster cluster = new KnownCluster(List.of(address), Channels.plain())) {
@@ -47,12 +48,41 @@ class ControllerCallTest {
         }
     }
 
+    /** The controller refuses an id whose offset is older than the requests that it remembers. */
+    @Test
+    void aLongLivedClientPutsARecentOffsetIntoNewRequestIds() throws Exception {
+        OnlyController controller = new OnlyController();
+        Server node = serve(controller);
+        try (KnownCluster cluster = KnownCluster.of("127.0.0.1:" + node.getPort(), Channels.plain())) {
+            LongSupplier offsetOfNextChange = () -> new ControllerCall(cluster, Duration.ofSeconds(30))
+                    .change(ChangeOptions.getDefaultInstance(), (admin, options) -> options.getFirstSentOffset());
+            controller.offset = 3;
+            assertThat(offsetOfNextChange.getAsLong()).isEqualTo(3);
+
+            controller.offset = 50_000;
+            cluster.seenNs -= TimeUnit.MILLISECONDS.toNanos(ControllerCall.OFFSET_MAX_AGE_MS);
+            assertThat(offsetOfNextChange.getAsLong()).isEqualTo(50_000);
+        } finally {
+            node.shutdownNow().awaitTermination();
+        }
+    }
+
+    private static Server serve(OnlyController controller) throws IOException {
+        return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(controller)
+                .build()
+                .start();
+    }
+
     private static final class OnlyController extends NodeServiceGrpc.NodeServiceImplBase {
+        volatile long offset;
+
         @Override
         public void describeNode(DescribeNodeRequest request, StreamObserver<DescribeNodeReply> out) {
             out.onNext(DescribeNodeReply.newBuilder()
                     .setNodeId(1)
                     .setControllerId(1)
+                    .setAppliedOffset(offset)
                     .build());
             out.onCompleted();
         }
