@@ -1,8 +1,10 @@
 package io.muster.metadata.record;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.Batch;
@@ -25,6 +27,8 @@ public final class LogCodec {
      */
     public static final int MAX_ENTRY_BYTES = 3_500_000;
 
+    private static final Parser<LogEntry> KNOWN_FIELDS = DiscardUnknownFieldsParser.wrap(LogEntry.parser());
+
     private LogCodec() {}
 
     /** @throws MusterException INVALID_ARGUMENT if the entry is larger than {@link #MAX_ENTRY_BYTES} */
@@ -45,8 +49,14 @@ public final class LogCodec {
      */
     public static LogEntry decode(ByteBuffer bytes) {
         LogEntry entry;
+        boolean hasUnknownFields;
         try {
-            entry = LogEntry.parseFrom(bytes);
+            // Comparing sizes is much cheaper than searching each record by reflection.
+            entry = KNOWN_FIELDS.parseFrom(bytes.duplicate());
+            hasUnknownFields = entry.getSerializedSize() != bytes.remaining();
+            if (hasUnknownFields) {
+                entry = LogEntry.parseFrom(bytes);
+            }
         } catch (InvalidProtocolBufferException e) {
             throw new MusterException(ErrorCode.CORRUPT, "A log entry cannot be read: " + e.getMessage(), e);
         }
@@ -58,7 +68,9 @@ public final class LogCodec {
         }
         for (Batch batch : entry.getBatchesList()) {
             for (Record record : batch.getRecordsList()) {
-                if (!isKnown(record)) {
+                // The meaning of an unknown type or field cannot be guessed.
+                if (record.getFactCase() == Record.FactCase.FACT_NOT_SET
+                        || (hasUnknownFields && !hasKnownFields(record))) {
                     throw new MusterException(
                             ErrorCode.CORRUPT,
                             "The metadata log holds a record at offset " + batch.getBaseOffset()
@@ -67,11 +79,6 @@ public final class LogCodec {
             }
         }
         return entry;
-    }
-
-    /** False for a record of an unknown type or with an unknown field, because its meaning cannot be guessed. */
-    private static boolean isKnown(Record record) {
-        return record.getFactCase() != Record.FactCase.FACT_NOT_SET && hasKnownFields(record);
     }
 
     private static boolean hasKnownFields(Message message) {

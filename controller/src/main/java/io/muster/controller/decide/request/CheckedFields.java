@@ -2,12 +2,12 @@ package io.muster.controller.decide.request;
 
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.text.OneLine;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 
 /**
@@ -23,13 +23,11 @@ public final class CheckedFields {
      * @throws MusterException INVALID_ARGUMENT that names the field, and what is wrong with it
      */
     public static void check(Message message) {
-        for (Map.Entry<FieldDescriptor, Object> entry : message.getAllFields().entrySet()) {
-            FieldDescriptor field = entry.getKey();
-            List<?> values = field.isRepeated() ? (List<?>) entry.getValue() : List.of(entry.getValue());
-            for (Object value : values) {
+        for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+            for (Object value : values(message, field)) {
                 if (value instanceof Message nested) {
                     check(nested);
-                } else if (value instanceof String text) {
+                } else if (value instanceof String text && !OneLine.is(text)) {
                     check(name(field), text);
                 } else if (value instanceof EnumValueDescriptor choice && choice.getIndex() < 0) {
                     throw new MusterException(
@@ -39,6 +37,18 @@ public final class CheckedFields {
                 }
             }
         }
+    }
+
+    /** Without numbers and flags, because each field that is read costs a reflective call. */
+    private static List<?> values(Message message, FieldDescriptor field) {
+        JavaType type = field.getJavaType();
+        if (type != JavaType.MESSAGE && type != JavaType.STRING && type != JavaType.ENUM) {
+            return List.of();
+        }
+        if (field.isRepeated()) {
+            return (List<?>) message.getField(field);
+        }
+        return field.hasPresence() && !message.hasField(field) ? List.of() : List.of(message.getField(field));
     }
 
     private static String name(FieldDescriptor field) {
