@@ -36,7 +36,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The node's gRPC server, with the standard health service next to the node's own. Thread-safe.
@@ -73,7 +72,7 @@ public final class RpcServer implements AutoCloseable {
         this.health = new HealthOnDemand(isReady);
         RequestBudget budget = new RequestBudget(ServerLimits.REQUESTS_BYTES_MAX, ServerLimits.CALLS_OF_ONE_CALLER_MAX);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
-                .executor(executor)
+                .directExecutor()
                 .callExecutor(new Inline())
                 .bossEventLoopGroup(loops.group())
                 .workerEventLoopGroup(loops.group())
@@ -130,13 +129,13 @@ public final class RpcServer implements AutoCloseable {
      * them a second would each wake another thread otherwise. A probe must be answered however busy the other threads are. All other
      * calls may block, so they run on the executor.
      */
-    private static final class Inline implements ServerCallExecutorSupplier {
+    private final class Inline implements ServerCallExecutorSupplier {
         @Override
-        public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata metadata) {
+        public <Q, A> Executor getExecutor(ServerCall<Q, A> call, Metadata metadata) {
             String service = call.getMethodDescriptor().getServiceName();
             return SessionServiceGrpc.SERVICE_NAME.equals(service) || NodeServiceGrpc.SERVICE_NAME.equals(service)
                     ? Runnable::run
-                    : null;
+                    : executor;
         }
     }
 

@@ -55,7 +55,10 @@ public final class DiskHandover {
     public void look() {
         try {
             RaftLog log = division.getRaftLog();
-            look(log.getFlushIndex(), log.getNextIndex() - 1, Follower.allOf(division.getInfo()), System.nanoTime());
+            long flushed = log.getFlushIndex();
+            long last = log.getNextIndex() - 1;
+            // Listing the followers is expensive, and they matter only while an entry waits for this disk.
+            look(flushed, last, flushed < last ? Follower.allOf(division.getInfo()) : List.of(), System.nanoTime());
         } catch (RuntimeException e) {
             LOG.debug("Disk check failed, will retry: {}", e.toString());
         }
