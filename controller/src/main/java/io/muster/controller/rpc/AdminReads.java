@@ -64,7 +64,6 @@ import io.muster.rpc.v1.ReplayHistoryReply;
 import io.muster.rpc.v1.ReplayHistoryRequest;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -175,11 +174,11 @@ final class AdminReads {
     void listResources(ListResourcesRequest request, StreamObserver<ListResourcesReply> reply) {
         read(request.getStrict(), reply, image -> {
             ListResourcesReply.Builder list = ListResourcesReply.newBuilder().setOffset(image.nextOffset());
-            Map<Long, Integer> underReplicated = View.underReplicated(image);
+
             Iterable<Resource> wanted = request.getName().isEmpty()
                     ? image.resources()
                     : image.resource(request.getName()).stream().toList();
-            wanted.forEach(resource -> list.addResources(View.resource(image, resource, underReplicated)));
+            wanted.forEach(resource -> list.addResources(View.resource(image, resource)));
             return list.build();
         });
     }
@@ -188,8 +187,8 @@ final class AdminReads {
         read(request.getStrict(), reply, image -> {
             Resource resource = ResourceChecks.resource(image, request.getName());
             checkSize("Resource " + resource.name(), resource.partitions());
-            DescribeResourceReply.Builder described = DescribeResourceReply.newBuilder()
-                    .setResource(View.resource(image, resource, View.underReplicated(image)));
+            DescribeResourceReply.Builder described =
+                    DescribeResourceReply.newBuilder().setResource(View.resource(image, resource));
             for (int p = 0; p < resource.partitions(); p++) {
                 described.addPartitions(View.partition(image, image.partitionAt(resource.slotOf(p))));
             }

@@ -19,9 +19,7 @@ import io.muster.rpc.v1.ResourceInfo;
 import io.muster.rpc.v1.Voter;
 import io.muster.rpc.v1.VoterStatus;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.TreeMap;
@@ -64,33 +62,26 @@ public final class View {
                 .build();
     }
 
-    /**
-     * A resource.
-     *
-     * @param underReplicated as {@link #underReplicated} counts
-     */
-    public static ResourceInfo resource(MetadataImage image, Resource resource, Map<Long, Integer> underReplicated) {
+    /** A resource. */
+    public static ResourceInfo resource(MetadataImage image, Resource resource) {
         ResourceInfo.Builder info = CreateResource.info(image, resource);
         if (!resource.isComplete()) {
             info.setPlannedPartitions(resource.planned());
         }
         return info.setLeaderless(image.sets().leaderlessIn(resource))
                 .setBelowMinReady(image.sets().belowMinReadyIn(resource))
-                .setUnderReplicated(underReplicated.getOrDefault(resource.id(), 0))
+                .setUnderReplicated(underReplicated(image, resource))
                 .build();
     }
 
-    /** Partitions with fewer ready replicas than wanted, by the id of their resource. */
-    static Map<Long, Integer> underReplicated(MetadataImage image) {
-        Map<Long, Integer> counts = new HashMap<>();
-        PrimitiveIterator.OfInt slots = image.sets().notReady();
+    /** Partitions with fewer ready replicas than wanted. */
+    private static int underReplicated(MetadataImage image, Resource resource) {
+        int count = 0;
+        PrimitiveIterator.OfInt slots = image.sets().notReadyIn(resource);
         while (slots.hasNext()) {
-            PartitionState state = image.partitionAt(slots.nextInt());
-            if (state.readyCount() < state.resource().replicationFactor()) {
-                counts.merge(state.resource().id(), 1, Integer::sum);
-            }
+            count += image.partitionAt(slots.nextInt()).readyCount() < resource.replicationFactor() ? 1 : 0;
         }
-        return counts;
+        return count;
     }
 
     /** @throws MusterException NOT_FOUND if the resource has no partition of this number */

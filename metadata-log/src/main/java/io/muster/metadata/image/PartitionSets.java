@@ -131,6 +131,15 @@ public final class PartitionSets {
         return (int) count;
     }
 
+    /** Partitions of a resource with a replica that is not ready. */
+    public PrimitiveIterator.OfInt notReadyIn(Resource resource) {
+        RoaringBitmap slots = new RoaringBitmap();
+        for (SlotRuns.Range range : resource.slots().ranges(resource.partitions())) {
+            slots.add((long) range.from(), range.to());
+        }
+        return new BrokerWork.SlotIterator(RoaringBitmap.and(slots, notReady).getIntIterator());
+    }
+
     /** Partitions of a resource without a leader. */
     public int leaderlessIn(Resource resource) {
         return count(leaderless, resource);
