@@ -82,7 +82,7 @@ public final class AgentCore {
         this.graceMs = settings.leaseGraceMs();
         this.outputs = outputs;
         this.listener = listener;
-        this.controller = new ControllerLink(settings, outputs, random);
+        this.controller = new ControllerLink(settings, outputs, random, this::crowdFactor);
         this.feed = new FeedIntake(me, 4 * Nanos.ofMillis(settings.rpcTimeoutMs()));
         this.lifecycle = new Lifecycle(me, listener);
         this.loads = new LoadMeter(settings.loadIntervalMs());
@@ -397,9 +397,7 @@ public final class AgentCore {
         if (!started || state().isFinal()) {
             return;
         }
-        int crowd = CrowdFactor.of(image().brokerCount());
-        controller.crowd(crowd);
-        feed.crowd(crowd, leases.lengthNs());
+        feed.crowd(crowdFactor(), leases.lengthNs());
         controller.tick(nowNs);
         leases.update(image().nextOffset(), nowNs);
         replicas.tick(nowNs);
@@ -480,7 +478,7 @@ public final class AgentCore {
 
     /** This broker in the image; null if the image does not show its newest registration yet. */
     private @Nullable Broker self() {
-        Broker broker = image().broker(me).orElse(null);
+        Broker broker = feed.self();
         return broker != null && broker.epoch() == brokerEpoch() ? broker : null;
     }
 
@@ -563,6 +561,11 @@ public final class AgentCore {
     /** The newest image that the feed delivered. */
     public MetadataImage image() {
         return feed.image();
+    }
+
+    /** The {@link CrowdFactor} of the newest image. Any thread may call this. */
+    public int crowdFactor() {
+        return CrowdFactor.of(image().brokerCount());
     }
 
     /** The controller's committed offset, as far as it is known here. */

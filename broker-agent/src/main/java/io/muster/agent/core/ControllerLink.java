@@ -14,6 +14,7 @@ import io.muster.rpc.v1.SessionRefused;
 import io.muster.text.OneLine;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
@@ -39,7 +40,7 @@ final class ControllerLink {
 
     private final RandomGenerator random;
 
-    private int crowd = 1;
+    private final IntSupplier crowdFactor;
     private long brokerEpoch = -1;
     /** Of the controller of the last session, or of a later one that has announced itself. */
     private long controllerEpoch;
@@ -63,12 +64,13 @@ final class ControllerLink {
     private long controllersLeaseMs;
 
     /** @param random for the jitter of reconnects */
-    ControllerLink(AgentSettings settings, AgentOutputs outputs, RandomGenerator random) {
+    ControllerLink(AgentSettings settings, AgentOutputs outputs, RandomGenerator random, IntSupplier crowdFactor) {
+        this.crowdFactor = crowdFactor;
         this.settings = settings;
         this.me = settings.nodeId();
         this.random = random;
         this.finder = new ControllerFinder(settings.bootstrapServers(), me, random);
-        this.session = new Session(settings, outputs);
+        this.session = new Session(settings, outputs, crowdFactor);
     }
 
     // ---- the stream
@@ -76,12 +78,6 @@ final class ControllerLink {
     /** From now on a controller is looked for. */
     synchronized void start(long nowNs) {
         finder.holdOff(nowNs, 0);
-    }
-
-    /** Sets the {@link CrowdFactor}. */
-    synchronized void crowd(int factor) {
-        crowd = factor;
-        session.crowd(factor);
     }
 
     /** False for a stream that was given up: whatever it still says is ignored. */
@@ -148,6 +144,7 @@ final class ControllerLink {
             next = successor;
             finder.succeeded();
         }
+        int crowd = crowdFactor.getAsInt();
         boolean awaitsAnnouncement = isOpen() && announcedEpoch == controllerEpoch;
         if (awaitsAnnouncement) {
             // The controller may still be there. If not, its successor announces itself; hundreds of brokers that

@@ -2,7 +2,9 @@ package io.muster.agent.core;
 
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the newest image that the feed delivered, and notices when the feed stops while the controller goes on. Not thread-safe, but for {@link #image}.
@@ -25,6 +27,9 @@ final class FeedIntake {
     /** Ownerships read it on other threads. */
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
+    /** This broker in the image. Cached, because every input of the agent needs it. */
+    private @Nullable Broker self;
+
     /** @param patienceNs how long the feed may stand still behind the controller */
     FeedIntake(int me, long patienceNs) {
         this.me = me;
@@ -46,7 +51,7 @@ final class FeedIntake {
                     image.nextOffset());
             return false;
         }
-        image = loaded;
+        take(loaded);
         return true;
     }
 
@@ -58,8 +63,19 @@ final class FeedIntake {
             return Step.KNOWN;
         }
         Step step = applied.before() == image ? Step.NEXT : Step.GAP;
-        image = after;
+        take(after);
         return step;
+    }
+
+    private void take(MetadataImage newest) {
+        image = newest;
+        self = newest.broker(me).orElse(null);
+    }
+
+    /** This broker in the newest image, at whatever epoch; null if it is not there. */
+    @Nullable
+    Broker self() {
+        return self;
     }
 
     /** Sets the {@link CrowdFactor}. */

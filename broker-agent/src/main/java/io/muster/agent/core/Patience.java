@@ -1,5 +1,7 @@
 package io.muster.agent.core;
 
+import java.util.function.IntSupplier;
+
 /**
  * How long an agent waits for an answer of the controller: the configured time, or longer if answers have been slow lately. A slow
  * session is kept, because the next one would be just as slow. Not thread-safe.
@@ -12,17 +14,20 @@ final class Patience {
 
     private final long configuredNs;
     private final int endpoints;
+    private final IntSupplier crowd;
     private long answerNs;
     private long factor = 1;
-    private int crowd = 1;
+
     private int timedOut;
     private int unconfirmed;
 
     /**
      * @param configuredNs the shortest wait
      * @param endpoints how many addresses are tried: if all of them time out in turn, the network is slow, and the wait grows
+     * @param crowd the {@link CrowdFactor}
      */
-    Patience(long configuredNs, int endpoints) {
+    Patience(long configuredNs, int endpoints, IntSupplier crowd) {
+        this.crowd = crowd;
         this.configuredNs = configuredNs;
         this.endpoints = endpoints;
     }
@@ -39,11 +44,6 @@ final class Patience {
         unconfirmed = 0;
         factor = 1;
         answerNs = tookNs > answerNs ? tookNs : answerNs - (answerNs - tookNs) / FALL;
-    }
-
-    /** Sets the {@link CrowdFactor}. */
-    void crowd(int crowdFactor) {
-        crowd = crowdFactor;
     }
 
     /** A connection attempt timed out. */
@@ -71,7 +71,7 @@ final class Patience {
     /** How long to wait for an answer. */
     long answerNs() {
         long longest = LONGEST_FACTOR * configuredNs;
-        return Math.min(longest, Math.max(Math.max(factor, crowd) * configuredNs, 2 * answerNs));
+        return Math.min(longest, Math.max(Math.max(factor, crowd.getAsInt()) * configuredNs, 2 * answerNs));
     }
 
     /** How long the controller has taken lately to confirm a heartbeat. */

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 
 /**
  * The stream to the controller: at most one at a time, with its deadlines and the send time of each heartbeat. Events of earlier
@@ -52,7 +53,7 @@ final class Session {
     /** When the current phase began. */
     private long phaseSinceNs;
 
-    Session(AgentSettings settings, AgentOutputs outputs) {
+    Session(AgentSettings settings, AgentOutputs outputs, IntSupplier crowd) {
         this.settings = settings;
         this.outputs = outputs;
         this.endpoints = settings.endpoints();
@@ -60,7 +61,8 @@ final class Session {
         this.intervalNs = Nanos.ofMillis(settings.heartbeatIntervalMs());
         this.patience = new Patience(
                 Nanos.ofMillis(settings.rpcTimeoutMs()),
-                settings.bootstrapServers().size());
+                settings.bootstrapServers().size(),
+                crowd);
     }
 
     Map<String, String> endpoints() {
@@ -77,10 +79,6 @@ final class Session {
 
     void follow(long newerGeneration) {
         generation = newerGeneration;
-    }
-
-    void crowd(int factor) {
-        patience.crowd(factor);
     }
 
     SessionPhase phase() {

@@ -1,7 +1,6 @@
 package io.muster.agent.shell;
 
 import io.muster.agent.core.AgentCore;
-import io.muster.agent.core.CrowdFactor;
 import io.muster.agent.core.LeaseClock;
 import io.muster.agent.rpc.ControllerWatch;
 import io.muster.task.SharedThreads;
@@ -85,7 +84,7 @@ final class SessionTimer implements AutoCloseable {
             Inbox.Renewed newest = inbox.newestRenewal();
             core.keepAlive(newest.stream(), newest.renewal(), clock.getAsLong());
         }
-        watch.crowd(CrowdFactor.of(core.image().brokerCount()));
+        watch.crowd(core.crowdFactor());
         watch.maintain(System.nanoTime());
     }
 

@@ -6,7 +6,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PatienceTest {
-    private final Patience patience = new Patience(500, 3);
+    private int brokers = 3;
+    private final Patience patience = new Patience(500, 3, () -> CrowdFactor.of(brokers));
     private final SlowAnswers slowAnswers = new SlowAnswers();
 
     @Test
@@ -81,8 +82,8 @@ class PatienceTest {
 
     @Test
     void aBrokerOfALargeClusterWaitsLonger() {
-        assertThat(IntStream.of(0, 49, 100, 300, 5000).mapToObj(brokers -> {
-                    patience.crowd(CrowdFactor.of(brokers));
+        assertThat(IntStream.of(0, 49, 100, 300, 5000).mapToObj(count -> {
+                    brokers = count;
                     return patience.answerNs();
                 }))
                 .containsExactly(500L, 500L, 2_000L, 4_000L, 4_000L);
