@@ -1,6 +1,5 @@
 package io.muster.testkit.sim.world;
 
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +12,8 @@ import java.util.Map;
 public final class AddressBook {
     public static final int NOBODY = 0;
 
-    /** For each client node, a bit for every node whose listener seems to refuse. */
-    private final long[] refusals = new long[Long.SIZE];
+    /** From client nodes to the nodes whose listeners seem to refuse. */
+    private final Links refusals = new Links();
     /** For each client node, the nodes whose names resolve differently there, with the result. */
     private final Map<Integer, Map<Integer, List<Integer>>> meanings = new HashMap<>();
 
@@ -29,16 +28,16 @@ public final class AddressBook {
     }
 
     public void refuse(int from, int to) {
-        refusals[from] |= 1L << to;
+        refusals.set(from, to, true);
     }
 
     public void accept(int from, int to) {
-        refusals[from] &= ~(1L << to);
+        refusals.set(from, to, false);
     }
 
     /** A device in between refuses connections from {@code from} to {@code to}. */
     public boolean refuses(int from, int to) {
-        return (refusals[from] & 1L << to) != 0;
+        return refusals.contains(from, to);
     }
 
     public void mean(int asker, int name, List<Integer> addresses) {
@@ -55,7 +54,7 @@ public final class AddressBook {
     }
 
     public void healAll() {
-        Arrays.fill(refusals, 0);
+        refusals.clear();
         meanings.clear();
     }
 }

@@ -1,7 +1,6 @@
 package io.muster.testkit.sim.world;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -15,8 +14,7 @@ public final class SimNetwork {
 
     final EventQueue queue;
     private final SplittableRandom random;
-    /** For each node, a bit for every node that it cannot reach. */
-    private final long[] cuts = new long[Long.SIZE];
+    private final Links cuts = new Links();
 
     private final List<Channel> channels = new ArrayList<>();
     /** Chance in 1000 that a message is slow. */
@@ -32,7 +30,7 @@ public final class SimNetwork {
     }
 
     boolean reaches(int from, int to) {
-        return (cuts[from] & 1L << to) == 0;
+        return !cuts.contains(from, to);
     }
 
     public boolean connected(int a, int b) {
@@ -41,16 +39,16 @@ public final class SimNetwork {
 
     public void cut(int from, int to) {
         if (from != to) {
-            cuts[from] |= 1L << to;
+            cuts.set(from, to, true);
         }
     }
 
     public void heal(int from, int to) {
-        cuts[from] &= ~(1L << to);
+        cuts.set(from, to, false);
     }
 
     public void healAll() {
-        Arrays.fill(cuts, 0);
+        cuts.clear();
         slow(5, 200);
         duplicatePerMille = 0;
     }
