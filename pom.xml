@@ -500,6 +500,13 @@
         <surefire.reportNameSuffix>slow</surefire.reportNameSuffix>
       </properties>
     </profile>
+    <!-- Downloads the Kafka server for benchmarks/run.sh kafka. -->
+    <profile>
+      <id>kafka</id>
+      <modules>
+        <module>benchmarks/kafka</module>
+      </modules>
+    </profile>
     <!-- Tests that are selected by name or by tag run whichever tier they are in. -->
     <profile>
       <id>by-test-name</id>

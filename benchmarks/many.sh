@@ -61,8 +61,8 @@ if ((warm > 0)); then
 fi
 before=$(ask 0 heap)
 create large "$partitions" $((warm + partitions))
+show_harm # first, because measuring the heap pauses the JVM
 printf 'live heap of a member: %s kB more than before\n' $((($(ask 0 heap) - before) * jvms / brokers))
-show_harm
 for n in 1 2 3; do
     printf 'voter %s: %s\n' "$n" "$(grep VmHWM "/proc/${pids[n - 1]}/status" 2>/dev/null || echo 'has ended')"
 done

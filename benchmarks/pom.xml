@@ -30,6 +30,18 @@
       <artifactId>jmh-generator-annprocess</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- the requests of the comparison with Kafka; the server is in kafka/pom.xml -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <version>4.4.0</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- persistent vectors that the partition table could have been: measured, not used -->
     <dependency>
       <groupId>org.pcollections</groupId>

@@ -7,9 +7,12 @@
 #   benchmarks/run.sh failover         kill -9 on real processes, 10 runs of each of four kinds (about twelve minutes)
 #   benchmarks/run.sh spectators      a thousand programs that follow the cluster: how soon does each know of a change? (about two minutes)
 #   benchmarks/run.sh large            large resources on three nodes: does load alone cost a lease? (about two minutes)
+#   benchmarks/run.sh kafka            Muster beside Kafka, which is downloaded: a table and the README's chart (about ten minutes)
+#   benchmarks/run.sh processes        Muster's column of that table alone (about two minutes)
 #   benchmarks/run.sh start            starts of commands and of three nodes (about two minutes)
 #
-# Parts: collections image routes acknowledge decision liveness snapshot heap commit controller heartbeat spectators headline failover large start.
+# Parts: collections image routes acknowledge decision liveness snapshot heap commit controller heartbeat spectators headline failover large start
+# kafka processes.
 # MUSTER_SKIP_BUILD=1 measures what was built before.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -25,6 +28,13 @@ java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 
 bench() { # bench HEAP MAIN ARGS...
     "$java" "-Xmx$1" -cp "$class_path" "io.muster.bench.$2" "${@:3}"
+}
+
+compare() { # compare [KAFKA-CLASS-PATH CHART]
+    MUSTER_CDS=now bin/muster --version >/dev/null
+    # The client shares the processors with the nodes, so it does without the optimising compiler.
+    MUSTER_SKIP_BUILD=1 "$java" -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$class_path" \
+        io.muster.bench.KafkaComparison bin/muster "$@"
 }
 
 printf '# %s, %s cores, %s\n' "$("$java" -version 2>&1 | sed -n 2p)" "$(nproc)" "$(uname -srm)"
@@ -46,6 +56,11 @@ for part in "${parts[@]}"; do
         spectators) bench 2g SpectatorFigures 1000 4 100 ;;
         large) benchmarks/large.sh ;;
         start) benchmarks/start.sh ;;
+        kafka)
+            mvn -B -q -Pkafka -pl benchmarks/kafka package
+            compare "$(<benchmarks/kafka/target/classpath.txt)" benchmarks/target/kafka.svg
+            ;;
+        processes) compare ;;
         headline) bench 256m HeadlineFigures bin/muster "${RUNS:-10}" ;;
         failover)
             bench 256m FailoverBench bin/muster 10 --partitions 300
