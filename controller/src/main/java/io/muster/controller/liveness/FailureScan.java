@@ -55,7 +55,7 @@ final class FailureScan {
             return List.of();
         }
         settings = inForce.get();
-        noteOverload(Overload.isPresent(tracks, settings, nowNs));
+        noteOverload(Overload.isPresent(tracks, settings, isOverloaded, nowNs));
         lag.compare(tracks, nowNs);
         List<FencingDecision> decisions = new ArrayList<>();
         List<BrokerTrack> live = new ArrayList<>();

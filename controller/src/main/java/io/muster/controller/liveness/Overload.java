@@ -17,7 +17,8 @@ final class Overload {
 
     private Overload() {}
 
-    static boolean isPresent(BrokerTracks tracks, LivenessSettings settings, long nowNs) {
+    /** @param wasPresent if so, half the share is enough: brokers that join meanwhile must not end the overload */
+    static boolean isPresent(BrokerTracks tracks, LivenessSettings settings, boolean wasPresent, long nowNs) {
         int live = 0;
         int late = 0;
         for (BrokerTrack track : tracks.byId.values()) {
@@ -29,6 +30,6 @@ final class Overload {
                 }
             }
         }
-        return late >= Math.max(2, live / SHARE);
+        return late >= Math.max(2, live / (wasPresent ? 2 * SHARE : SHARE));
     }
 }

@@ -93,4 +93,16 @@ class OverloadTest {
 
         assertThat(isFenced()).isFalse();
     }
+
+    @Test
+    void brokersThatJoinDoNotEndAnOverload() {
+        pass(1, 2);
+        rig.pass(2000, () -> others.forEach(Rig.Client::beat));
+        for (int id = 10; id < 40; id++) {
+            others.add(rig.new Client(id).register());
+        }
+        rig.pass(2000, () -> others.forEach(Rig.Client::beat));
+        assertThat(rig.brokerState(39).isUnfenced()).isTrue();
+        assertThat(isFenced()).isFalse();
+    }
 }
