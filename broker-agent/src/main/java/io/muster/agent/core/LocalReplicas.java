@@ -119,18 +119,32 @@ final class LocalReplicas {
 
     // ---- the image and the standing
 
-    /** Takes over the broker's standing. If it has changed, every replica takes its next step. */
+    /** Takes over the broker's standing. If it has changed, every replica that it concerns takes its next step. */
     void stand(Standing now, long nowNs) {
-        if (!now.equals(standing)) {
-            if (now.unfenced() && !standing.unfenced()) {
-                brokerWasAway();
-            }
-            if (now.registered()) {
-                adoptStored();
-            }
-            standing = now;
-            convergeAll(List.copyOf(replicas.values()), nowNs);
+        if (now.equals(standing)) {
+            return;
         }
+        if (now.equalsApartFromTenure(standing)) {
+            standing = now;
+            convergeAll(
+                    replicas.values().stream()
+                            .filter(replica -> replica.ownership() != null || replica.waitsToLead())
+                            .toList(),
+                    nowNs);
+        } else {
+            standAll(now, nowNs);
+        }
+    }
+
+    private void standAll(Standing now, long nowNs) {
+        if (now.unfenced() && !standing.unfenced()) {
+            brokerWasAway();
+        }
+        if (now.registered()) {
+            adoptStored();
+        }
+        standing = now;
+        convergeAll(List.copyOf(replicas.values()), nowNs);
     }
 
     /** Orphans of these resources are left alone until the next start, because one may be the best copy of a partition. */
@@ -168,7 +182,7 @@ final class LocalReplicas {
         if (now.equals(standing)) {
             convergeAll(touched, nowNs);
         } else {
-            stand(now, nowNs);
+            standAll(now, nowNs);
         }
     }
 

@@ -74,6 +74,14 @@ final class Patience {
         return Math.min(longest, Math.max(Math.max(factor, crowd.getAsInt()) * configuredNs, 2 * answerNs));
     }
 
+    /**
+     * How long to wait for a new connection. In a large cluster that is the longest wait: an attempt that is cancelled is repeated from
+     * the start and at the same speed, while a new controller announces itself and ends the wait.
+     */
+    long connectNs() {
+        return crowd.getAsInt() > 1 ? LONGEST_FACTOR * configuredNs : answerNs();
+    }
+
     /** How long the controller has taken lately to confirm a heartbeat. */
     long usualNs() {
         return answerNs;

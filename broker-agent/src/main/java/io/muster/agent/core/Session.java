@@ -98,7 +98,7 @@ final class Session {
         endpoint = newEndpoint;
         stream++;
         phaseSinceNs = nowNs;
-        deadlineNs = nowNs + patience.answerNs();
+        deadlineNs = nowNs + patience.connectNs();
         outputs.connect(stream, endpoint);
     }
 

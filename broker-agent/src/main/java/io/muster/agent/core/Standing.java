@@ -16,4 +16,10 @@ record Standing(
         boolean unfenced,
         boolean awaitsUnfencing,
         boolean mayLead,
-        boolean leaving) {}
+        boolean leaving) {
+
+    /** True if nothing but the tenure differs. */
+    boolean equalsApartFromTenure(Standing other) {
+        return other.equals(new Standing(other.tenure, registered, unfenced, awaitsUnfencing, mayLead, leaving));
+    }
+}

@@ -88,4 +88,13 @@ class PatienceTest {
                 }))
                 .containsExactly(500L, 500L, 2_000L, 4_000L, 4_000L);
     }
+
+    @Test
+    void aBrokerOfALargeClusterLetsASlowConnectionAttemptFinish() {
+        assertThat(patience.connectNs()).isEqualTo(500);
+
+        brokers = 60;
+
+        assertThat(patience.connectNs()).isEqualTo(4_000);
+    }
 }

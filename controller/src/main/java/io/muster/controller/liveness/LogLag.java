@@ -38,6 +38,13 @@ final class LogLag {
         }
     }
 
+    /** How long the broker has applied nothing while most others are further; 0 if it is not behind them. */
+    static long stalledNs(BrokerTracks tracks, BrokerTrack track, long nowNs) {
+        synchronized (track) {
+            return track.behindOthers ? nowNs - sinceNs(tracks, track) : 0;
+        }
+    }
+
     private static long sinceNs(BrokerTracks tracks, BrokerTrack track) {
         return BrokerTracks.later(BrokerTracks.later(track.progressNs, tracks.clockFloorNs), track.behindOthersNs);
     }
@@ -45,8 +52,8 @@ final class LogLag {
     /** Why the broker counts as lagging, one sentence; empty if it does not. */
     String problem(BrokerTracks tracks, BrokerTrack track, long nowNs) {
         synchronized (track) {
-            long stuckNs = nowNs - sinceNs(tracks, track);
-            if (!track.behindOthers || track.appliedOffset >= mostReached || stuckNs < allowedNs.getAsLong()) {
+            long stuckNs = stalledNs(tracks, track, nowNs);
+            if (track.appliedOffset >= mostReached || stuckNs < allowedNs.getAsLong()) {
                 return "";
             }
             return "It heartbeats, but has not applied the log beyond offset " + track.appliedOffset + " for "

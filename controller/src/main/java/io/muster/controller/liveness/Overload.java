@@ -1,9 +1,10 @@
 package io.muster.controller.liveness;
 
 /**
- * Tells an overloaded cluster from one with failed brokers. In an overload, brokers fall silent and are then heard again, or
- * give up a session that answers too late; a dead broker does neither. While that happens to several brokers, silence and lag count later, because fencing a broker that is only slow gives its work
- * to others that are just as slow. Stateless.
+ * Tells an overloaded cluster from one with failed brokers. In an overload, brokers fall silent and are then heard again, give up a
+ * session that answers too late, or heartbeat while their feed waits behind other work; a dead broker does none of these. While that
+ * happens to several brokers, silence and lag count later, because fencing a broker that is only slow gives its work to others that are
+ * just as slow. Stateless.
  */
 final class Overload {
     /** How many times longer a broker may be silent or lag during an overload. */
@@ -26,7 +27,8 @@ final class Overload {
                 if (track.isLive()) {
                     live++;
                     boolean isRecent = nowNs - track.lateArrivalNs < MEMORY_TIMEOUTS * settings.sessionTimeoutNs();
-                    late += track.wasLate && isRecent ? 1 : 0;
+                    boolean isStalled = LogLag.stalledNs(tracks, track, nowNs) >= settings.sessionTimeoutNs();
+                    late += (track.wasLate && isRecent) || isStalled ? 1 : 0;
                 }
             }
         }

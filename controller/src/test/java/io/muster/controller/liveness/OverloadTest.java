@@ -2,6 +2,7 @@ package io.muster.controller.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.controller.Note;
 import io.muster.controller.Rig;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,5 +105,18 @@ class OverloadTest {
         rig.pass(2000, () -> others.forEach(Rig.Client::beat));
         assertThat(rig.brokerState(39).isUnfenced()).isTrue();
         assertThat(isFenced()).isFalse();
+    }
+
+    @Test
+    void severalBrokersWhoseFeedsWaitAreFencedLater() {
+        List<Rig.Client> all = List.of(others.get(0), others.get(1), others.get(2), others.get(3), silent);
+        all.subList(0, 2).forEach(client -> client.applied = rig.log.image().nextOffset());
+        rig.ask(new Note("moves the offset"));
+
+        rig.pass(20_000, () -> all.forEach(Rig.Client::beat));
+        assertThat(List.of(2, 3)).allMatch(id -> rig.brokerState(id).isUnfenced());
+
+        rig.pass(10_000, () -> all.forEach(Rig.Client::beat));
+        assertThat(List.of(2, 3)).allMatch(id -> rig.brokerState(id).isFenced());
     }
 }
