@@ -22,6 +22,11 @@ public interface Command<R> {
         return false;
     }
 
+    /** True for what gives the brokers new partitions. Nothing waits for it, so it backs off further than other work. */
+    default boolean addsLoad() {
+        return false;
+    }
+
     /**
      * Decides against {@code image}.
      *

@@ -27,7 +27,9 @@ final class Overload {
                 if (track.isLive()) {
                     live++;
                     boolean isRecent = nowNs - track.lateArrivalNs < MEMORY_TIMEOUTS * settings.sessionTimeoutNs();
-                    boolean isStalled = LogLag.stalledNs(tracks, track, nowNs) >= settings.sessionTimeoutNs();
+                    // Only up to its last heartbeat: a dead broker applies nothing either.
+                    boolean isStalled =
+                            LogLag.stalledNs(tracks, track, track.lastContactNs) >= settings.sessionTimeoutNs();
                     late += (track.wasLate && isRecent) || isStalled ? 1 : 0;
                 }
             }

@@ -81,10 +81,24 @@ final class CommandQueue {
         return next;
     }
 
+    boolean hasRest() {
+        return !rests.isEmpty();
+    }
+
     /** Whether {@link #nextRest} is the rest of an urgent command. */
     boolean isNextRestUrgent() {
         PendingCommand<?> rest = rests.peekFirst();
         return rest != null && !rest.command.canWait();
+    }
+
+    /** Whether there are rests, and all of them {@linkplain io.muster.controller.decide.Command#addsLoad add load}. */
+    boolean restsOnlyAddLoad() {
+        return !rests.isEmpty() && rests.stream().allMatch(rest -> rest.command.addsLoad());
+    }
+
+    /** Whether a caller's command that can wait has not been decided at all. */
+    boolean hasPatientCaller() {
+        return !patient.isEmpty();
     }
 
     /** Whether there is something that can wait. */

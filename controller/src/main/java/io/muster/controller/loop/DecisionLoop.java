@@ -324,7 +324,13 @@ public final class DecisionLoop implements Submitter, DutyQueue {
     }
 
     private boolean hasDuePatient(Leadership l, long nowNs) {
-        return queue.hasPatient() && l.mayGoOn(queue.isNextRestUrgent(), nowNs);
+        return hasDueRest(l, nowNs) || (queue.hasPatientCaller() && l.mayGoOn(false, nowNs));
+    }
+
+    private boolean hasDueRest(Leadership l, long nowNs) {
+        return queue.restsOnlyAddLoad()
+                ? l.pace().mayAddLoad(l.duties().brokers(), nowNs)
+                : queue.hasRest() && l.mayGoOn(queue.isNextRestUrgent(), nowNs);
     }
 
     /** When {@link #poll} is due if nothing happens before. */
@@ -343,10 +349,10 @@ public final class DecisionLoop implements Submitter, DutyQueue {
     /** One piece at most of a decision that comes in pieces, and what else waits: neither holds up the other. */
     private void appendOne(Leadership l, long nowNs, long wallMs) {
         InFlightEntry entry = new InFlightEntry();
-        PendingCommand<?> rest = hasDuePatient(l, nowNs) ? queue.nextRest() : null;
+        PendingCommand<?> rest = hasDueRest(l, nowNs) ? queue.nextRest() : null;
         for (PendingCommand<?> next = rest == null ? next(l, nowNs) : rest; next != null; next = next(l, nowNs)) {
             if (next == rest) {
-                l.pace().goesOn(nowNs);
+                l.pace().restGoesOn(nowNs);
             }
             InFlightBatch batch = decide(l, next, nowNs, wallMs);
             if (batch != null) {
@@ -371,7 +377,7 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         if (queue.hasNext()) {
             return queue.next();
         }
-        if (!queue.hasPatient() || !l.mayGoOn(false, nowNs)) {
+        if (!queue.hasPatientCaller() || !l.mayGoOn(false, nowNs)) {
             return null;
         }
         l.pace().goesOn(nowNs);

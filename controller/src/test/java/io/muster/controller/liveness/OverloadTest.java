@@ -6,6 +6,7 @@ import io.muster.controller.Note;
 import io.muster.controller.Rig;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,5 +119,19 @@ class OverloadTest {
 
         rig.pass(10_000, () -> all.forEach(Rig.Client::beat));
         assertThat(List.of(2, 3)).allMatch(id -> rig.brokerState(id).isFenced());
+    }
+
+    @Test
+    void brokersThatWereBehindWhenTheyFellSilentShowNoOverload() {
+        List<Rig.Client> dead = List.of(others.get(0), silent);
+        dead.forEach(client -> client.applied = rig.log.image().nextOffset());
+        rig.ask(new Note("moves the offset"));
+        rig.pass(2000, () -> Stream.concat(others.stream(), Stream.of(silent)).forEach(Rig.Client::beat));
+        others.forEach(Rig.Client::beat);
+        silent.beat();
+
+        rig.pass(4000, () -> others.stream().skip(1).forEach(Rig.Client::beat));
+
+        assertThat(isFenced()).isTrue();
     }
 }

@@ -87,7 +87,7 @@ class PiecesOfDecisionsTest {
 
         rig.pass(5000, () -> clients.forEach(Rig.Client::beat));
         assertThat(created).as("most brokers stand still").isNotDone();
-        assertThat(rig.log.image().nextOffset()).as("it goes on slowly").isGreaterThan(ahead + 3);
+        assertThat(rig.log.image().nextOffset()).as("it goes on slowly").isBetween(ahead + 2, ahead + 3);
 
         clients.forEach(client -> client.applied = -1);
         rig.pass(1000, () -> clients.forEach(Rig.Client::beat));
@@ -211,11 +211,24 @@ class PiecesOfDecisionsTest {
     }
 
     @Test
-    void aStalledThirdStillLetsAPiecePassEachSecond() {
+    void aStalledThirdSlowsACreationToAPieceInFiveSeconds() {
         List<Rig.Client> clients = createOnBrokers(9);
         clients.subList(3, 9).forEach(client -> client.applied = -1);
         long before = rig.log.image().nextOffset();
         rig.pass(8000, () -> clients.forEach(Rig.Client::beat));
+        assertThat(rig.log.image().nextOffset() - before).isBetween(1L, 2L);
+    }
+
+    @Test
+    void aStalledThirdStillLetsAPieceOfAFailoverPassEachSecond() {
+        List<Rig.Client> clients = createOnBrokers(9);
+        clients.forEach(client -> client.applied = -1);
+        rig.pass(30_000, () -> clients.forEach(Rig.Client::beat));
+        clients.subList(6, 9).forEach(client -> client.applied = rig.log.image().nextOffset());
+        rig.submit(fence());
+        rig.settle();
+        long before = rig.log.image().nextOffset();
+        rig.pass(8000, () -> clients.subList(1, 9).forEach(Rig.Client::beat));
         assertThat(rig.log.image().nextOffset() - before).isBetween(7L, 12L);
     }
 }

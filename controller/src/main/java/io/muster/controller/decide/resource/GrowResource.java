@@ -30,6 +30,11 @@ public record GrowResource(long id, ResourceSizeRecord plan, long decidedAt) imp
     }
 
     @Override
+    public boolean addsLoad() {
+        return true;
+    }
+
+    @Override
     public String name() {
         return "grow-resource";
     }
