@@ -14,6 +14,7 @@ partitions=${2:-200000}
 replicas=${3:-3}
 jvms=${4:-1}
 warm=${5:-0}
+first_port=$((30000 + RANDOM % 2000)) # each member takes the next one
 lib=$(echo cli/target/muster-*/lib)
 heap_mb=$((100 + (brokers * 5 + (partitions + warm) * replicas * 1100 / 1000000) / jvms)) # as docs/sizing.md gives it
 
@@ -30,7 +31,7 @@ for ((j = 0; j < jvms; j++)); do
     mkfifo "$dir/to$j" "$dir/from$j"
     java "-Xmx${heap_mb}m" "-Dlogback.configurationFile=${lib%lib}conf/logback.xml" -cp "benchmarks/target/classes:$lib/*" \
         io.muster.bench.ManyMembers "$dir" "$cluster" "$MUSTER_BOOTSTRAP" $((10 + j * brokers / jvms)) $((brokers / jvms)) \
-        $((30000 + RANDOM % 2000)) <"$dir/to$j" >"$dir/from$j" 2>"$dir/members$j.log" &
+        $((first_port + j * brokers / jvms)) <"$dir/to$j" >"$dir/from$j" 2>"$dir/members$j.log" &
     pids+=($!)
     exec {out}>"$dir/to$j" {in}<"$dir/from$j"
     to[j]=$out
