@@ -38,7 +38,9 @@ final class TlsChannels implements Channels {
 
     @Override
     public ManagedChannelBuilder<?> to(String endpoint) {
-        return NettyChannelBuilder.forTarget(endpoint, credentials).disableRetry();
+        return NettyChannelBuilder.forTarget(endpoint, credentials)
+                .proxyDetector(NO_PROXY)
+                .disableRetry();
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.muster.rpc.v1.NodeServiceGrpc;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -81,6 +82,21 @@ class OpenChannelsTest {
             }
 
             assertThat(acceptAll(silent)).isBetween(1, 5);
+        }
+    }
+
+    @Test
+    void theWebProxyOfTheJvmIsNotUsed() throws Exception {
+        Server node = start(0);
+        ProxySelector before = ProxySelector.getDefault();
+        try (var proxy = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
+                var channels = new OpenChannels(Channels.plain())) {
+            ProxySelector.setDefault(ProxySelector.of((InetSocketAddress) proxy.getLocalSocketAddress()));
+
+            assertThat(nodeId(channels, node.getPort(), PATIENT_MS)).isEqualTo(1);
+        } finally {
+            ProxySelector.setDefault(before);
+            node.shutdownNow().awaitTermination();
         }
     }
 

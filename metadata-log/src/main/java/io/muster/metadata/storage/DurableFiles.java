@@ -45,8 +45,11 @@ public final class DurableFiles {
         return parent;
     }
 
-    /** Makes all creations, renames and deletions in {@code directory} durable. */
+    /** Makes all creations, renames and deletions in {@code directory} durable. Does nothing on Windows, where Java cannot open a directory. */
     public static void syncDirectory(Path directory) throws IOException {
+        if (System.getProperty("os.name", "").startsWith("Windows")) {
+            return;
+        }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

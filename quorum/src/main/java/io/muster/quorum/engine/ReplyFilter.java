@@ -1,48 +1,107 @@
 package io.muster.quorum.engine;
 
 import io.muster.logging.SafeLogger;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.ObjectInputFilter;
-import org.apache.ratis.util.IOUtils;
-import org.jspecify.annotations.Nullable;
+import java.io.ObjectInputStream;
+import java.util.List;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import org.apache.ratis.thirdparty.io.grpc.InternalConfigurator;
+import org.apache.ratis.thirdparty.io.grpc.InternalConfiguratorRegistry;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Limits which Java objects Ratis reads from the network. It takes the exception of a failed call from the reply and deserializes it, so
- * whoever answers in a voter's name could make this process load any class. Only Ratis's own classes and those of {@code java.base} are
- * let through. The launcher of the distribution sets the JVM's filter instead ({@code jdk.serialFilter}), which then stays in force alone.
- * Objects that the host program reads are not affected. Stateless.
+ * Limits which Java objects Ratis reads from the network. It deserializes the exception in the trailers of a failed call, so whoever
+ * answers in a voter's name could make this process load any class. This removes that trailer unless it holds only Ratis's own classes and
+ * those of {@code java.base}. The JVM's serialization filter and its factory remain the host program's. Stateless.
  */
-final class ReplyFilter {
+final class ReplyFilter implements ClientInterceptor {
+
     private static final SafeLogger LOG = SafeLogger.of(ReplyFilter.class);
+
+    private static final Metadata.Key<byte[]> EXCEPTION =
+            Metadata.Key.of("exception-object-bin", Metadata.BINARY_BYTE_MARSHALLER);
     private static final ObjectInputFilter RATIS =
-            ObjectInputFilter.Config.createFilter("org.apache.ratis.**;java.base/*;!*");
-    /** Frames between the constructor of a stream and the method that reads it. */
-    private static final int FRAMES = 10;
+            ObjectInputFilter.Config.createFilter("maxarray=65536;maxdepth=32;org.apache.ratis.**;java.base/*;!*");
+
+    private static final Metadata.Key<String> EXCEPTION_TYPE =
+            Metadata.Key.of("exception-type", Metadata.ASCII_STRING_MARSHALLER);
 
     private static boolean isTried;
 
     private ReplyFilter() {}
 
-    /** Has an effect once in a process, and only before the process has read its first serialized object. */
+    /** Ratis's channels cannot be configured, so this applies to all later channels of its private copy of gRPC. */
     static synchronized void install() {
-        if (isTried || ObjectInputFilter.Config.getSerialFilter() != null) {
+        if (isTried) {
             return;
         }
         isTried = true;
         try {
-            ObjectInputFilter.Config.setSerialFilterFactory(ReplyFilter::choose);
-        } catch (IllegalStateException late) {
-            LOG.info(
-                    "This program has read serialized objects before Muster started, so those in replies between voters"
-                            + " are not filtered. Start the JVM with -Djdk.serialFilter to limit them.");
+            InternalConfiguratorRegistry.setConfigurators(List.of(new InternalConfigurator() {
+                @Override
+                public void configureChannelBuilder(ManagedChannelBuilder<?> builder) {
+                    builder.intercept(new ReplyFilter());
+                }
+            }));
+        } catch (IllegalStateException taken) {
+            LOG.warn(
+                    "This program has configured the gRPC inside Ratis, so Java objects in replies between voters are not"
+                            + " filtered. Start the JVM with -Djdk.serialFilter to limit them.");
         }
     }
 
-    /** The filter of a new stream, or of one whose program sets a filter; as the JDK chooses it, except for Ratis. */
-    private static @Nullable ObjectInputFilter choose(
-            @Nullable ObjectInputFilter current, @Nullable ObjectInputFilter next) {
-        boolean isOfRatis = StackWalker.getInstance()
-                .walk(frames -> frames.limit(FRAMES)
-                        .anyMatch(frame -> frame.getClassName().equals(IOUtils.class.getName())));
-        return isOfRatis ? RATIS : next;
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        ClientCall<Q, A> call = next.newCall(method, options);
+        if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+            return call; // of a Ratis client of the host program
+        }
+        return new SimpleForwardingClientCall<>(call) {
+            @Override
+            public void start(Listener<A> listener, Metadata headers) {
+                super.start(
+                        new SimpleForwardingClientCallListener<>(listener) {
+                            @Override
+                            public void onClose(Status status, Metadata trailers) {
+                                try {
+                                    filter(trailers);
+                                } finally {
+                                    super.onClose(status, trailers);
+                                }
+                            }
+                        },
+                        headers);
+            }
+        };
+    }
+
+    private static void filter(Metadata trailers) {
+        String type = trailers.get(EXCEPTION_TYPE); // Ratis instantiates it if there is no object
+        if (type != null && !type.startsWith("org.apache.ratis.") && !type.startsWith("java.")) {
+            trailers.discardAll(EXCEPTION_TYPE);
+        }
+        byte[] object = trailers.get(EXCEPTION);
+        if (object == null) {
+            return;
+        }
+        trailers.discardAll(EXCEPTION);
+        try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(object))) {
+            in.setObjectInputFilter(ObjectInputFilter.merge(RATIS, in.getObjectInputFilter()));
+            in.readObject();
+            trailers.put(EXCEPTION, object);
+        } catch (IOException | ClassNotFoundException | RuntimeException | StackOverflowError e) {
+            LOG.debug("Ignored the exception in the reply of a voter: {}", e.toString());
+        }
     }
 }

@@ -1,34 +1,79 @@
 package io.muster.quorum.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.ObjectInputStream;
-import java.io.Serializable;
+import java.io.ObjectInputFilter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.IOUtils;
 import org.junit.jupiter.api.Test;
 
 class ReplyFilterTest {
+
     /** A class that no reply between voters contains. */
-    private record Gadget(int number) implements Serializable {}
+    private static final class Gadget extends IOException {
+        private static final long serialVersionUID = 1;
+    }
 
     @Test
     void ratisReadsItsOwnExceptionsAndNothingElse() throws Exception {
-        byte[] gadget = IOUtils.object2Bytes(new Gadget(7));
-        byte[] exception = IOUtils.object2Bytes(new NotLeaderException(null, null, java.util.List.of()));
         ReplyFilter.install();
 
-        assertThatThrownBy(() -> IOUtils.bytes2Object(gadget, Object.class)).hasStackTraceContaining("REJECTED");
-        assertThat(IOUtils.bytes2Object(exception, Exception.class)).isInstanceOf(NotLeaderException.class);
-        assertThat(read(gadget)).isEqualTo(new Gadget(7));
+        assertThat(readByRatis(new NotLeaderException(null, null, List.of()))).isInstanceOf(NotLeaderException.class);
+        assertThat(readByRatis(new Gadget())).isNotInstanceOf(Gadget.class);
     }
 
-    private static Object read(byte[] bytes) throws IOException, ClassNotFoundException {
-        try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(bytes))) {
-            return in.readObject();
+    @Test
+    void theFilterFactoryRemainsTheHostPrograms() {
+        ReplyFilter.install();
+
+        assertThat(ObjectInputFilter.Config.getSerialFilterFactory().getClass().getName())
+                .startsWith("java.io.");
+    }
+
+    private static Throwable readByRatis(Exception sent) throws Exception {
+        Metadata trailers = new Metadata();
+        trailers.put(
+                Metadata.Key.of("exception-object-bin", Metadata.BINARY_BYTE_MARSHALLER), IOUtils.object2Bytes(sent));
+        Server voter = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .maxInboundMetadataSize(1 << 20)
+                .addService(new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
+                    @Override
+                    public void requestVote(
+                            RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> reply) {
+                        reply.onError(Status.INTERNAL.asRuntimeException(trailers));
+                    }
+                })
+                .build()
+                .start();
+        ManagedChannel channel = NettyChannelBuilder.forTarget("127.0.0.1:" + voter.getPort())
+                .maxInboundMetadataSize(1 << 20)
+                .usePlaintext()
+                .build();
+        try {
+            return GrpcUtil.unwrapException(catchThrowableOfType(
+                    StatusRuntimeException.class,
+                    () -> RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+                            .requestVote(RequestVoteRequestProto.getDefaultInstance())));
+        } finally {
+            channel.shutdownNow();
+            voter.shutdownNow().awaitTermination();
         }
     }
 }
