@@ -54,6 +54,12 @@ final class MemberLifecycle implements SmartLifecycle {
         return member != null;
     }
 
+    /** Spring 7 pauses cached test contexts, and a member that has left cannot return. Spring 6 has no such method to override. */
+    @SuppressWarnings("unused")
+    public boolean isPauseable() {
+        return false;
+    }
+
     /** The member, between {@link #start} and the end of {@link #stop}. */
     Optional<Muster> member() {
         return Optional.ofNullable(member);

@@ -1,13 +1,17 @@
 package io.muster.spring;
 
 import io.muster.Muster;
+import io.muster.config.BrokerKeys;
 import io.muster.config.ConfigKey;
 import io.muster.config.ConfigKeys;
+import io.muster.config.SecurityKeys;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -35,7 +39,17 @@ final class MemberProperties {
     private static final ConfigurationPropertyName CLUSTER_ID = PREFIX.append("cluster-id");
     private static final ConfigurationPropertyName ENABLED = PREFIX.append("enabled");
 
+    private static final ConfigurationPropertyName SECURITY_MODE = nameOf(SecurityKeys.MODE);
+
+    /** Keys whose value is a list of name=value. */
+    private static final List<ConfigurationPropertyName> MAPS =
+            List.of(nameOf(BrokerKeys.TAGS), nameOf(BrokerKeys.ENDPOINTS));
+
     private MemberProperties() {}
+
+    private static ConfigurationPropertyName nameOf(ConfigKey<?> key) {
+        return ConfigurationPropertyName.of(PREFIX + "." + key.name());
+    }
 
     /** A member as the application's properties describe it. */
     static Muster.Builder builder(Environment environment) {
@@ -57,13 +71,14 @@ final class MemberProperties {
     private static Set<ConfigurationPropertyName> names(Environment environment) {
         Set<ConfigurationPropertyName> names = new LinkedHashSet<>();
         for (ConfigKey<?> key : ConfigKeys.all()) {
-            names.add(ConfigurationPropertyName.of(PREFIX + "." + key.name()));
+            names.add(nameOf(key));
         }
         UnboundElementsSourceFilter ofTheApplication = new UnboundElementsSourceFilter();
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             if (ofTheApplication.apply(source) && source instanceof IterableConfigurationPropertySource listed) {
                 listed.stream()
                         .filter(PREFIX::isAncestorOf)
+                        .filter(name -> MAPS.stream().noneMatch(map -> map.isAncestorOf(name)))
                         .map(name -> name.isLastElementIndexed() ? name.getParent() : name)
                         .forEach(names::add);
             }
@@ -72,14 +87,27 @@ final class MemberProperties {
         return names;
     }
 
-    /** A list, as YAML has it, becomes a text with commas. */
+    /** A list or a map, as YAML has them, becomes a text with commas. */
     private static Optional<String> value(ConfigurationPropertyName name, Binder binder) {
         BindResult<String> text = binder.bind(name, Bindable.of(String.class));
         if (text.isBound()) {
-            return Optional.of(text.get());
+            // YAML reads a bare off as false.
+            return Optional.of(name.equals(SECURITY_MODE) && text.get().equals("false") ? "off" : text.get());
         }
         BindResult<List<String>> items = binder.bind(name, Bindable.listOf(String.class));
-        return items.isBound() ? Optional.of(String.join(",", items.get())) : Optional.empty();
+        if (items.isBound()) {
+            return Optional.of(String.join(",", items.get()));
+        }
+        return MAPS.contains(name) ? entries(name, binder) : Optional.empty();
+    }
+
+    private static Optional<String> entries(ConfigurationPropertyName name, Binder binder) {
+        BindResult<Map<String, String>> map = binder.bind(name, Bindable.mapOf(String.class, String.class));
+        return map.isBound()
+                ? Optional.of(map.get().entrySet().stream()
+                        .map(entry -> entry.getKey() + "=" + entry.getValue())
+                        .collect(Collectors.joining(",")))
+                : Optional.empty();
     }
 
     private static String keyOf(ConfigurationPropertyName name) {

@@ -12,6 +12,7 @@ import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
 import io.muster.error.MusterException;
 import io.muster.net.FreePorts;
+import io.muster.rpc.v1.ListBrokersRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -182,6 +183,33 @@ class MusterAutoConfigurationTest {
                 .withBean(Workload.class, () -> new Work("work"))
                 .run(application -> {
                     assertThat(application.getBean(Muster.class).nodeId()).isEqualTo(1);
+                });
+    }
+
+    @Test
+    void aBareOffAndMapsAreReadAsYamlDeliversThem() {
+        applications
+                .withPropertyValues(
+                        "muster.security.mode=false",
+                        "muster.broker.tags.disk=ssd",
+                        "muster.broker.endpoints.http=host:80")
+                .withBean(Workload.class, () -> new Work("work"))
+                .run(application -> {
+                    Muster muster = application.getBean(Muster.class);
+                    assertThat(muster.awaitBrokers(1, SOON)).isTrue();
+                    assertThat(muster.routes().members())
+                            .singleElement()
+                            .asString()
+                            .contains("http=host:80");
+                    assertThat(muster.admin()
+                                    .listBrokers(ListBrokersRequest.getDefaultInstance())
+                                    .toCompletableFuture()
+                                    .join()
+                                    .getBrokers(0)
+                                    .getTagsMap())
+                            .containsEntry("disk", "ssd");
+                    assertThat(application.getBean(MemberLifecycle.class).isPauseable())
+                            .isFalse();
                 });
     }
 
