@@ -8,11 +8,11 @@ data:
     process.roles=controller,broker
     log.dir=/var/lib/muster/data
     listener=0.0.0.0:9090
-    advertised.listener=muster-${node.id}.muster:9090
+    advertised.listener=muster-${node.id}.muster.${POD_NAMESPACE}.svc:9090
     http.listener=0.0.0.0:9091
     quorum.listener=0.0.0.0:9093
     controller.quorum.voters=1@muster-1.muster:9093,2@muster-2.muster:9093,3@muster-3.muster:9093
-    controller.quorum.bootstrap.servers=muster-1.muster:9090,muster-2.muster:9090,muster-3.muster:9090
+    controller.quorum.bootstrap.servers=muster-1.muster.${POD_NAMESPACE}.svc:9090,muster-2.muster.${POD_NAMESPACE}.svc:9090,muster-3.muster.${POD_NAMESPACE}.svc:9090
     security.mode=off
 ---
 apiVersion: v1
@@ -54,7 +54,7 @@ spec:
     spec:
       enableServiceLinks: false # they would set variables that begin with MUSTER_
       terminationGracePeriodSeconds: 120
-      securityContext: {runAsNonRoot: true, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
+      securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -75,11 +75,17 @@ spec:
             - name: MUSTER_NODE_ID
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+            - name: POD_IP
+              valueFrom:
+                fieldRef: {fieldPath: status.podIP}
             - name: CLUSTER_ID
               valueFrom:
                 configMapKeyRef: {name: muster-cluster, key: id}
             - {name: MUSTER_LOG_FORMAT, value: json}
-            - {name: MUSTER_OPTS, value: -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=1}
+            - {name: JAVA_TOOL_OPTIONS, value: -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=1}
           resources: # no CPU limit: a throttled node misses its heartbeats
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}
@@ -101,10 +107,13 @@ spec:
             preStop: # SIGTERM follows, and then the node drains: it hands its partitions over
               exec:
                 command:
-                  - sh
+                  - bash
                   - -c
                   - |
-                    muster brokers can-stop "$MUSTER_NODE_ID" --wait 45s
+                    until (exec 3<>"/dev/tcp/$POD_IP/9091" && printf 'GET /can-stop HTTP/1.0\r\n\r\n' >&3 && timeout 3 grep -q '200 OK' <&3); do
+                      ((SECONDS < 45)) || exit 1
+                      sleep 1
+                    done
           volumeMounts:
             - {name: data, mountPath: /var/lib/muster}
             - {name: config, mountPath: /etc/muster}

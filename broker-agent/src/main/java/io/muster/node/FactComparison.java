@@ -82,7 +82,7 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
             }
         });
         if (config.isController() && answers.keySet().containsAll(config.otherServers())) {
-            missingVoters(answers, found);
+            missingVoters(answers, logVoters, found);
         }
         return found.stream().map(OneLine::of).toList();
     }
@@ -93,7 +93,8 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
                     + config.logDir() + " was formatted for cluster " + identity.clusterId() + ".");
         }
         List<String> voters = voters(config.voters());
-        if (!logVoters.isEmpty() && !voters.isEmpty() && !Set.copyOf(logVoters).equals(Set.copyOf(voters))) {
+        // The file names the initial voters, so those that were added or removed since are no difference.
+        if (config.voters().stream().anyMatch(voter -> hasOtherAddress(voter, logVoters))) {
             found.add("controller.quorum.voters is " + String.join(",", voters) + " in " + config.source()
                     + ", but the voters in the Raft log are " + String.join(",", logVoters)
                     + ". The log applies; correct the file.");
@@ -101,6 +102,14 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
         image.broker(config.nodeId())
                 .filter(broker -> config.isBroker() && !broker.incarnation().equals(incarnation))
                 .ifPresent(broker -> compareWithRegistration(broker, found));
+    }
+
+    private static boolean hasOtherAddress(Voter voter, List<String> logVoters) {
+        return isNamed(voter, logVoters) && !logVoters.contains(voter.toString());
+    }
+
+    private static boolean isNamed(Voter voter, List<String> logVoters) {
+        return logVoters.stream().anyMatch(named -> named.startsWith(voter.id() + "@"));
     }
 
     private void compareWithRegistration(Broker broker, List<String> found) {
@@ -166,9 +175,11 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
         }
     }
 
-    private void missingVoters(Map<HostPort, DescribeNodeReply> answers, List<String> found) {
-        Set<Integer> missing =
-                new TreeSet<>(config.voters().stream().map(Voter::id).toList());
+    private void missingVoters(Map<HostPort, DescribeNodeReply> answers, List<String> logVoters, List<String> found) {
+        Set<Integer> missing = new TreeSet<>(config.voters().stream()
+                .filter(voter -> logVoters.isEmpty() || isNamed(voter, logVoters))
+                .map(Voter::id)
+                .toList());
         missing.remove(config.nodeId());
         answers.values().forEach(node -> missing.remove(node.getNodeId()));
         if (!missing.isEmpty()) {

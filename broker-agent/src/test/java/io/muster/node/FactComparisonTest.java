@@ -90,11 +90,16 @@ class FactComparisonTest {
     }
 
     @Test
-    void theListInTheLogIsAnother() {
-        assertThat(differences(VOTERS.subList(0, 2)))
+    void votersThatWereAddedOrRemovedAreNoDifference() {
+        assertThat(differences(List.of("1@h1:7071", "2@h2:7071", "4@h4:7071"))).isEmpty();
+    }
+
+    @Test
+    void theLogHasAnotherAddressForAVoter() {
+        assertThat(differences(List.of("1@h1:7071", "2@old:7071")))
                 .singleElement()
                 .asString()
-                .contains("voters in the Raft log are 1@h1:7071,2@h2:7071", "correct the file");
+                .contains("voters in the Raft log are 1@h1:7071,2@old:7071", "correct the file");
     }
 
     @Test

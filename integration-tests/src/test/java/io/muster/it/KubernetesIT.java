@@ -31,9 +31,10 @@ class KubernetesIT {
                 "net=" + net + "\nprobes='" + String.join(" ", Script.found("path: (/\\w+)", manifest)) + "'\n"
                         + "export CLUSTER_ID=" + ProcessCluster.CLUSTER_ID
                         + " MUSTER_OPTS=\"$MUSTER_OPTS -Djdk.net.hosts.file=$PWD/hosts "
-                        + Script.found("MUSTER_OPTS, value: (.*)}", manifest).get(0) + "\"\n" + """
+                        + Script.found("JAVA_TOOL_OPTIONS, value: (.*)}", manifest)
+                                .get(0) + "\"\n" + """
                 trap 'kill -9 $(jobs -p); tail -n 5 ./*.log' EXIT
-                export MUSTER_BOOTSTRAP=${net}1:9090
+                export POD_NAMESPACE=shop MUSTER_BOOTSTRAP=${net}1:9090
                 pod() { # pod ID ADDRESS
                     sed "s/0.0.0.0/$2/; s#/var/lib/muster#$PWD/$1#" config >"$1.node.properties"
                     MUSTER_NODE_ID=$1 sh -e command >>"$1.log" 2>&1 &
@@ -42,11 +43,11 @@ class KubernetesIT {
                 echo "127.0.0.1 localhost $HOSTNAME" >hosts
                 for n in 1 2 3; do pod $n $net$n; done
                 for n in 1 2 3; do until probe $net$n /livez; do test $SECONDS -lt 120; sleep 0.5; done; done
-                for n in 1 2 3; do echo "$net$n muster-$n.muster"; done >>hosts
+                for n in 1 2 3; do echo "$net$n muster-$n.muster muster-$n.muster.shop.svc"; done >>hosts
                 muster health --wait 2m
                 for path in $probes; do until probe ${net}3 "$path"; do sleep 0.5; done; done
 
-                MUSTER_NODE_ID=3 sh preStop
+                POD_IP=${net}3 bash preStop
                 kill $!; wait $!
                 sed -i "s/${net}3 /${net}4 /" hosts
                 pod 3 ${net}4

@@ -30,6 +30,7 @@ public record HttpReply(int status, String contentType, ByteBuf body) {
         head.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, RoutesStream.CONTENT_TYPE)
                 .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+                .set("X-Accel-Buffering", "no") // nginx would hold events back until its buffer is full
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         return head;
     }
