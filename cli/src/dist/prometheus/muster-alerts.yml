@@ -223,12 +223,12 @@ groups:
   - name: muster-certificates
     rules:
       - alert: MusterCertificateExpires
-        expr: muster_certificate_expiry_seconds < 7 * 86400
+        expr: muster_certificate_expiring > 0
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
+          summary: "The certificate of {{ $labels.instance }}, or its authority, expires soon"
           description: "When it has ended, the other nodes refuse this one."
           runbook: docs/runbooks/MusterCertificateExpires.md
       - alert: MusterCertificateReloadFailed

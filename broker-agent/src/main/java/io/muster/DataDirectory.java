@@ -6,9 +6,9 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.storage.DurableFiles;
+import io.muster.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -126,26 +126,17 @@ public final class DataDirectory {
                     ErrorCode.FAILED_PRECONDITION,
                     "The data directory " + dir + " does not exist. Mount its disk, or create it for a new broker.");
         }
-        Properties found = new Properties();
         try (InputStream in = Files.newInputStream(dir.resolve(FILE))) {
-            found.load(new StringReader(decode(in.readNBytes(FILE_BYTES_MAX))));
+            return SavedText.properties(SavedText.decodeLeniently(in.readNBytes(FILE_BYTES_MAX)));
         } catch (NoSuchFileException e) {
-            return found;
-        } catch (IOException | IllegalArgumentException e) {
+            return new Properties();
+        } catch (IOException e) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "Cannot read " + dir.resolve(FILE) + " (" + e
                             + "). Repair it, or delete it to start as a broker that has lost data.",
                     e);
         }
-        found.replaceAll((key, value) -> value.toString().strip());
-        return found;
-    }
-
-    /** An editor may have added a byte order mark, or saved it as UTF-16. */
-    private static String decode(byte[] bytes) {
-        boolean isUtf16 = bytes.length >= 2 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
-        return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replace("\uFEFF", "");
     }
 
     private void write(String dataId, String owner, boolean isClean) {

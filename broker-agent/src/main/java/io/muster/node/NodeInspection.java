@@ -53,7 +53,10 @@ final class NodeInspection extends InspectionServiceGrpc.InspectionServiceImplBa
         // A node that waits to vote has no log yet, and its broker follows another one.
         status.setAppliedOffset(Math.max(status.getAppliedOffset(), image.get().nextOffset()));
         config.statusPage().ifPresent(status::setPage);
-        security.transport().identity().ifPresent(identity -> status.setCertificateEndMs(identity.endMs()));
+        security.transport()
+                .identity()
+                .ifPresent(identity ->
+                        status.setCertificateEndMs(identity.endMs()).setCertificateWarningMs(identity.warningMs()));
         health.describe(status);
         if (request.getWithPeers()) {
             config.controllerServers().forEach(server -> status.putPeers(server.toString(), -1));

@@ -69,6 +69,10 @@ final class NodeSecurity implements AutoCloseable {
                         () -> (identity.endMs() - System.currentTimeMillis()) / MS_PER_S)
                 .description("Time until the certificate of this node ends; negative once it has")
                 .register(registry);
+        Gauge.builder("muster.certificate.expiring", () -> System.currentTimeMillis() > identity.warningMs() ? 1 : 0)
+                .description(
+                        "1 while the certificate of this node, or an authority above it, is in the last twelfth of its lifetime and its last week")
+                .register(registry);
         Gauge.builder(
                         "muster.certificate.reload.failed",
                         () -> identity.problem().isEmpty() ? 0 : 1)

@@ -45,8 +45,11 @@ class ShippedAlertsTest {
     private static final Path RUNBOOKS = Path.of("../docs/runbooks");
 
     /** A node shows them from the first time that there is something to show. */
-    private static final Set<String> LATER =
-            Set.of("jvm_gc_pause_seconds_max", "muster_certificate_expiry_seconds", "muster_certificate_reload_failed");
+    private static final Set<String> LATER = Set.of(
+            "jvm_gc_pause_seconds_max",
+            "muster_certificate_expiring",
+            "muster_certificate_expiry_seconds",
+            "muster_certificate_reload_failed");
 
     private static final Pattern METRIC = Pattern.compile("\\b(?:muster|ratis|jvm|process|system)_[a-z0-9_]+\\b");
 

@@ -19,7 +19,7 @@ public final class Credentials implements AutoCloseable {
     /**
      * Reads three PEM files; {@code muster cert user} creates them.
      *
-     * @param key the private key, PKCS #8, not encrypted
+     * @param key the private key, not encrypted: PKCS #8, PKCS #1 or SEC 1
      * @param certificate its certificate, followed by intermediate ones
      * @param authorities the certificates of the authorities that are trusted
      * @throws io.muster.error.MusterException INVALID_ARGUMENT with the file and what is wrong with it

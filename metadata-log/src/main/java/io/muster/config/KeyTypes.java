@@ -150,6 +150,10 @@ final class KeyTypes {
         });
     }
 
+    static KeyType<List<String>> hostNames() {
+        return new KeyType<>("list of host names", "", "", text -> List.copyOf(eachOf(text, PlainValue::text)));
+    }
+
     static KeyType<Map<String, String>> labels() {
         return new KeyType<>("list of name=value", "", "", text -> {
             Map<String, String> labels = new LinkedHashMap<>();

@@ -40,7 +40,7 @@ public final class SecurityKeys {
             "security.key.file",
             KeyTypes.file(),
             Role.ALL,
-            "The private key of this node: PEM, PKCS #8, not encrypted. `muster cert node` creates it. This file and the next "
+            "The private key of this node: unencrypted PEM (PKCS #8, PKCS #1 or SEC 1), or a PKCS #12 store. `muster cert node` creates it. This file and the next "
                     + "two are read again within ten seconds when they change.");
 
     public static final ConfigKey<Path> CERTIFICATE_FILE = optional(
@@ -57,8 +57,15 @@ public final class SecurityKeys {
             "The certificates of the authorities that this node trusts, in PEM format. Two of them, the old and the new, are "
                     + "trusted while an authority is replaced.");
 
+    public static final ConfigKey<Path> PASSWORD_FILE = optional(
+            "security.password.file",
+            KeyTypes.file(),
+            Role.ALL,
+            "A file with the password of those of the three files above that are PKCS #12 stores. Without it, the password is empty.");
+
     /** In the order of the reference page. */
-    static final List<ConfigKey<?>> ALL = List.of(MODE, DIAL_TLS, HTTP_TLS, KEY_FILE, CERTIFICATE_FILE, CA_FILE);
+    static final List<ConfigKey<?>> ALL =
+            List.of(MODE, DIAL_TLS, HTTP_TLS, KEY_FILE, CERTIFICATE_FILE, CA_FILE, PASSWORD_FILE);
 
     private SecurityKeys() {}
 }

@@ -33,8 +33,16 @@ public final class StatusPageKeys {
             "In a cluster with TLS: the `.properties` file of an operator, as `muster cert user` writes it. Actions on the "
                     + "status page use this certificate, because that of a node does not allow them.");
 
+    public static final ConfigKey<List<String>> HOSTS = optional(
+            "http.status.hosts",
+            KeyTypes.hostNames(),
+            Role.ALL,
+            "On a loopback `http.listener` without TLS, the status page answers only requests for `localhost`, for the listener's host "
+                    + "or for an IP address, so that a web site cannot read it by DNS rebinding. This lists further names, such as "
+                    + "the one that a reverse proxy passes on.");
+
     /** In the order of the reference page. */
-    static final List<ConfigKey<?>> ALL = List.of(ENABLED, TOKEN_FILE, OPERATOR_FILE);
+    static final List<ConfigKey<?>> ALL = List.of(ENABLED, TOKEN_FILE, OPERATOR_FILE, HOSTS);
 
     private StatusPageKeys() {}
 }

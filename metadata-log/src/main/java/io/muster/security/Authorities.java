@@ -7,8 +7,10 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -20,6 +22,14 @@ import javax.net.ssl.X509TrustManager;
  * @param manager checks chains against them
  */
 record Authorities(List<X509Certificate> certificates, X509TrustManager manager) {
+    private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
+    private static final String ANY_USAGE = "2.5.29.37.0";
+
+    /** A warning is due in the last twelfth of a lifetime: tools that renew by themselves have done so before. */
+    private static final int WARNING_SHARE = 12;
+
+    private static final long WARNING_MS_MAX = Duration.ofDays(7).toMillis();
+
     static Authorities of(List<X509Certificate> certificates) {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -45,6 +55,11 @@ record Authorities(List<X509Certificate> certificates, X509TrustManager manager)
         for (X509Certificate certificate : chain) {
             checkTime(certificate);
         }
+        List<String> usages = chain.get(0).getExtendedKeyUsage();
+        if (usages != null && !usages.contains(CLIENT_AUTH) && !usages.contains(ANY_USAGE)) {
+            throw new CertificateException("the certificate of " + chain.get(0).getSubjectX500Principal()
+                    + " lacks the extended key usage clientAuth, which nodes need too");
+        }
         try {
             manager.checkClientTrusted(
                     chain.toArray(new X509Certificate[0]),
@@ -52,9 +67,37 @@ record Authorities(List<X509Certificate> certificates, X509TrustManager manager)
         } catch (CertificateException e) {
             throw new CertificateException(
                     "no trusted authority has issued the certificate of "
-                            + chain.get(0).getSubjectX500Principal() + " (" + e.getMessage() + ")",
+                            + chain.get(0).getSubjectX500Principal() + " (" + whyUntrusted(chain, e) + ")",
                     e);
         }
+    }
+
+    private String whyUntrusted(List<X509Certificate> chain, CertificateException failure) {
+        return issuersOf(chain).findAny().isPresent()
+                ? String.valueOf(failure.getMessage())
+                : "its chain ends at the issuer " + chain.get(chain.size() - 1).getIssuerX500Principal()
+                        + "; append the intermediate certificates, or trust that authority";
+    }
+
+    /** The trusted authorities that are named as an issuer in the chain. */
+    private Stream<X509Certificate> issuersOf(List<X509Certificate> chain) {
+        return certificates.stream()
+                .filter(authority -> chain.stream()
+                        .anyMatch(
+                                issued -> issued.getIssuerX500Principal().equals(authority.getSubjectX500Principal())));
+    }
+
+    /** From when on to warn that the chain, or the authority that it rests on, expires; milliseconds since 1970. */
+    long warningMs(List<X509Certificate> chain) {
+        long ofAuthority =
+                issuersOf(chain).mapToLong(Authorities::warningMs).max().orElse(Long.MAX_VALUE);
+        return chain.stream().mapToLong(Authorities::warningMs).reduce(ofAuthority, Math::min);
+    }
+
+    private static long warningMs(X509Certificate certificate) {
+        long endMs = certificate.getNotAfter().toInstant().toEpochMilli();
+        long lifetimeMs = endMs - certificate.getNotBefore().toInstant().toEpochMilli();
+        return endMs - Math.min(WARNING_MS_MAX, lifetimeMs / WARNING_SHARE);
     }
 
     /**

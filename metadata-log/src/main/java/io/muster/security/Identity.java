@@ -14,6 +14,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -57,11 +58,8 @@ public final class Identity implements AutoCloseable {
                 .setSslSocketAndEnginePeerVerifier(new HandshakeCheck(this))
                 .build();
         put(material);
-        List<String> missing = material.missing(hosts);
-        if (!missing.isEmpty()) {
-            // Not fatal: it may be a node that nobody connects to, or that others know by another name.
-            LOG.warn("{}", notValidFor(missing));
-        }
+        // Not fatal: it may be a node that nobody connects to, or that others know by another name.
+        hostProblem().ifPresent(why -> LOG.warn("{}", why));
         var unused = reloading.scheduleWithFixedDelay(
                 Surviving.failures("the check for new TLS certificates", this::reload),
                 RELOAD_S,
@@ -203,6 +201,19 @@ public final class Identity implements AutoCloseable {
     /** When the own certificate, or one of its chain, ends; milliseconds since 1970. */
     public long endMs() {
         return Authorities.endMs(material.chain());
+    }
+
+    /** From when on the own chain, or its authority, is about to expire; milliseconds since 1970. */
+    public long warningMs() {
+        KeyMaterial now = material;
+        return now.authorities().warningMs(now.chain());
+    }
+
+    /** Why others may refuse the own certificate for the host at which they connect; empty if it names every such host. */
+    public Optional<String> hostProblem() {
+        return Optional.of(material.missing(hosts))
+                .filter(missing -> !missing.isEmpty())
+                .map(this::notValidFor);
     }
 
     /** Why the files as they are now cannot be used; empty if they are in force. */

@@ -1,14 +1,6 @@
 package io.muster.security;
 
-import io.grpc.util.CertificateUtils;
-import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -37,14 +29,18 @@ record KeyMaterial(
         Principal principal) {
     private static final byte[] PROBE = "muster".getBytes(StandardCharsets.UTF_8);
 
-    /** @throws MusterException INVALID_ARGUMENT with the file, what is wrong with it, and what to do */
+    /** @throws io.muster.error.MusterException INVALID_ARGUMENT with the file, what is wrong with it, and what to do */
     static KeyMaterial read(SecurityFiles files) {
-        List<X509Certificate> chain = certificates(files.certificate());
-        PrivateKey key = key(files.key());
+        List<X509Certificate> chain =
+                KeyFile.read(files.certificate(), files.password()).chain();
+        PrivateKey key =
+                KeyFile.read(files.key(), files.password()).key(chain.get(0).getPublicKey());
         if (!fits(key, chain.get(0).getPublicKey())) {
-            throw unusable(files.key(), "the key does not belong to the certificate in " + files.certificate(), null);
+            throw KeyFile.unusable(
+                    files.key(), "the key does not belong to the certificate in " + files.certificate(), null);
         }
-        Authorities authorities = Authorities.of(certificates(files.authorities()));
+        Authorities authorities = Authorities.of(
+                KeyFile.read(files.authorities(), files.password()).authorities());
         try {
             authorities.check(chain);
             Principal principal = Principal.of(chain.get(0));
@@ -53,47 +49,8 @@ record KeyMaterial(
             }
             return new KeyMaterial(key, chain, authorities, Set.of(), principal);
         } catch (CertificateException e) {
-            throw unusable(
+            throw KeyFile.unusable(
                     files.certificate(), e.getMessage() + "; the authorities are those in " + files.authorities(), e);
-        }
-    }
-
-    private static List<X509Certificate> certificates(Path file) {
-        byte[] bytes = bytes(file);
-        try {
-            X509Certificate[] found = CertificateUtils.getX509Certificates(new ByteArrayInputStream(bytes));
-            if (found.length > 0) {
-                return List.of(found);
-            }
-        } catch (CertificateException e) {
-            throw unusable(file, "it is no list of certificates in PEM format", e);
-        }
-        throw unusable(file, "it contains no certificate", null);
-    }
-
-    private static PrivateKey key(Path file) {
-        byte[] bytes = bytes(file);
-        if (!new String(bytes, StandardCharsets.ISO_8859_1).contains("-----BEGIN PRIVATE KEY-----")) {
-            throw unusable(
-                    file,
-                    "it contains no unencrypted key in PKCS #8 format ('openssl pkcs8 -topk8 -nocrypt' converts"
-                            + " others)",
-                    null);
-        }
-        try {
-            return CertificateUtils.getPrivateKey(new ByteArrayInputStream(bytes));
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw unusable(file, "its key cannot be read; use an EC or RSA key", e);
-        }
-    }
-
-    private static byte[] bytes(Path file) {
-        try {
-            return Files.readAllBytes(file);
-        } catch (NoSuchFileException e) {
-            throw unusable(file, "it does not exist", e);
-        } catch (IOException e) {
-            throw unusable(file, "it cannot be read (" + e.getMessage() + ")", e);
         }
     }
 
@@ -135,12 +92,5 @@ record KeyMaterial(
     /** The same, with other revocations. */
     KeyMaterial with(Set<String> nowRevoked) {
         return new KeyMaterial(key, chain, authorities, nowRevoked, principal);
-    }
-
-    private static MusterException unusable(Path file, String why, @org.jspecify.annotations.Nullable Throwable cause) {
-        String sentence = "The file " + file + " cannot be used for TLS: " + why + ".";
-        return cause == null
-                ? new MusterException(ErrorCode.INVALID_ARGUMENT, sentence)
-                : new MusterException(ErrorCode.INVALID_ARGUMENT, sentence, cause);
     }
 }

@@ -5,31 +5,43 @@ import io.muster.config.SecurityKeys;
 import io.muster.config.Settings;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.text.SavedText;
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Where the key material of a node or a client program is. All files are PEM.
+ * Where the key material of a node or a client program is. Each file is PEM or a PKCS #12 store, and one file may serve several purposes.
  *
- * @param key the private key, PKCS #8, not encrypted
+ * @param key the private key
  * @param certificate the certificate that belongs to it, followed by intermediate ones
  * @param authorities the certificates of all authorities that are trusted
+ * @param password holds the password of the stores; null if it is empty
  */
-public record SecurityFiles(Path key, Path certificate, Path authorities) {
-    private static final List<ConfigKey<Path>> FILES =
-            List.of(SecurityKeys.KEY_FILE, SecurityKeys.CERTIFICATE_FILE, SecurityKeys.CA_FILE);
+public record SecurityFiles(
+        Path key,
+        Path certificate,
+        Path authorities,
+        @Nullable Path password) {
+    private static final List<ConfigKey<Path>> FILES = List.of(
+            SecurityKeys.KEY_FILE, SecurityKeys.CERTIFICATE_FILE, SecurityKeys.CA_FILE, SecurityKeys.PASSWORD_FILE);
+
+    /** Files that need no password. */
+    public SecurityFiles(Path key, Path certificate, Path authorities) {
+        this(key, certificate, authorities, null);
+    }
 
     /** @throws MusterException INVALID_ARGUMENT if a key is not set */
     public static SecurityFiles of(Settings settings) {
         return new SecurityFiles(
                 required(settings, SecurityKeys.KEY_FILE),
                 required(settings, SecurityKeys.CERTIFICATE_FILE),
-                required(settings, SecurityKeys.CA_FILE));
+                required(settings, SecurityKeys.CA_FILE),
+                settings.find(SecurityKeys.PASSWORD_FILE).orElse(null));
     }
 
     /**
@@ -39,20 +51,22 @@ public record SecurityFiles(Path key, Path certificate, Path authorities) {
      * @throws MusterException INVALID_ARGUMENT if it cannot be read, or does not name them
      */
     public static SecurityFiles read(Path config) {
-        Properties lines = new Properties();
-        try (Reader reader = Files.newBufferedReader(config)) {
-            lines.load(reader);
+        Properties lines;
+        try {
+            lines = SavedText.properties(config);
         } catch (NoSuchFileException e) {
             throw new MusterException(ErrorCode.INVALID_ARGUMENT, "The config file " + config + " does not exist.", e);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException e) {
             throw new MusterException(
-                    ErrorCode.INVALID_ARGUMENT, "The config file " + config + " cannot be read: " + e + ".", e);
+                    ErrorCode.INVALID_ARGUMENT,
+                    "The config file " + config + " cannot be read: " + SavedText.why(e) + ".",
+                    e);
         }
         Settings settings = Settings.DEFAULTS;
         for (ConfigKey<Path> key : FILES) {
             String text = lines.getProperty(key.name());
             if (text != null) {
-                settings = settings.with(key, read(config, key, text.strip()));
+                settings = settings.with(key, read(config, key, text));
             }
         }
         return of(settings);
@@ -60,7 +74,8 @@ public record SecurityFiles(Path key, Path certificate, Path authorities) {
 
     /** The same files by paths that hold in every working directory. */
     public SecurityFiles absolute() {
-        return new SecurityFiles(whole(key), whole(certificate), whole(authorities));
+        return new SecurityFiles(
+                whole(key), whole(certificate), whole(authorities), password == null ? null : whole(password));
     }
 
     private static Path whole(Path file) {

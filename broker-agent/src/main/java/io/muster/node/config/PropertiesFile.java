@@ -1,12 +1,8 @@
 package io.muster.node.config;
 
+import io.muster.text.SavedText;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
-/** A {@code .properties} file in UTF-8 that remembers on which line each key stands, and tells every flaw it has. */
+/** A {@code .properties} file that remembers on which line each key stands, and tells every flaw it has. */
 final class PropertiesFile {
     /** A config file is a few kilobytes; something this long is another file. */
-    static final int BYTES_MAX = 1 << 20;
+    static final int BYTES_MAX = SavedText.BYTES_MAX;
     /** What may stand behind a backslash; behind the last one on a line, the next line. */
     private static final String ESCAPED = "tnrfu\\ :=#!\n";
 
@@ -68,24 +64,11 @@ final class PropertiesFile {
     }
 
     private void decode(byte[] bytes) {
-        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        CharBuffer out = CharBuffer.allocate(bytes.length + 1);
-        var result = decoder.decode(in, out, true);
-        if (result.isError()) {
-            try {
-                result.throwException();
-            } catch (CharacterCodingException e) {
-                long line = 1
-                        + java.util.stream.IntStream.range(0, in.position())
-                                .filter(i -> bytes[i] == '\n')
-                                .count();
-                problems.add(name + ":" + line, "the file is not UTF-8 here; save it as UTF-8");
-            }
-            return;
+        try {
+            parse(List.of(SavedText.decode(bytes).split("\r\n|\r|\n", -1)));
+        } catch (SavedText.Malformed e) {
+            problems.add(name + ":" + e.line(), "the file is not UTF-8 here; save it as UTF-8");
         }
-        String text = out.flip().toString();
-        parse(List.of((text.startsWith("\uFEFF") ? text.substring(1) : text).split("\r\n|\r|\n", -1)));
     }
 
     /** Splits into logical lines, because {@link Properties} knows no line numbers, and lets it read each. */

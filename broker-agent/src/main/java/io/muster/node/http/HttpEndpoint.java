@@ -105,6 +105,7 @@ public final class HttpEndpoint implements AutoCloseable {
                     .sslProvider(SslProvider.JDK)
                     .trustManager(identity.trustManager())
                     .clientAuth(ClientAuth.REQUIRE)
+                    .protocols(Identity.PROTOCOL)
                     .sessionTimeout(Identity.SESSION_S)
                     .build();
         } catch (SSLException e) {

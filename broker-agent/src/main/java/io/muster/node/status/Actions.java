@@ -19,9 +19,9 @@ import io.muster.rpc.v1.PauseBalanceRequest;
 import io.muster.rpc.v1.ReleasePartitionRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.rpc.v1.StartOperationRequest;
+import io.muster.text.SavedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Optional;
@@ -44,6 +44,10 @@ final class Actions {
         this.actor = ChangeOptions.newBuilder()
                 .setActor("status page of node " + config.nodeId())
                 .build();
+        checkFiles(config);
+    }
+
+    static void checkFiles(NodeConfig config) {
         config.find(StatusPageKeys.TOKEN_FILE).ifPresent(Actions::token);
         config.find(StatusPageKeys.OPERATOR_FILE).map(Credentials::read).ifPresent(Credentials::close);
     }
@@ -119,7 +123,7 @@ final class Actions {
     private static String token(Path file) {
         String named = "The file " + file + " (" + StatusPageKeys.TOKEN_FILE.name() + ")";
         try {
-            String token = Files.readString(file).strip();
+            String token = SavedText.decodeLeniently(SavedText.bytes(file)).strip();
             if (!token.matches("\\p{Graph}{" + TOKEN_CHARS_MIN + ",}")) {
                 throw new MusterException(
                         ErrorCode.INVALID_ARGUMENT,

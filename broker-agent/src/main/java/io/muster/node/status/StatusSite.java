@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
+import io.muster.config.StatusPageKeys;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.node.config.NodeConfig;
@@ -53,6 +54,7 @@ public final class StatusSite implements Site, AutoCloseable {
 
     private final MusterAdmin admin;
     private final Actions actions;
+    private final HostCheck hosts;
     private final StatusStream stream;
     private final Semaphore questions = new Semaphore(QUESTIONS_MAX);
 
@@ -60,7 +62,13 @@ public final class StatusSite implements Site, AutoCloseable {
     public StatusSite(NodeConfig config, Function<Duration, MusterAdmin> clients) {
         this.admin = clients.apply(MusterAdmin.DEFAULT_TIMEOUT);
         this.actions = new Actions(config, admin);
+        this.hosts = new HostCheck(config);
         this.stream = new StatusStream(clients.apply(StatusStream.TIMEOUT), config.nodeId(), actions.areEnabled());
+    }
+
+    /** @throws MusterException INVALID_ARGUMENT if the token file or the operator's file cannot be used */
+    public static void checkFiles(NodeConfig config) {
+        Actions.checkFiles(config);
     }
 
     @Override
@@ -69,6 +77,12 @@ public final class StatusSite implements Site, AutoCloseable {
         String path = uri.rawPath().equals("/") ? PREFIX + "index.html" : uri.rawPath();
         if (!path.startsWith(PREFIX)) {
             return Optional.empty();
+        }
+        if (!hosts.allows(request.headers().get(HttpHeaderNames.HOST, ""))) {
+            return Optional.of(CompletableFuture.completedFuture(new HttpReply(
+                    403,
+                    "The status page is not served under this host name. Use localhost, or add the name to "
+                            + StatusPageKeys.HOSTS.name() + ".\n")));
         }
         String name = path.substring(PREFIX.length());
         boolean isGet = request.method().equals(HttpMethod.GET);

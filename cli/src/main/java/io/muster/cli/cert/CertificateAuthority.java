@@ -3,6 +3,7 @@ package io.muster.cli.cert;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.storage.DurableFiles;
+import io.muster.security.KeyFile;
 import io.muster.security.Principal;
 import io.muster.security.SecurityFiles;
 import java.io.IOException;
@@ -65,7 +66,10 @@ public final class CertificateAuthority {
                             + "). Create one with 'muster cert ca', or name its directory with --ca.");
         }
         return new CertificateAuthority(
-                dir, CertificateFiles.key(dir.resolve(KEY)), CertificateFiles.first(dir.resolve(CERTIFICATE)));
+                dir,
+                KeyFile.read(dir.resolve(KEY), null)
+                        .key(CertificateFiles.first(dir.resolve(CERTIFICATE)).getPublicKey()),
+                CertificateFiles.first(dir.resolve(CERTIFICATE)));
     }
 
     static KeyPair newKeys() {

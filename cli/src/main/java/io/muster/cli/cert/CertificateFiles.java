@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** Reads keys and certificates in PEM format. Stateless. */
+/** Reads certificates in PEM format. Stateless. */
 public final class CertificateFiles {
     private CertificateFiles() {}
 
@@ -40,10 +39,6 @@ public final class CertificateFiles {
 
     static X509Certificate first(Path file) {
         return all(file).get(0);
-    }
-
-    static PrivateKey key(Path file) {
-        return read(file, "a key", CertificateUtils::getPrivateKey);
     }
 
     /**
@@ -78,6 +73,10 @@ public final class CertificateFiles {
         lines.put(SecurityKeys.KEY_FILE.name(), text(files.key()));
         lines.put(SecurityKeys.CERTIFICATE_FILE.name(), text(files.certificate()));
         lines.put(SecurityKeys.CA_FILE.name(), text(files.authorities()));
+        Path password = files.password();
+        if (password != null) {
+            lines.put(SecurityKeys.PASSWORD_FILE.name(), text(password));
+        }
         return lines;
     }
 

@@ -2,8 +2,8 @@ package io.muster.cli.cluster;
 
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.text.SavedText;
 import java.io.IOException;
-import java.io.Reader;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,12 +37,13 @@ public final class Contexts {
         String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
         this.file = (base.isEmpty() ? Path.of(home, ".config") : Path.of(base)).resolve("muster/contexts.properties");
         if (Files.exists(file)) {
-            try (Reader in = Files.newBufferedReader(file)) {
-                entries.load(in);
-            } catch (IOException | IllegalArgumentException e) {
+            try {
+                entries.putAll(SavedText.properties(file));
+            } catch (IOException e) {
                 throw new MusterException(
                         ErrorCode.INVALID_ARGUMENT,
-                        "The contexts in " + file + " cannot be read. Correct the file, or delete it.",
+                        "The contexts in " + file + " cannot be read: " + SavedText.why(e)
+                                + ". Correct the file, or delete it.",
                         e);
             }
         }

@@ -6,12 +6,16 @@ import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
 import io.muster.cli.output.OutputFormat;
 import io.muster.cli.output.Table;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import io.muster.node.LocalFiles;
 import io.muster.node.config.EffectiveValue;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.config.NodeConfigReader;
 import io.muster.node.config.RoundTrips;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,8 +28,9 @@ import picocli.CommandLine.Spec;
 public final class ConfigCommand extends GroupCommand {
     @Command(
             name = "check",
-            description = "Read a config file as a node would. Print all problems, or, if there are none, every "
-                    + "effective value and its source.")
+            description =
+                    "Read a config file as a node would. Print all problems, or, if there are none, every "
+                            + "effective value and its source. Warn if the certificates, the token or the storage directory on this machine would be refused.")
     static final class Check implements Callable<Integer> {
         @Spec
         private CommandSpec spec = CommandSpec.create();
@@ -40,11 +45,19 @@ public final class ConfigCommand extends GroupCommand {
                 description = "Output format. Default: ${DEFAULT-VALUE}.")
         private OutputFormat output = OutputFormat.table;
 
+        @Option(names = "--strict", description = "Fail instead of warning about the files on this machine.")
+        private boolean isStrict;
+
         @Override
         public Integer call() {
             NodeConfig config = NodeConfigReader.read(file);
+            List<String> warnings = LocalFiles.problems(config);
+            if (isStrict && !warnings.isEmpty()) {
+                throw new MusterException(ErrorCode.INVALID_ARGUMENT, String.join("\n", warnings));
+            }
             PrintWriter err = spec.commandLine().getErr();
             config.notes().forEach(note -> err.println("note: " + note));
+            warnings.forEach(warning -> err.println("warning: " + warning));
             err.flush();
             PrintWriter out = spec.commandLine().getOut();
             if (output == OutputFormat.json) {

@@ -2,10 +2,10 @@ package io.muster.cli.command;
 
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.storage.DurableFiles;
+import io.muster.text.SavedText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
@@ -25,7 +25,7 @@ record GenerationNote(Path file) {
     long read() throws IOException {
         String text;
         try {
-            text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+            text = SavedText.decodeLeniently(SavedText.bytes(file)).strip();
         } catch (NoSuchFileException e) {
             return Generation.FIRST;
         }

@@ -4,9 +4,9 @@ import io.muster.cli.output.Json;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.rpc.v1.ForecastReply;
+import io.muster.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ final class PlanFile {
             throw refused(source + " is empty");
         }
         ForecastReply.Builder plan = ForecastReply.newBuilder();
-        if (bytes.length > BYTES_MAX || !Json.read(new String(bytes, StandardCharsets.UTF_8), plan)) {
+        if (bytes.length > BYTES_MAX || !Json.read(SavedText.decodeLeniently(bytes), plan)) {
             throw refused(source + " holds no plan");
         }
         return plan.build();

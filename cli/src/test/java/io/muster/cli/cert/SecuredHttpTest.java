@@ -7,22 +7,38 @@ import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
 import io.muster.error.MusterException;
+import io.muster.metadata.storage.StorageDirectory;
 import io.muster.net.HostPort;
+import io.muster.node.LocalFiles;
+import io.muster.node.config.NodeConfigReader;
+import io.muster.security.Identity;
 import io.muster.security.Principal;
 import io.muster.security.SecurityFiles;
 import io.muster.testkit.cluster.TestCluster;
 import io.muster.testkit.witness.WitnessWorkload;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -150,5 +166,81 @@ class SecuredHttpTest {
 
         assertThat(send("POST", pause, TOKEN).statusCode()).isEqualTo(200);
         assertThat(send("GET", "/status/api/ReadHistory", "").body()).contains("operator/page");
+    }
+
+    private String head(String path, String host) throws IOException {
+        try (Socket socket = new Socket("127.0.0.1", HostPort.parse(http).port())) {
+            socket.getOutputStream()
+                    .write(("GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
+                            .getBytes(StandardCharsets.UTF_8));
+            return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+                    .lines()
+                    .takeWhile(line -> !line.isEmpty())
+                    .collect(Collectors.joining("\n"));
+        }
+    }
+
+    @Test
+    void aPageOnLoopbackIsNotServedUnderAForeignName() throws IOException {
+        cluster.set("http.status.enabled", "true").set("http.status.hosts", "proxy.example");
+        start();
+
+        assertThat(head("/status/api/ReadHistory", "rebound.example:80")).contains(" 403 ");
+        assertThat(head("/livez", "rebound.example")).contains(" 200 ");
+        for (String host : List.of("localhost:1", "[::1]:1", "127.0.0.1", "Proxy.example")) {
+            assertThat(head("/status/events", host)).contains(" 200 ", "X-Accel-Buffering: no");
+        }
+    }
+
+    @Test
+    void httpsAcceptsOnlyTheProtocolOfTheOtherListeners() throws Exception {
+        cluster.set("security.http.tls", "true");
+        start();
+        try (Identity user = Identity.open(SecurityFiles.read(dir.resolve("page.properties")))) {
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(new KeyManager[] {user.keyManager()}, new TrustManager[] {user.trustManager()}, null);
+
+            assertThat(handshake(tls, "TLSv1.3")).isEqualTo("TLSv1.3");
+            assertThatThrownBy(() -> handshake(tls, "TLSv1.2")).hasMessageContaining("protocol_version");
+        }
+    }
+
+    private String handshake(SSLContext tls, String protocol) throws IOException {
+        try (SSLSocket socket = (SSLSocket) tls.getSocketFactory()
+                .createSocket("127.0.0.1", HostPort.parse(http).port())) {
+            socket.setEnabledProtocols(new String[] {protocol});
+            socket.startHandshake();
+            return socket.getSession().getProtocol();
+        }
+    }
+
+    @Test
+    void aConfigCheckFindsTheFilesThatAStartWouldRefuse() {
+        Map<String, String> config = new HashMap<>(Map.of(
+                "node.id",
+                "1",
+                "process.roles",
+                "broker",
+                "log.dir",
+                dir + "/data",
+                "listener",
+                "127.0.0.1:9090",
+                "controller.quorum.bootstrap.servers",
+                "127.0.0.1:9091",
+                "security.mode",
+                "required",
+                "security.key.file",
+                dir + "/node-1.key",
+                "security.certificate.file",
+                dir + "/node-1.pem",
+                "security.ca.file",
+                dir + "/ca.pem"));
+        assertThat(LocalFiles.problems(NodeConfigReader.read(config))).isEmpty();
+
+        StorageDirectory.format(dir.resolve("data"), UUID.randomUUID().toString(), 1, false);
+        config.put("node.id", "2");
+
+        assertThat(String.join("\n", LocalFiles.problems(NodeConfigReader.read(config))))
+                .contains("Give it the certificate of node/2", "formatted for node id 1");
     }
 }

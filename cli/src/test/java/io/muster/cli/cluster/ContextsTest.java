@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.cli.cluster.Contexts.Target;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,6 +40,16 @@ class ContextsTest {
         environment.put("MUSTER_BOOTSTRAP", "demo:1");
         assertThat(target()).isEqualTo(new Target("demo:1", null));
         assertThat(target("--context", "prod")).isEqualTo(PROD);
+    }
+
+    @Test
+    void aFileThatAnEditorHasSavedKeepsTheCurrentContext() throws IOException {
+        Files.writeString(
+                Path.of(environment.get("XDG_CONFIG_HOME"), "muster/contexts.properties"),
+                "\uFEFFcurrent=prod \r\nbootstrap.prod=prod:1\r\n",
+                StandardCharsets.UTF_16LE);
+
+        assertThat(target().bootstrap()).isEqualTo("prod:1");
     }
 
     @Test

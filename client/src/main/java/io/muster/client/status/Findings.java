@@ -235,10 +235,17 @@ final class Findings {
                 "MusterDiskFull");
         warn(
                 nodes,
-                node -> node.getCertificateEndMs() > 0 && node.getCertificateEndMs() - nowMs < CERTIFICATE_MS_MIN,
-                "will need a new certificate within 7 days.",
+                node -> node.getCertificateEndMs() > 0 && nowMs > certificateWarningMs(node),
+                "will soon need a new certificate, or a new authority.",
                 "MusterCertificateExpires");
         warn(nodes, node -> node.getDifferencesCount() > 0, "found settings that differ between nodes.", "");
+    }
+
+    /** Nodes of earlier versions report only the end. */
+    private static long certificateWarningMs(NodeStatus node) {
+        return node.getCertificateWarningMs() > 0
+                ? node.getCertificateWarningMs()
+                : node.getCertificateEndMs() - CERTIFICATE_MS_MIN;
     }
 
     private void warn(List<NodeStatus> nodes, Predicate<NodeStatus> isWrong, String what, String runbook) {

@@ -73,6 +73,18 @@ class FindingsTest {
     }
 
     @Test
+    void aShortLivedCertificateIsNoFindingBeforeItsWarningTime() {
+        var node = report.addNodesBuilder()
+                .setId(1)
+                .setCertificateEndMs(NOW_MS + 3_600_000)
+                .setCertificateWarningMs(NOW_MS + 1);
+        assertThat(runbooks()).isEmpty();
+
+        node.setCertificateWarningMs(NOW_MS - 1);
+        assertThat(runbooks()).containsExactly("MusterCertificateExpires");
+    }
+
+    @Test
     void replicasMayTakeAWhileToBecomeReady() {
         var trouble = cluster.addTroublesBuilder()
                 .setKind(PartitionTrouble.Kind.NOT_READY)

@@ -142,14 +142,7 @@ public final class StorageDirectory implements AutoCloseable {
      */
     public static StorageDirectory open(Path dir, int nodeId) {
         Path path = dir.toAbsolutePath();
-        StorageIdentity identity = read(path);
-        if (identity.nodeId() != nodeId) {
-            throw new MusterException(
-                    ErrorCode.FAILED_PRECONDITION,
-                    "Directory " + path + " was formatted for node id " + identity.nodeId()
-                            + " but this node has node id " + nodeId
-                            + "; correct node.id or log.dir in the configuration.");
-        }
+        StorageIdentity identity = read(path, nodeId);
         FileChannel channel = null;
         try {
             channel = openLock(path);
@@ -185,6 +178,20 @@ public final class StorageDirectory implements AutoCloseable {
                                     + "not format it.");
         }
         return MetaProperties.read(path.resolve(MetaProperties.FILE));
+    }
+
+    /** Like {@link #read(Path)}, and refuses the directory of another node. */
+    public static StorageIdentity read(Path dir, int nodeId) {
+        Path path = dir.toAbsolutePath();
+        StorageIdentity identity = read(path);
+        if (identity.nodeId() != nodeId) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "Directory " + path + " was formatted for node id " + identity.nodeId()
+                            + " but this node has node id " + nodeId
+                            + "; correct node.id or log.dir in the configuration.");
+        }
+        return identity;
     }
 
     public Path path() {
