@@ -14,6 +14,7 @@ import io.muster.testkit.history.Rule;
 import io.muster.testkit.history.Violation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,6 +123,14 @@ final class CommitProbe implements AutoCloseable {
     /** The longest time for which a healthy, connected majority had no leader that commits. */
     Duration longestGap(List<FaultPeriod> faults) {
         return gaps(faults).map(CommitGap::length).max(Duration::compareTo).orElse(Duration.ZERO);
+    }
+
+    /** The faults, answers and logs during the longest gap. */
+    String explainLongestGap(List<FaultPeriod> faults) {
+        return gaps(faults)
+                .max(Comparator.comparing(CommitGap::length))
+                .map(gap -> explain(gap, faults))
+                .orElse("");
     }
 
     /** One violation for each gap that is too long, with the faults, answers and logs of that time. */

@@ -1,6 +1,8 @@
 package io.muster.it;
 
 import io.muster.it.store.StoreFiles;
+import io.muster.metadata.storage.StorageDirectory;
+import io.muster.rpc.v1.ListBrokersRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -55,16 +57,28 @@ final class DirectoryFaults {
         boolean unused = waitFor(() -> !twin.isAlive(), COPY_MS + holdMs);
         nemesis.note(twin.dir().getFileName() + (twin.isAlive() ? " is killed" : " ended by itself"));
         twin.destroy();
-        if (twin.output().contains("REGISTERING -> FENCED")) {
-            nemesis.note(twin.dir().getFileName() + " had taken the place of node " + node.id()
-                    + ", which starts until its start counts as the later one");
-            for (int start = 0; start < 2; start++) {
-                node.kill();
-                node.start();
-                nemesis.awaitListening(node);
+        if (isRegistered(twin)) {
+            nemesis.note(twin.dir().getFileName() + " had taken the place of node " + node.id() + ", which restarts");
+            node.kill();
+            // The copy has used the next start number. A real start might be killed before it has counted itself.
+            try (StorageDirectory storage = StorageDirectory.open(node.dir(), node.id())) {
+                storage.countStart();
             }
+            node.start();
+            nemesis.awaitListening(node);
         }
         deleteTree(twin.dir());
+    }
+
+    /** Asks the controller, because the process may have been killed before it received the reply. */
+    private boolean isRegistered(NodeProcess process) {
+        return cluster
+                .controller(stub -> stub.listBrokers(
+                        ListBrokersRequest.newBuilder().setStrict(true).build()))
+                .getBrokersList()
+                .stream()
+                .anyMatch(broker ->
+                        broker.getId() == process.id() && broker.getEndpoint().endsWith(":" + process.rpcPort()));
     }
 
     /**

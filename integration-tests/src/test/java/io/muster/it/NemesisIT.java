@@ -218,6 +218,9 @@ class NemesisIT {
                 + " longest gap of a partition %.1f s, converged in %.1f s; %d batches, %d violations"
                         .formatted(longestGap(sink, began), converged, end, violations.size());
         System.out.println(summary);
+        if (Boolean.getBoolean("muster.nemesis.diary")) {
+            System.out.println(probe.explainLongestGap(nemesis.periods()));
+        }
         assertThat(violations).as(summary).isEmpty();
         assertThat(defects).as(summary).isEmpty();
         assertThat(nemesis.surprises()).as(summary).isEmpty();
