@@ -40,6 +40,8 @@ final class NewestRevocations implements FeedListener, AutoCloseable {
         } else if (leaderlessLooks == LEADERLESS_LOOKS) {
             feed = others.apply(this);
             feed.start();
+        } else if (feed != null && leaderlessLooks % LEADERLESS_LOOKS == 0) {
+            feed.reopen("this voter still has no leader");
         }
         return subjects;
     }

@@ -24,7 +24,7 @@ public final class AgeCheck implements AutoCloseable {
     private static final long EVERY_MS = 1_000;
     private static final long CLOSE_MS = 500;
     private static final Duration PATIENCE = Duration.ofSeconds(5);
-    private static final Duration BEHIND_MAX = Duration.ofSeconds(3);
+    private static final Duration BEHIND_MAX = Duration.ofSeconds(2);
 
     private final KnownCluster cluster;
     private final FeedClient feed;

@@ -17,15 +17,12 @@ import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.text.Lengths;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,22 +41,13 @@ public final class ControllerCall {
     private static final int SHORT_PAUSES = 20;
     static final long OFFSET_MAX_AGE_MS = 1_000;
 
-    /** How long a node may take to identify itself in the first round. The time doubles in each further round. */
-    private static final long DESCRIBE_MS = 2_000;
-
     private final KnownCluster cluster;
     private final Duration timeout;
     private final long deadlineNanos;
-    private final Map<HostPort, String> failures = new LinkedHashMap<>();
-    private long describeMs = DESCRIBE_MS;
-    private boolean everAnswered;
+    private final ControllerSearch search;
     private int pauses;
     /** The request may have been applied, and its outcome is unknown. */
     private boolean inDoubt;
-    /** A node was too slow to identify itself; the next round may succeed. */
-    private boolean tooSlow;
-    /** A node does not accept the certificate of this client. */
-    private boolean refused;
 
     /** @param timeout how long it may take from now, including elections */
     public ControllerCall(KnownCluster cluster, Duration timeout) {
@@ -70,12 +58,15 @@ public final class ControllerCall {
         this.cluster = cluster;
         this.timeout = timeout;
         this.deadlineNanos = deadlineNanos;
+        this.search = new ControllerSearch(cluster, this::leftMs);
     }
 
     /** A further call with the same deadline. */
     public ControllerCall next() {
         ControllerCall next = new ControllerCall(cluster, timeout, deadlineNanos);
-        next.everAnswered = everAnswered;
+        if (search.everAnswered()) {
+            next.search.answered();
+        }
         return next;
     }
 
@@ -102,9 +93,9 @@ public final class ControllerCall {
             SentWatch watch = new SentWatch();
             try {
                 T reply = call.apply(AdminServiceGrpc.newBlockingStub(channel)
-                        .withInterceptors(watch)
+                        .withInterceptors(watch, new SilenceWatch(cluster, target))
                         .withDeadlineAfter(Math.max(1, leftMs()), TimeUnit.MILLISECONDS));
-                cluster.controller = target;
+                cluster.confirm(target);
                 return reply;
             } catch (StatusRuntimeException e) {
                 inDoubt = CallFailure.settles(e) ? false : inDoubt || (watch.isSent() && CallFailure.leavesDoubt(e));
@@ -191,11 +182,11 @@ public final class ControllerCall {
 
     private void retryOrThrow(HostPort target, ManagedChannel channel, StatusRuntimeException e) {
         if (CallFailure.isNotController(e)) {
-            everAnswered = true;
+            search.answered();
             HostPort named = ErrorStatus.controllerOf(e).orElse(null);
             HostPort next = target.equals(named) ? null : named;
             cluster.controller = next;
-            failures.put(target, "it is not the controller");
+            search.failed(target, "it is not the controller");
             if (next == null) {
                 pauseOrGiveUp();
             } else if (leftMs() <= 0) {
@@ -203,17 +194,18 @@ public final class ControllerCall {
             }
         } else if (CallFailure.isWorthRepeating(e) && leftMs() > PAUSE_MS) {
             // the request id makes a retry safe: an applied change is answered from the log
-            everAnswered = true;
+            search.answered();
             cluster.controller = null;
-            failures.put(target, CallFailure.description(e.getStatus()));
+            search.failed(target, CallFailure.description(e.getStatus()));
             if (!pause(0)) {
                 throw giveUp();
             }
         } else if (CallFailure.isUnreachable(e, channel)) {
             cluster.controller = null;
-            failures.put(target, CallFailure.why(e, channel));
+            search.failed(target, CallFailure.why(e, channel));
             pauseOrGiveUp();
         } else if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED && !ErrorStatus.isAnswer(e)) {
+            cluster.controller = null;
             throw new MusterException(
                     ErrorCode.TIMED_OUT,
                     "The controller at " + target + " did not answer within " + Lengths.words(timeout)
@@ -232,47 +224,17 @@ public final class ControllerCall {
         }
     }
 
-    /** Asks the bootstrap nodes where the controller is; null if none knows. */
+    /** Asks the nodes where the controller is; null if there is none. */
     private @Nullable HostPort find() {
-        tooSlow = false;
-        for (HostPort node : cluster.bootstrap) {
-            ManagedChannel channel = cluster.channels.to(node);
-            try {
-                DescribeNodeReply reply = describe(channel);
-                if (!cluster.noteOffset(reply.getAppliedOffset())) {
-                    failures.put(
-                            node,
-                            "node " + reply.getNodeId() + " belongs to the quorum of before its recovery, or has not"
-                                    + " caught up with it");
-                    continue;
-                }
-
-                if (reply.getControllerId() >= 0 && reply.getControllerId() == reply.getNodeId()) {
-                    return node;
-                }
-                if (!reply.getController().isBlank()) {
-                    return HostPort.parse(reply.getController());
-                }
-                failures.put(node, "node " + reply.getNodeId() + " knows no controller");
-            } catch (StatusRuntimeException e) {
-                failures.put(node, CallFailure.why(e, channel));
-                refused |= CallFailure.isRefusedCertificate(e);
-                tooSlow |= e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
+        try {
+            HostPort found = search.round();
+            if (!search.isWorthRepeating()) {
+                throw giveUp();
             }
+            return found;
+        } catch (InterruptedException e) {
+            throw interrupted(e);
         }
-        describeMs *= 2;
-        if (!everAnswered && !tooSlow) {
-            throw giveUp();
-        }
-        return null;
-    }
-
-    private DescribeNodeReply describe(ManagedChannel channel) {
-        DescribeNodeReply reply = NodeServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(Math.max(1, Math.min(describeMs, leftMs())), TimeUnit.MILLISECONDS)
-                .describeNode(DescribeNodeRequest.getDefaultInstance());
-        everAnswered = true;
-        return reply;
     }
 
     /** A new request id needs a recent offset, or a busy controller refuses it as a retry that is too old to be recognized. */
@@ -282,7 +244,12 @@ public final class ControllerCall {
             return;
         }
         try {
-            if (!cluster.noteOffset(describe(cluster.channels.to(known)).getAppliedOffset())) {
+            DescribeNodeReply reply = NodeServiceGrpc.newBlockingStub(cluster.channels.to(known))
+                    .withDeadlineAfter(
+                            Math.max(1, Math.min(ControllerSearch.DESCRIBE_MS, leftMs())), TimeUnit.MILLISECONDS)
+                    .describeNode(DescribeNodeRequest.getDefaultInstance());
+            search.answered();
+            if (!cluster.noteOffset(reply.getAppliedOffset())) {
                 cluster.controller = null;
             }
         } catch (StatusRuntimeException e) {
@@ -313,33 +280,16 @@ public final class ControllerCall {
             TimeUnit.MILLISECONDS.sleep(pauseMs);
             return true;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new MusterException(ErrorCode.TIMED_OUT, "Interrupted while looking for the controller.", e);
+            throw interrupted(e);
         }
     }
 
+    private static MusterException interrupted(InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return new MusterException(ErrorCode.TIMED_OUT, "Interrupted while looking for the controller.", e);
+    }
+
     private MusterException giveUp() {
-        String tried = failures.entrySet().stream()
-                .map(e -> e.getKey() + ": " + e.getValue())
-                .collect(Collectors.joining("; "));
-        if (!everAnswered && tooSlow) {
-            return new MusterException(
-                    ErrorCode.TIMED_OUT,
-                    "No node named the controller within " + Lengths.words(timeout) + " (" + tried
-                            + "). If these are Muster nodes, they are overloaded or hang. Check their logs, or try a "
-                            + "longer --timeout.");
-        }
-        return everAnswered
-                ? new MusterException(
-                        ErrorCode.NOT_CONTROLLER,
-                        "The cluster had no controller within " + Lengths.words(timeout) + " (" + tried
-                                + "). Check that a majority of the voters is running and that they can reach each "
-                                + "other.")
-                : new MusterException(
-                        ErrorCode.UNAVAILABLE,
-                        "Cannot connect to " + tried
-                                + (refused
-                                        ? ". It may be revoked, have expired, or be from another authority. The logs of the nodes say why."
-                                        : GIVE_BOOTSTRAP));
+        return search.giveUp(timeout);
     }
 }

@@ -14,8 +14,13 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class KnownCluster implements AutoCloseable {
+    private static final int RECENT_MAX = 8;
+
     final List<HostPort> bootstrap;
     final OpenChannels channels;
+    /** The nodes that have answered as the controller, the latest first. */
+    private volatile List<HostPort> recent = List.of();
+
     /** The last known controller; null if unknown. */
     volatile @Nullable HostPort controller;
     /** The offset of the node that described itself last; 0 if unknown. */
@@ -60,6 +65,21 @@ public final class KnownCluster implements AutoCloseable {
     /** The last known controller; empty if unknown. */
     public Optional<HostPort> controller() {
         return Optional.ofNullable(controller);
+    }
+
+    /** All known nodes, in the order in which to ask them. */
+    List<HostPort> nodes() {
+        return Stream.concat(bootstrap.stream(), recent.stream()).distinct().toList();
+    }
+
+    /** Records that {@code node} has answered as the controller. */
+    void confirm(HostPort node) {
+        controller = node;
+        if (!recent.contains(node)) {
+            recent = Stream.concat(Stream.of(node), recent.stream())
+                    .limit(RECENT_MAX)
+                    .toList();
+        }
     }
 
     /** Notes the offset that a node has just reported; false if it belongs to an older generation of the quorum, and is ignored. */
