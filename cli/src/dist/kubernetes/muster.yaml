@@ -85,7 +85,6 @@ spec:
               valueFrom:
                 configMapKeyRef: {name: muster-cluster, key: id}
             - {name: MUSTER_LOG_FORMAT, value: json}
-            - {name: JAVA_TOOL_OPTIONS, value: -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=1}
           resources: # no CPU limit: a throttled node misses its heartbeats
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}

@@ -96,8 +96,8 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
         // The file names the initial voters, so those that were added or removed since are no difference.
         if (config.voters().stream().anyMatch(voter -> hasOtherAddress(voter, logVoters))) {
             found.add("controller.quorum.voters is " + String.join(",", voters) + " in " + config.source()
-                    + ", but the voters in the Raft log are " + String.join(",", logVoters)
-                    + ". The log applies; correct the file.");
+                    + ", but the voters are at " + String.join(",", logVoters)
+                    + ". Correct the file, or start the voters at their new addresses.");
         }
         image.broker(config.nodeId())
                 .filter(broker -> config.isBroker() && !broker.incarnation().equals(incarnation))

@@ -99,7 +99,7 @@ class FactComparisonTest {
         assertThat(differences(List.of("1@h1:7071", "2@old:7071")))
                 .singleElement()
                 .asString()
-                .contains("voters in the Raft log are 1@h1:7071,2@old:7071", "correct the file");
+                .contains("voters are at 1@h1:7071,2@old:7071", "Correct the file");
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.security.Security;
 import java.util.Arrays;
 import java.util.List;
 import picocli.CommandLine;
@@ -21,6 +22,8 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
+        shortenDnsCache("networkaddress.cache.ttl", "sun.net.inetaddr.ttl");
+        shortenDnsCache("networkaddress.cache.negative.ttl", "sun.net.inetaddr.negative.ttl");
         Screen out = Screen.of(writer(FileDescriptor.out), System.getProperty(Screen.ROWS) != null, System.getenv());
         if (Boolean.getBoolean(Screen.KEYBOARD)) {
             out = out.withKeyboard(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -76,5 +79,10 @@ public final class Main {
             throw new ParameterException(command, "-o " + format + " is for lists: use table or json");
         }
         return new CommandLine.RunLast().execute(parsed);
+    }
+
+    /** This JVM is Muster's own, so it also covers the names that {@link io.muster.net.HostLookup} cannot. */
+    private static void shortenDnsCache(String securityProperty, String systemProperty) {
+        Security.setProperty(securityProperty, System.getProperty(systemProperty, "1"));
     }
 }

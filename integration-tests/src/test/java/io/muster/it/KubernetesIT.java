@@ -30,9 +30,7 @@ class KubernetesIT {
                 dir,
                 "net=" + net + "\nprobes='" + String.join(" ", Script.found("path: (/\\w+)", manifest)) + "'\n"
                         + "export CLUSTER_ID=" + ProcessCluster.CLUSTER_ID
-                        + " MUSTER_OPTS=\"$MUSTER_OPTS -Djdk.net.hosts.file=$PWD/hosts "
-                        + Script.found("JAVA_TOOL_OPTIONS, value: (.*)}", manifest)
-                                .get(0) + "\"\n" + """
+                        + " MUSTER_OPTS=\"$MUSTER_OPTS -Djdk.net.hosts.file=$PWD/hosts\"\n" + """
                 trap 'kill -9 $(jobs -p); tail -n 5 ./*.log' EXIT
                 export POD_NAMESPACE=shop MUSTER_BOOTSTRAP=${net}1:9090
                 pod() { # pod ID ADDRESS

@@ -38,8 +38,7 @@ final class TlsChannels implements Channels {
 
     @Override
     public ManagedChannelBuilder<?> to(String endpoint) {
-        return NettyChannelBuilder.forTarget(endpoint, credentials)
-                .proxyDetector(NO_PROXY)
+        return NettyChannelBuilder.forTarget(NodeNameResolver.target(endpoint), credentials)
                 .disableRetry();
     }
 

@@ -7,6 +7,7 @@ import io.muster.controller.liveness.Dialer;
 import io.muster.controller.liveness.Dialled;
 import io.muster.controller.liveness.Dialled.Answer;
 import io.muster.metadata.net.Knock;
+import io.muster.net.HostLookup;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
@@ -57,7 +58,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
      * @param answerMs how long an answer may take then: longer than a busy process needs
      */
     public TcpDialer(Channels channels, String clusterId, int connectMs, int answerMs) {
-        this(channels, clusterId, connectMs, answerMs, InetAddress::getAllByName);
+        this(channels, clusterId, connectMs, answerMs, HostLookup::resolve);
     }
 
     TcpDialer(Channels channels, String clusterId, int connectMs, int answerMs, Names names) {

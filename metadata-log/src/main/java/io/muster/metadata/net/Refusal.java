@@ -1,5 +1,6 @@
 package io.muster.metadata.net;
 
+import io.muster.net.HostLookup;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Collection;
@@ -10,8 +11,7 @@ import java.util.Set;
 /**
  * Checks whether connections are refused, that is, whether the host is up and replies that nobody listens. This is one
  * sign of a dead process, but never proof by itself, because a firewall can send the same reply. A timeout, an
- * unreachable host and a name that cannot be resolved are not refusals. Blocks. Stateless, apart from the JVM's DNS
- * cache.
+ * unreachable host and a name that cannot be resolved are not refusals. Blocks. Stateless.
  */
 public final class Refusal {
     private Refusal() {}
@@ -19,7 +19,7 @@ public final class Refusal {
     /** All addresses to which the name resolves now, IPv4 and IPv6; empty if it cannot be resolved. */
     public static Set<InetAddress> meaningsOf(String host) {
         try {
-            return new LinkedHashSet<>(List.of(InetAddress.getAllByName(host)));
+            return new LinkedHashSet<>(List.of(HostLookup.resolve(host)));
         } catch (UnknownHostException | SecurityException e) {
             return Set.of();
         }

@@ -3,13 +3,14 @@ package io.muster.quorum.leadership;
 import io.muster.logging.SafeLogger;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.leadership.FollowerSilence.Lag;
+import io.muster.quorum.wire.PeerChannels;
+import io.muster.quorum.wire.QuorumMembers;
 import io.muster.quorum.wire.RaftHeader;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -42,6 +43,8 @@ public final class PeerConnections {
 
     private final RaftServer.Division division;
     private final RaftServerRpc rpc;
+    private final QuorumMembers members;
+    private final PeerChannels channels;
     private final CommitTeller teller;
     private final long timeoutMs;
     private final long probeTimeoutMs;
@@ -52,9 +55,12 @@ public final class PeerConnections {
     private long lastIndexAtLastLook;
 
     /** @param teller knows the appenders while this voter leads */
-    public PeerConnections(RaftServer.Division division, QuorumSettings settings, CommitTeller teller) {
+    public PeerConnections(
+            RaftServer.Division division, QuorumSettings settings, QuorumMembers members, CommitTeller teller) {
         this.division = division;
         this.rpc = division.getRaftServer().getServerRpc();
+        this.members = members;
+        this.channels = new PeerChannels(rpc);
         this.teller = teller;
         // Well above the silence after which PeerTraffic no longer takes a closed connection for a sign of death.
         // A follower that still received heartbeats takes it for one, but starts no election unless the leader's ports
@@ -102,7 +108,7 @@ public final class PeerConnections {
         Lag lag = received >= lastIndexAtLastLook ? Lag.NONE : Lag.ENTRIES;
         if (silence.check(
                 LOOK_MS, hasReplied, received, appender.shouldInstallSnapshot() == null ? lag : Lag.SNAPSHOT)) {
-            reconnect(follower.getId(), new TimeoutException("no reply to appends"));
+            channels.replace(members.located(follower.getPeer()));
         }
     }
 
@@ -142,18 +148,16 @@ public final class PeerConnections {
 
     /** Replaces the connections to the peer and fails the calls on them, unless {@code failure} is a refusal by the peer. Does not block. */
     void reconnect(RaftPeerId peer, Throwable failure) {
-        if (Status.fromThrowable(failure).getCode() == Status.Code.PERMISSION_DENIED) {
-            return;
+        if (Status.fromThrowable(failure).getCode() != Status.Code.PERMISSION_DENIED) {
+            reconnect(peer);
         }
-        // Ratis waits 3 s for the calls on each old channel before it cancels them, except on an interrupted thread.
-        boolean wasInterrupted = Thread.currentThread().isInterrupted();
-        Thread.currentThread().interrupt();
-        try {
-            rpc.handleException(peer, new IOException(failure), true);
-        } finally {
-            if (!wasInterrupted) {
-                var unused = Thread.interrupted();
-            }
+    }
+
+    /** Replaces the connections to the peer, if it is a voter. Does not block. */
+    public void reconnect(RaftPeerId peer) {
+        RaftPeer voter = division.getRaftConf().getPeer(peer);
+        if (voter != null) {
+            channels.replace(members.located(voter));
         }
     }
 }

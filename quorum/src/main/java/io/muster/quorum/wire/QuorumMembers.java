@@ -6,7 +6,9 @@ import io.muster.quorum.NewestVoters;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class QuorumMembers {
     private final RaftPeerId self;
     private final List<RaftPeer> known;
+    /** Voters at the addresses that they have reported themselves. Ratis cannot change the address in its log. */
+    private final Map<RaftPeerId, RaftPeer> moved = new ConcurrentHashMap<>();
+
     private volatile RaftServer.@Nullable Division division;
     private volatile Settled settled;
     private volatile Predicate<String> confirmation = raftId -> false;
@@ -89,8 +94,19 @@ public final class QuorumMembers {
                 running == null ? List.of() : running.getRaftConf().getCurrentPeers();
         return (now.isEmpty() ? known : now)
                 .stream()
+                        .map(this::located)
                         .sorted(Comparator.comparingInt(peer -> RatisIds.nodeId(peer.getId())))
                         .toList();
+    }
+
+    /** Uses the address of {@code peer} instead of the one in the log. */
+    public void relocate(RaftPeer peer) {
+        moved.put(peer.getId(), peer);
+    }
+
+    /** The peer with its current address. */
+    public RaftPeer located(RaftPeer peer) {
+        return moved.getOrDefault(peer.getId(), peer);
     }
 
     /** All voters by node id and Raft address. */
