@@ -4,6 +4,11 @@ import com.google.protobuf.StringValue;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.muster.agent.Ownership;
+import io.muster.agent.Workload;
+import io.muster.testkit.Rehearsal;
+import java.time.Duration;
+import java.util.Objects;
 
 /** What this program does with its own libraries, after Muster was there. */
 final class Others {
@@ -14,5 +19,20 @@ final class Others {
                 .build();
         channel.shutdownNow();
         System.out.println("protobuf of this program: " + StringValue.of("3").toByteString());
+
+        Rehearsal.of(Object::new, (broker, world) -> new Idle())
+                .seeds(1, 1)
+                .duration(Duration.ofMinutes(1))
+                .run();
+        Objects.requireNonNull(
+                Others.class.getResource("/io/muster/client/MusterAdmin.java"), "the sources jar lacks the client");
+    }
+
+    private static final class Idle implements Workload {
+        @Override
+        public void lead(Ownership ownership) {}
+
+        @Override
+        public void release(Ownership ownership, Duration timeLeft) {}
     }
 }
