@@ -69,6 +69,7 @@ class KeyFileTest {
         assertThat(KeyMaterial.read(new SecurityFiles(file, file, node.authorities()))
                         .principal())
                 .isEqualTo(clean.principal());
+        assertThat(CertificateFiles.all(file)).hasSize(2).endsWith(clean.chain().get(0));
     }
 
     @Test

@@ -64,12 +64,18 @@ public final class KeyFile {
         }
     }
 
-    /** The holder's certificate, followed by those of its issuers. A chain that begins with its authority is reversed. */
-    List<X509Certificate> chain() {
-        List<X509Certificate> chain = new ArrayList<>(Der.isPkcs12(bytes) ? storedChain(store()) : certificates());
-        if (chain.isEmpty()) {
+    /** The certificates in the order of the file; of a store, the chain of its key. Never empty. */
+    public List<X509Certificate> all() {
+        List<X509Certificate> found = Der.isPkcs12(bytes) ? storedChain(store()) : certificates();
+        if (found.isEmpty()) {
             throw unusable(file, "it contains no certificate", null);
         }
+        return found;
+    }
+
+    /** The holder's certificate, followed by those of its issuers. A chain that begins with its authority is reversed. */
+    List<X509Certificate> chain() {
+        List<X509Certificate> chain = new ArrayList<>(all());
         if (isAuthority(chain.get(0)) && !isAuthority(chain.get(chain.size() - 1))) {
             Collections.reverse(chain);
         }

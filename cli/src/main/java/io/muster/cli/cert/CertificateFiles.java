@@ -1,16 +1,12 @@
 package io.muster.cli.cert;
 
-import io.grpc.util.CertificateUtils;
 import io.muster.config.SecurityKeys;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.security.KeyFile;
 import io.muster.security.SecurityFiles;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,23 +14,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** Reads certificates in PEM format. Stateless. */
+/** Reads certificates, and writes the config lines that name them. Stateless. */
 public final class CertificateFiles {
     private CertificateFiles() {}
 
-    /** What {@link #read} does with an open file. */
-    private interface Reading<T> {
-        T from(InputStream in) throws IOException, GeneralSecurityException;
-    }
-
     /** @throws MusterException INVALID_ARGUMENT if the file contains no certificate */
     public static List<X509Certificate> all(Path file) {
-        List<X509Certificate> found =
-                read(file, "certificates", in -> List.of(CertificateUtils.getX509Certificates(in)));
-        if (found.isEmpty()) {
-            throw new MusterException(ErrorCode.INVALID_ARGUMENT, "The file " + file + " contains no certificate.");
+        if (Files.notExists(file)) {
+            throw new MusterException(ErrorCode.NOT_FOUND, "The file " + file + " does not exist.");
         }
-        return found;
+        return KeyFile.read(file, null).all();
     }
 
     static X509Certificate first(Path file) {
@@ -82,18 +71,5 @@ public final class CertificateFiles {
 
     private static String text(Path file) {
         return file.toString().replace("\\", "\\\\");
-    }
-
-    private static <T> T read(Path file, String what, Reading<T> reading) {
-        try (InputStream in = Files.newInputStream(file)) {
-            return reading.from(in);
-        } catch (NoSuchFileException e) {
-            throw new MusterException(ErrorCode.NOT_FOUND, "The file " + file + " does not exist.", e);
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw new MusterException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "The file " + file + " cannot be read as " + what + " in PEM format: " + e.getMessage() + ".",
-                    e);
-        }
     }
 }

@@ -33,8 +33,12 @@ final class PlanFile {
             throw refused(source + " is empty");
         }
         ForecastReply.Builder plan = ForecastReply.newBuilder();
-        if (bytes.length > BYTES_MAX || !Json.read(SavedText.decodeLeniently(bytes), plan)) {
-            throw refused(source + " holds no plan");
+        try {
+            if (bytes.length > BYTES_MAX || !Json.read(SavedText.decode(bytes), plan)) {
+                throw refused(source + " holds no plan");
+            }
+        } catch (SavedText.Malformed e) {
+            throw refused(source + " holds no plan (" + e.getMessage() + ")");
         }
         return plan.build();
     }
