@@ -26,6 +26,7 @@ pids=()
 admin() { "$muster" "$@" --bootstrap $bootstrap; }
 anonymize() { sed "s#$work#/srv/muster#g"; }
 unfenced() { [[ $(admin brokers list -o json | grep -c '"state": "UNFENCED"') == "$1" ]]; }
+is_forgotten() { [[ $(admin brokers list -o json) != *"\"id\": $1,"* ]]; }
 has_new_snapshot() { [[ -n $(find node-1 -name 'snapshot.*[0-9]' -newer changed) ]]; }
 
 await() {
@@ -89,6 +90,17 @@ fi
 if ((level >= 4)); then
     admin resources create stream --partitions 2 --replicas 2 --state replicated --min-ready 2
     answers+=("partitions list --under-replicated")
+fi
+if ((level >= 5)); then
+    printf '%s\n' node.id=auto process.roles=broker "log.dir=$work/node-auto" listener=127.0.0.1:14704 \
+        "controller.quorum.bootstrap.servers=$bootstrap" >auto.properties
+    "$muster" storage format -c auto.properties --cluster-id 6d757374-6572-4000-8000-000000000001
+    "$muster" node -c auto.properties >auto.log 2>&1 &
+    pids[4]=$!
+    await unfenced 3
+    stop 4
+    admin settings set broker.forget.after.ms=1000
+    await is_forgotten 100000
 fi
 touch changed
 await has_new_snapshot

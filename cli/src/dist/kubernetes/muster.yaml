@@ -14,6 +14,7 @@ data:
     controller.quorum.voters=1@muster-1.muster:9093,2@muster-2.muster:9093,3@muster-3.muster:9093
     controller.quorum.bootstrap.servers=muster-1.muster.${POD_NAMESPACE}.svc:9090,muster-2.muster.${POD_NAMESPACE}.svc:9090,muster-3.muster.${POD_NAMESPACE}.svc:9090
     security.mode=off
+    broker.forget.after.ms=600000
 ---
 apiVersion: v1
 kind: Service

@@ -70,7 +70,9 @@ final class NodeDescription {
     /** A broker knows the controller's address from its session. The controller's id is known if a broker is registered there. */
     private static void describeBroker(Agent agent, DescribeNodeReply.Builder reply) {
         String controller = agent.status().controller();
-        reply.setController(controller).setAppliedOffset(agent.image().nextOffset());
+        reply.setController(controller)
+                .setAppliedOffset(agent.image().nextOffset())
+                .setLogId(agent.image().logId());
         for (Broker broker : agent.image().brokers()) {
             if (!controller.isEmpty() && broker.endpoint().equals(controller)) {
                 reply.setControllerId(broker.id());

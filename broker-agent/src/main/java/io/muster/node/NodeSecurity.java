@@ -9,6 +9,7 @@ import io.muster.client.transport.Channels;
 import io.muster.config.SecurityKeys;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.metadata.storage.NodeId;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.rpc.AccessControl;
 import io.muster.node.rpc.Negotiators;
@@ -54,12 +55,14 @@ final class NodeSecurity implements AutoCloseable {
     }
 
     private void checkOwn(Identity identity, int nodeId) {
-        if (!identity.principal().isNode(nodeId)) {
+        if (!identity.principal().isNode(nodeId)
+                || (config.isController() && identity.principal().isShared())) {
             transport.close();
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,
                     "The certificate of this node (security.certificate.file) is that of " + identity.principal()
-                            + ", and node.id is " + nodeId + ". Give it the certificate of node/" + nodeId + ".");
+                            + ", and node.id is " + NodeId.text(nodeId) + ". Give it the certificate of node/"
+                            + NodeId.text(nodeId) + ".");
         }
     }
 

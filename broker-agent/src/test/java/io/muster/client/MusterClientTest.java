@@ -69,6 +69,8 @@ class MusterClientTest {
             assertThat(request.getStrict()).isTrue();
             reply.onNext(DescribeQuorumReply.newBuilder()
                     .setMetadataOffset(log.image().nextOffset())
+                    .setClusterId(log.image().clusterId())
+                    .setLogId(log.image().logId())
                     .build());
             reply.onCompleted();
         }

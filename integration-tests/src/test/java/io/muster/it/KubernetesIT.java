@@ -19,12 +19,17 @@ class KubernetesIT {
     void threePodsFindEachOtherAndOneComesBackAtAnotherAddress() throws Exception {
         Skip.unless(System.getProperty("os.name").equals("Linux"), "only Linux has many loopback addresses");
         String manifest = Files.readString(Distribution.home().resolve("kubernetes/muster.yaml"));
-        List<String> blocks = Script.found("\\|\n(( +)\\S.*\n(?:\\2.*\n)*)", manifest);
+        List<String> blocks = blocksOf(manifest);
         assertThat(blocks).as("config file, command, preStop").hasSize(3);
         String net = "127.77." + ThreadLocalRandom.current().nextInt(256) + ".";
         Files.writeString(dir.resolve("config"), blocks.get(0));
         Files.writeString(dir.resolve("command"), blocks.get(1).replace("/etc/muster/", "$MUSTER_NODE_ID."));
         Files.writeString(dir.resolve("preStop"), blocks.get(2));
+
+        String deployment = Files.readString(Distribution.home().resolve("kubernetes/brokers.yaml"));
+        Files.writeString(dir.resolve("broker-config"), blocksOf(deployment).get(0));
+        Files.writeString(
+                dir.resolve("broker-command"), blocksOf(deployment).get(1).replace("/etc/muster/", "broker."));
 
         String printed = Script.run(
                 dir,
@@ -50,8 +55,18 @@ class KubernetesIT {
                 sed -i "s/${net}3 /${net}4 /" hosts
                 pod 3 ${net}4
                 muster health --wait 2m
+
+                sed "s/0.0.0.0/${net}5/; s#/var/lib/muster#$PWD/broker#" broker-config >broker.node.properties
+                POD_IP=${net}5 sh -e broker-command >broker.log 2>&1 &
+                until probe ${net}5 /readyz; do kill -0 $!; sleep 0.5; done
+                muster brokers list
                 """);
 
         assertThat(Script.found("(3 of 3 brokers up)", printed)).hasSize(2);
+        assertThat(printed).containsPattern("100000 +UNFENCED");
+    }
+
+    private static List<String> blocksOf(String yaml) {
+        return Script.found("\\|\n(( +)\\S.*\n(?:\\2.*\n)*)", yaml);
     }
 }

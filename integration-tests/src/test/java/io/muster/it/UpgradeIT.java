@@ -71,7 +71,7 @@ class UpgradeIT {
             }
             Distribution.Result done = muster(cluster, "features", "finalize");
             assertThat(done.exitCode()).as(done.all()).isZero();
-            assertThat(done.out()).contains("The format level is 4 (was 2)");
+            assertThat(done.out()).contains("The format level is 5 (was 2)");
             assertThat(muster(cluster, "resources", "alter", "orders", "--release-timeout", "1m")
                             .exitCode())
                     .isZero();

@@ -101,6 +101,15 @@ public final class ControllerKeys {
             "How long a broker must be away before its replicas are moved to other brokers. Leadership does not wait "
                     + "for this: a ready replica takes over at once.");
 
+    public static final ConfigKey<Long> FORGET_AFTER_MS = withDefault(
+            "broker.forget.after.ms",
+            KeyTypes.millis(0, 30 * DAY_MS),
+            "0",
+            Role.VOTERS,
+            "The controller forgets a broker that has been down for this long and has no replica left; `0` means never. "
+                    + "A forgotten broker may join again. A broker is kept while it has an operator's fence, cordon or "
+                    + "overrides, or an operation in progress. Needs format level 5.");
+
     public static final ConfigKey<Long> BALANCE_INTERVAL_MS = withDefault(
             "balance.interval.ms",
             KeyTypes.millis(10, DAY_MS),
@@ -138,6 +147,7 @@ public final class ControllerKeys {
             PARKING_WINDOW_MS,
             PARKING_MAX_SHARE,
             REPLACEMENT_DELAY_MS,
+            FORGET_AFTER_MS,
             BALANCE_INTERVAL_MS,
             MOVES_IN_FLIGHT_MAX,
             MOVES_PER_BROKER_MAX);

@@ -1,5 +1,6 @@
 package io.muster.config;
 
+import io.muster.metadata.storage.NodeId;
 import io.muster.net.HostPort;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +24,17 @@ final class KeyTypes {
 
     static KeyType<Integer> integer(int min, int max) {
         return number("integer", "", min, max, n -> (int) n);
+    }
+
+    static KeyType<Integer> nodeId() {
+        KeyType<Integer> number = integer(0, NodeId.MAX);
+        return new KeyType<>(
+                number.name(),
+                number.range() + ", or " + NodeId.AUTO_TEXT,
+                "",
+                text -> text.equals(NodeId.AUTO_TEXT)
+                        ? NodeId.AUTO
+                        : number.reader().apply(text));
     }
 
     static KeyType<Long> count(long min, long max) {

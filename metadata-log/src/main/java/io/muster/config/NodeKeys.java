@@ -4,7 +4,6 @@ import static io.muster.config.ConfigKey.derived;
 import static io.muster.config.ConfigKey.optional;
 import static io.muster.config.ConfigKey.required;
 
-import io.muster.metadata.storage.NodeId;
 import io.muster.net.HostPort;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,10 +13,11 @@ import java.util.Set;
 public final class NodeKeys {
     public static final ConfigKey<Integer> NODE_ID = required(
             "node.id",
-            KeyTypes.integer(0, NodeId.MAX),
+            KeyTypes.nodeId(),
             Role.ALL,
             "The id of this node, unique in the cluster. It never changes: formatting writes it into the storage "
-                    + "directory.");
+                    + "directory. With `auto`, a node that is only a broker gets an id of 100000 or more from the "
+                    + "controller at its first start, and keeps it in that directory. `auto` needs format level 5.");
 
     public static final ConfigKey<Set<Role>> PROCESS_ROLES = required(
             "process.roles",

@@ -1,5 +1,6 @@
 package io.muster.security;
 
+import io.muster.metadata.storage.NodeId;
 import java.net.URI;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
@@ -76,7 +77,9 @@ public record Principal(String trustDomain, Kind kind, String name) {
         }
         Kind kind = Kind.valueOf(path.group(1).toUpperCase(Locale.ROOT));
         String name = path.group(2);
-        if (kind == Kind.NODE && !NODE_ID.matcher(name).matches()) {
+        if (kind == Kind.NODE
+                && !name.equals(NodeId.AUTO_TEXT)
+                && !NODE_ID.matcher(name).matches()) {
             throw new IllegalArgumentException("'" + text + "' names a node without its id");
         }
         return new Principal(domain, kind, name);
@@ -95,9 +98,14 @@ public record Principal(String trustDomain, Kind kind, String name) {
                 .toList();
     }
 
-    /** True if this is the node with that id. */
+    /** True if this may act as the node with that id. */
     public boolean isNode(int id) {
-        return kind == Kind.NODE && name.equals(Integer.toString(id));
+        return isShared() ? NodeId.allows(NodeId.AUTO, id) : kind == Kind.NODE && name.equals(Integer.toString(id));
+    }
+
+    /** True for {@code node/auto}, the identity of all brokers with {@code node.id=auto}. It never votes. */
+    public boolean isShared() {
+        return kind == Kind.NODE && name.equals(NodeId.AUTO_TEXT);
     }
 
     /** The form that certificates carry. */

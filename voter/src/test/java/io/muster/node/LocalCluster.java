@@ -92,6 +92,17 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** Gives the Raft address of each node to the previous one, for all config files that are written later. */
+    void rotateRaftAddresses() {
+        int first = raft[0];
+        System.arraycopy(raft, 1, raft, 0, raft.length - 1);
+        raft[raft.length - 1] = first;
+    }
+
+    String address(int id) {
+        return "127.0.0.1:" + rpcPort(id);
+    }
+
     void formatAnew(int id) {
         StorageDirectory.format(root.resolve("data-" + id), CLUSTER_ID, id, true);
     }

@@ -5,6 +5,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.net.Reachability;
 import io.muster.rpc.v1.AddressState;
 import io.muster.rpc.v1.Heartbeat;
@@ -60,6 +61,8 @@ final class ControllerLink {
 
     private String lastProblem = "";
     private String addressProblem = "";
+    /** The last refusal for another cluster, log or version; empty after a registration. */
+    private String lastMismatch = "";
     /** The last controller's lease, so that a difference from this node's setting is logged once. */
     private long controllersLeaseMs;
 
@@ -86,9 +89,9 @@ final class ControllerLink {
     }
 
     /** The stream is open: asks to be registered. */
-    synchronized void connected(long nowNs) {
+    synchronized void connected(MetadataImage image, long nowNs) {
         if (session.phase() == SessionPhase.CONNECTING) {
-            session.connected(nowNs);
+            session.connected(image, nowNs);
         }
     }
 
@@ -191,6 +194,7 @@ final class ControllerLink {
                 session.endpoint(),
                 answer.getControllerEpoch());
         compareLease(answer.getLeaseMs());
+        lastMismatch = "";
         refusedSinceNs = Nanos.NEVER;
         session.registered(answer.getHeartbeatIntervalMs(), nowNs);
     }
@@ -230,7 +234,10 @@ final class ControllerLink {
             }
             case WRONG_CLUSTER, UNSUPPORTED_VERSION -> {
                 pause(message, nowNs);
-                LOG.error("Broker {}: {}", me, message);
+                if (!message.equals(lastMismatch)) {
+                    LOG.error("Broker {}: {}", me, message);
+                }
+                lastMismatch = message;
                 yield firstJoin
                         ? Optional.of(new MusterException(ErrorCode.FAILED_PRECONDITION, message))
                         : Optional.empty();
@@ -391,6 +398,11 @@ final class ControllerLink {
     /** Why the last session ended or the last attempt failed; empty if none has. */
     synchronized String lastProblem() {
         return lastProblem;
+    }
+
+    /** Why the controller refuses this broker as one of another cluster, log or version; empty if it does not. */
+    synchronized String mismatch() {
+        return lastMismatch;
     }
 
     /** Why the controller cannot reach this broker at its advertised address; empty if it can. */

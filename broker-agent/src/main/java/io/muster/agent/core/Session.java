@@ -1,5 +1,6 @@
 package io.muster.agent.core;
 
+import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.Farewell;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeadReport;
@@ -103,22 +104,22 @@ final class Session {
     }
 
     /** The stream is open: asks to be registered. */
-    void connected(long nowNs) {
+    void connected(MetadataImage image, long nowNs) {
         phase = SessionPhase.REGISTERING;
         patience.answered(nowNs - phaseSinceNs);
         phaseSinceNs = nowNs;
         // Registering waits for a commit, and a cluster that just elected a controller registers everybody at once.
         deadlineNs = nowNs + 4 * patience.answerNs();
-        outputs.send(
-                stream,
-                SessionUp.newBuilder()
-                        .setRegister(Register.newBuilder()
-                                .setClusterId(settings.clusterId())
-                                .setGeneration(generation)
-                                .setEnforcesReleaseTimeout(true)
-                                .setBroker(record())
-                                .addAllDiedLeading(diedLeading()))
-                        .build());
+        Register.Builder register = Register.newBuilder()
+                .setClusterId(settings.clusterId())
+                .setGeneration(generation)
+                .setEnforcesReleaseTimeout(true)
+                .setBroker(record())
+                .addAllDiedLeading(diedLeading());
+        if (image.nextOffset() > 0) {
+            register.setLogId(image.logId());
+        }
+        outputs.send(stream, SessionUp.newBuilder().setRegister(register).build());
     }
 
     private List<LeadReport> diedLeading() {

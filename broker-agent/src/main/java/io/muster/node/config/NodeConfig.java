@@ -64,6 +64,11 @@ public final class NodeConfig {
         return get(NodeKeys.NODE_ID);
     }
 
+    /** This config with the id that {@code node.id=auto} stands for. */
+    public NodeConfig withNodeId(int id) {
+        return new NodeConfig(source, settings.with(NodeKeys.NODE_ID, id), effective, notes);
+    }
+
     public Set<Role> roles() {
         return get(NodeKeys.PROCESS_ROLES);
     }

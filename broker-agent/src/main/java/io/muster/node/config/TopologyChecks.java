@@ -5,10 +5,12 @@ import io.muster.config.NodeKeys;
 import io.muster.config.QuorumKeys;
 import io.muster.config.Role;
 import io.muster.config.Voter;
+import io.muster.metadata.storage.NodeId;
 import io.muster.net.HostPort;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Checks who is in the quorum and who listens where. */
@@ -33,6 +35,9 @@ final class TopologyChecks {
 
     private void checkRole() {
         if (roles.contains(Role.CONTROLLER)) {
+            if (draft.find(NodeKeys.NODE_ID).equals(Optional.of(NodeId.AUTO))) {
+                draft.problem(NodeKeys.NODE_ID, "auto is only for process.roles=broker; give a controller a number");
+            }
             if (!draft.isSet(QuorumKeys.VOTERS) && !draft.isSet(QuorumKeys.BOOTSTRAP_SERVERS)) {
                 draft.problem(
                         QuorumKeys.VOTERS,
@@ -78,7 +83,7 @@ final class TopologyChecks {
             }
         }
         if (!roles.isEmpty()) {
-            draft.find(NodeKeys.NODE_ID).ifPresent(id -> checkMembership(id, byId));
+            draft.find(NodeKeys.NODE_ID).filter(id -> id != NodeId.AUTO).ifPresent(id -> checkMembership(id, byId));
         }
     }
 

@@ -27,7 +27,7 @@ final class AccessTable {
 
     private static final Set<Principal.Kind> CHANGE = Set.of(OPERATOR);
     private static final Set<Principal.Kind> READ = Set.of(NODE, OPERATOR, VIEWER);
-    /** A node may ask for a vote or a drain of its own; the controller looks at what exactly it asks for. */
+    /** A node may ask for an id, a vote or a drain of its own; the controller looks at what exactly it asks for. */
     private static final Set<Principal.Kind> ABOUT_ITSELF = Set.of(NODE, OPERATOR);
 
     private static final Set<Principal.Kind> MEMBER = Set.of(NODE);
@@ -46,6 +46,7 @@ final class AccessTable {
                 table,
                 ABOUT_ITSELF,
                 List.of(
+                        AdminServiceGrpc.getAssignNodeIdMethod(),
                         AdminServiceGrpc.getChangeVotersMethod(),
                         AdminServiceGrpc.getSetBrokerCordonMethod(),
                         AdminServiceGrpc.getStartOperationMethod(),

@@ -6,11 +6,13 @@ import io.muster.cli.cert.CertificateAuthority;
 import io.muster.cli.cert.CertificateFacts;
 import io.muster.cli.cert.CertificateFiles;
 import io.muster.cli.input.DurationConverter;
+import io.muster.cli.input.NodeIdConverter;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
 import io.muster.cli.output.OutputFormat;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.metadata.storage.NodeId;
 import io.muster.security.Principal;
 import io.muster.security.SecurityFiles;
 import java.io.PrintWriter;
@@ -149,7 +151,11 @@ public final class CertCommand extends GroupCommand {
                 "It prints the lines for the config file of the node."
             })
     static final class Node extends Issue {
-        @Parameters(paramLabel = "ID", description = "The node.id of the node.")
+        @Parameters(
+                paramLabel = "ID",
+                converter = NodeIdConverter.class,
+                description =
+                        "The node.id of the node; auto for one certificate that all brokers with node.id=auto share.")
         private int id;
 
         @Option(
@@ -172,7 +178,7 @@ public final class CertCommand extends GroupCommand {
 
         @Override
         void make(PrintWriter out) {
-            SecurityFiles files = issue(out, Principal.Kind.NODE, Integer.toString(id), hosts, valid);
+            SecurityFiles files = issue(out, Principal.Kind.NODE, NodeId.text(id), hosts, valid);
             out.println();
             out.print(CertificateFiles.configText(files.absolute()));
         }

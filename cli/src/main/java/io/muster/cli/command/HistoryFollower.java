@@ -4,6 +4,7 @@ import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.ReadHistoryReply;
 import io.muster.rpc.v1.ReadHistoryRequest;
 import java.io.PrintWriter;
@@ -19,6 +20,7 @@ final class HistoryFollower {
     private final ReadHistoryRequest.Builder request;
     private final Consumer<ReadHistoryReply> out;
     private final PrintWriter err;
+    private long logId;
 
     HistoryFollower(MusterAdmin admin, ReadHistoryRequest first, Consumer<ReadHistoryReply> out, PrintWriter err) {
         this.admin = admin;
@@ -29,6 +31,7 @@ final class HistoryFollower {
 
     /** Returns when the thread is interrupted. */
     void run() {
+        logId = currentLogId();
         readDisk();
         request.clearLimit();
         try {
@@ -44,6 +47,11 @@ final class HistoryFollower {
     private void readNew() throws InterruptedException {
         try {
             ReadHistoryReply recent = Answers.await(admin.readRecentHistory(request.build()));
+            if (currentLogId() != logId) {
+                throw new MusterException(
+                        ErrorCode.FAILED_PRECONDITION,
+                        "The cluster has a different metadata log: its voters were formatted again. Run the command again to follow it.");
+            }
             boolean needsEffects = request.hasBroker() || !request.getResource().isEmpty();
             if (recent.getFirstOffset() > request.getFromOffset() || (needsEffects && recent.getChangesCount() > 0)) {
                 catchUp(recent.getOffset());
@@ -87,6 +95,11 @@ final class HistoryFollower {
             end.set(piece.getOffset());
         }));
         advance(end.get());
+    }
+
+    private long currentLogId() {
+        return Answers.await(admin.describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
+                .getLogId();
     }
 
     private void advance(long offset) {

@@ -9,6 +9,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.exit.ExitHandler;
 import io.muster.net.HostPort;
+import io.muster.node.AutoNodeId;
 import io.muster.node.MusterNode;
 import io.muster.node.config.NodeConfig;
 import io.muster.testkit.witness.WitnessWorkload;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -74,13 +76,14 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        NodeConfig config = file.read();
+        NodeConfig given = file.read();
+        NodeConfig config = starting(() -> AutoNodeId.resolve(given));
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logs) {
             logs.putProperty("node", Integer.toString(config.nodeId()));
         }
         Thread.setDefaultUncaughtExceptionHandler(new EndedThreads());
         AtomicInteger exitCode = new AtomicInteger(ExitCodes.OK);
-        try (MusterNode node = start(config)) {
+        try (MusterNode node = starting(() -> MusterNode.start(config, workload(config), halt()))) {
             onSignal("TERM", ExitCodes.OK, node, exitCode);
             // the terminal or session was closed; under nohup this signal is ignored
             onSignal("HUP", ExitCodes.OK, node, exitCode);
@@ -105,9 +108,9 @@ public final class NodeCommand implements Callable<Integer> {
         }
     }
 
-    private MusterNode start(NodeConfig config) {
+    private static <T> T starting(Supplier<T> step) {
         try {
-            return MusterNode.start(config, workload(config), halt());
+            return step.get();
         } catch (MusterException e) {
             // any failure to start gives the same exit code: the operation failed
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, String.valueOf(e.getMessage()), e);

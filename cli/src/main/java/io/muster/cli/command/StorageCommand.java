@@ -8,6 +8,7 @@ import io.muster.cli.output.OutputFormat;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.storage.NodeId;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.node.config.NodeConfig;
@@ -80,7 +81,7 @@ public final class StorageCommand extends GroupCommand {
                 new Facts()
                         .add("Directory", config.logDir())
                         .add("ClusterId", identity.clusterId())
-                        .add("NodeId", identity.nodeId())
+                        .add("NodeId", NodeId.text(identity.nodeId()))
                         .add("DirectoryId", identity.directoryId())
                         .add("Created", Instant.ofEpochMilli(identity.createdMs()))
                         .print(out);
@@ -145,11 +146,11 @@ public final class StorageCommand extends GroupCommand {
         private StorageIdentity existing(NodeConfig config) {
             Path dir = config.logDir();
             StorageIdentity found = StorageDirectory.read(dir);
-            if (found.nodeId() != config.nodeId()
+            if (!NodeId.allows(config.nodeId(), found.nodeId())
                     || (clusterId != null && !clusterId.equalsIgnoreCase(found.clusterId()))) {
                 throw new MusterException(
                         ErrorCode.FAILED_PRECONDITION,
-                        "Directory " + dir + " is formatted for node " + found.nodeId() + " of cluster "
+                        "Directory " + dir + " is formatted for node " + NodeId.text(found.nodeId()) + " of cluster "
                                 + found.clusterId() + " and was left unchanged; correct node.id or log.dir in the "
                                 + "config file, or --cluster-id.");
             }

@@ -8,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.StreamObserver;
+import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.client.Answers;
@@ -17,6 +18,7 @@ import io.muster.client.MusterClient;
 import io.muster.client.ResourceSpec;
 import io.muster.client.transport.Channels;
 import io.muster.log.v1.OperationKind;
+import io.muster.net.FreePorts;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.ChangeOperationRequest;
@@ -47,6 +49,7 @@ import io.muster.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -101,14 +104,18 @@ class TlsClusterTest {
                 .set("security.key.file", dir + "/node-${node.id}.key")
                 .set("security.certificate.file", dir + "/node-${node.id}.pem")
                 .set("security.ca.file", dir + "/ca.pem");
-        nodes.joinAll(id -> new Workload() {
+        nodes.joinAll(id -> idle());
+        return nodes;
+    }
+
+    private static Workload idle() {
+        return new Workload() {
             @Override
             public void lead(Ownership ownership) {}
 
             @Override
             public void release(Ownership ownership, Duration timeLeft) {}
-        });
-        return nodes;
+        };
     }
 
     @AfterAll
@@ -414,6 +421,55 @@ class TlsClusterTest {
                 own.changeOperation(ChangeOperationRequest.newBuilder().setId(1).build()),
                 own.setBrokerCordon(SetBrokerCordonRequest.newBuilder().setId(1).build()))) {
             assertThatThrownBy(() -> Answers.await(refused)).hasMessageContaining("node/3 may only");
+        }
+    }
+
+    @Test
+    void memberCannotLiftAnOperatorsCordon() {
+        var uncordon = SetBrokerCordonRequest.newBuilder().setId(2).build();
+        try (Credentials carl = credentials(certificates.issue(Principal.Kind.OPERATOR, "carl", Duration.ofHours(1)));
+                MusterAdmin operator = MusterAdmin.connect(cluster.bootstrap(), TIMEOUT, carl)) {
+            Answers.await(operator.setBrokerCordon(
+                    uncordon.toBuilder().setCordoned(true).build()));
+
+            cluster.member(2).endDrain();
+            assertThatThrownBy(() -> Answers.await(cluster.member(2).admin().setBrokerCordon(uncordon)))
+                    .hasMessageContaining("only an operator");
+
+            assertThat(Answers.await(operator.setBrokerCordon(uncordon)).getMessage())
+                    .contains("is no longer cordoned");
+        }
+    }
+
+    @Test
+    void theSharedCertificateServesOnlyBrokersWithAssignedIds() throws InterruptedException {
+        SecurityFiles shared = certificates.issue(Principal.Kind.NODE, "auto", Duration.ofHours(1));
+        try (TestCluster single = secured(1);
+                Muster member = Muster.builder()
+                        .set("node.id", "auto")
+                        .set("process.roles", "broker")
+                        .set("log.dir", dir + "/auto")
+                        .set("listener", "127.0.0.1:" + new FreePorts(new Random()).next())
+                        .set("controller.quorum.bootstrap.servers", single.bootstrap())
+                        .set("security.mode", "required")
+                        .set("security.key.file", shared.key().toString())
+                        .set("security.certificate.file", shared.certificate().toString())
+                        .set("security.ca.file", shared.authorities().toString())
+                        .formatIfBlank(Answers.await(single.member(1)
+                                        .admin()
+                                        .describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
+                                .getClusterId())
+                        .join(idle())) {
+            assertThat(member.awaitUnfenced(TIMEOUT.multipliedBy(3))).isTrue();
+            assertThatThrownBy(() -> Answers.await(member.admin()
+                            .setBrokerCordon(
+                                    SetBrokerCordonRequest.newBuilder().setId(1).build())))
+                    .hasMessageContaining("node/auto may only");
+            assertThatThrownBy(() -> Answers.await(member.admin()
+                            .changeVoters(ChangeVotersRequest.newBuilder()
+                                    .setAdd(member.nodeId())
+                                    .build())))
+                    .hasMessageContaining("node/auto may only run brokers");
         }
     }
 

@@ -91,6 +91,20 @@ public final class FeedClient implements Feed {
         execute(() -> sources.learn(endpoint));
     }
 
+    /**
+     * Discards the image unless it belongs to this log, and follows only that log from now on. Without this call, a feed never leaves the log
+     * of its first image.
+     */
+    public void changeLog(long logId) {
+        execute(() -> {
+            if (follower.changeLog(logId)) {
+                LOG.warn(
+                        "The controller has a different metadata log: the voters were formatted again. Reloading the routes; offsets and epochs start over.");
+                lost(current, "the controller has a different log");
+            }
+        });
+    }
+
     /** Why no voter can be followed, a sentence for each that was tried; empty while one is. */
     public String problem() {
         return String.join("; ", failures.values());
@@ -183,6 +197,13 @@ public final class FeedClient implements Feed {
         lost(following, because, LONGEST_PAUSE_MS);
     }
 
+    private void refuse(Following following, String because) {
+        if (!because.equals(failures.get(following.endpoint))) {
+            LOG.warn("Feed at offset {}: {}", offset(), because);
+        }
+        lost(following, because);
+    }
+
     /** One stream from one voter. All but {@link #open} and {@link #end} runs as a task of the feed, through the channel's executor. */
     private final class Following implements ClientResponseObserver<WatchRequest, WatchReply> {
         private final String endpoint;
@@ -235,14 +256,16 @@ public final class FeedClient implements Feed {
             if (current != this) {
                 return;
             }
-            works(endpoint);
             try {
                 take(reply);
+                works(endpoint);
                 ClientCallStreamObserver<WatchRequest> open = call;
                 if (open != null && current == this) {
                     // Behind the other feeds of this JVM: a busy one would otherwise keep its thread.
                     compute(() -> open.request(1));
                 }
+            } catch (OtherLogException e) {
+                refuse(this, String.valueOf(e.getMessage()));
             } catch (RuntimeException e) {
                 boolean known = e instanceof InvariantViolation || e instanceof MusterException;
                 reload(this, known ? String.valueOf(e.getMessage()) : e.toString());

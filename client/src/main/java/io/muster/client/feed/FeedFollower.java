@@ -8,10 +8,12 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ExcerptLoader;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.snapshot.SnapshotStream;
+import io.muster.rpc.v1.Batches;
 import io.muster.rpc.v1.SnapshotPiece;
 import io.muster.rpc.v1.WatchReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class FeedFollower {
     private final FeedListener listener;
     private String clusterId;
+    /** Empty until the first image. */
+    private OptionalLong logId = OptionalLong.empty();
+
     private MetadataImage image = MetadataImage.EMPTY;
     private String source = "";
     private SnapshotStream.@Nullable Reader snapshot;
@@ -66,7 +71,7 @@ public final class FeedFollower {
     public void take(WatchReply step) {
         switch (step.getStepCase()) {
             case SNAPSHOT -> piece(step.getSnapshot());
-            case BATCHES -> batches(step.getBatches().getBatchesList());
+            case BATCHES -> batches(step.getBatches());
             case EXCERPT -> take(step.getExcerpt());
             case STEP_NOT_SET -> {} // a message of a later version; ignored
         }
@@ -77,6 +82,16 @@ public final class FeedFollower {
         image = MetadataImage.EMPTY;
         snapshot = null;
         excerpt = null;
+    }
+
+    /** Accepts only this log from now on. Returns true if that is a change; the image is then discarded. */
+    boolean changeLog(long newLogId) {
+        boolean isChange = logId.orElse(newLogId) != newLogId;
+        if (isChange) {
+            forget();
+        }
+        logId = OptionalLong.of(newLogId);
+        return isChange;
     }
 
     private void piece(SnapshotPiece piece) {
@@ -115,7 +130,11 @@ public final class FeedFollower {
         }
     }
 
-    private void batches(List<Batch> batches) {
+    private void batches(Batches step) {
+        if (step.hasLogId()) {
+            checkLog(step.getLogId());
+        }
+        List<Batch> batches = step.getBatchesList();
         List<Applied> applied = new ArrayList<>(batches.size());
         try {
             for (Batch batch : batches) {
@@ -163,5 +182,15 @@ public final class FeedFollower {
                             + "; correct controller.quorum.bootstrap.servers.");
         }
         clusterId = other.clusterId();
+        if (other.nextOffset() > 0) {
+            checkLog(other.logId());
+            logId = OptionalLong.of(other.logId());
+        }
+    }
+
+    private void checkLog(long other) {
+        if (logId.isPresent() && logId.getAsLong() != other) {
+            throw new OtherLogException(source);
+        }
     }
 }

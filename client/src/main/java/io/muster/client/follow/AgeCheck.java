@@ -5,11 +5,13 @@ import io.muster.client.locate.ControllerCall;
 import io.muster.client.locate.KnownCluster;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.net.HostPort;
-import io.muster.routes.RouteSource;
+import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.task.Surviving;
 import io.muster.task.Threads;
+import io.muster.text.OneLine;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -28,8 +30,9 @@ public final class AgeCheck implements AutoCloseable {
 
     private final KnownCluster cluster;
     private final FeedClient feed;
-    private final RouteSource source;
+    private final RouteBoard source;
     private final ProvedAge age = new ProvedAge();
+    private String lastCluster = "";
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-routes-age"));
 
@@ -37,7 +40,7 @@ public final class AgeCheck implements AutoCloseable {
      * @param feed where {@code source} has its routes from
      * @param source the routes whose age is of interest
      */
-    public AgeCheck(KnownCluster cluster, FeedClient feed, RouteSource source) {
+    public AgeCheck(KnownCluster cluster, FeedClient feed, RouteBoard source) {
         this.cluster = cluster;
         this.feed = feed;
         this.source = source;
@@ -55,11 +58,10 @@ public final class AgeCheck implements AutoCloseable {
     private void look() {
         long askedNs = System.nanoTime();
         try {
-            long offset = new ControllerCall(cluster, PATIENCE)
+            DescribeQuorumReply quorum = new ControllerCall(cluster, PATIENCE)
                     .ask(admin -> admin.describeQuorum(
-                            DescribeQuorumRequest.newBuilder().setStrict(true).build()))
-                    .getMetadataOffset();
-            age.proved(askedNs, offset);
+                            DescribeQuorumRequest.newBuilder().setStrict(true).build()));
+            take(quorum, askedNs);
         } catch (MusterException e) {
             LOG.debug("The age of the routes is not proved at present: {}", e.getMessage());
         }
@@ -68,6 +70,30 @@ public final class AgeCheck implements AutoCloseable {
         if (age.behind(System.nanoTime(), known).compareTo(BEHIND_MAX) > 0) {
             feed.reopen("it stands at offset " + known + ", and the controller has more");
         }
+    }
+
+    /** An offset proves something only about routes of the same log. */
+    private void take(DescribeQuorumReply quorum, long askedNs) {
+        MetadataImage image = source.image();
+        if (quorum.getMetadataOffset() == 0) {
+            return;
+        }
+        if (!image.clusterId().isEmpty() && !image.clusterId().equals(quorum.getClusterId())) {
+            if (!lastCluster.equals(quorum.getClusterId())) {
+                LOG.warn(
+                        "The routes are no longer updated: they belong to cluster {}, and the nodes now belong to cluster {}. Connect a new client.",
+                        image.clusterId(),
+                        OneLine.of(quorum.getClusterId()));
+            }
+        } else {
+            feed.changeLog(quorum.getLogId());
+            if (image.isOfOtherLog(quorum.getLogId())) {
+                age.discardPending();
+            } else {
+                age.proved(askedNs, quorum.getMetadataOffset());
+            }
+        }
+        lastCluster = quorum.getClusterId();
     }
 
     /** How old the routes are at most; {@link ProvedAge#UNKNOWN} while nothing is proved. */

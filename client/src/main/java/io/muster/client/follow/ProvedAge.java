@@ -30,6 +30,11 @@ public final class ProvedAge {
         }
     }
 
+    /** Discards a proof that the routes have not reached, because they are about to change to another log. */
+    synchronized void discardPending() {
+        awaited = null;
+    }
+
     /** The age at most of routes of {@code offset}. */
     public synchronized Duration at(long nowNs, long offset) {
         if (awaited != null && offset >= awaited.offset()) {

@@ -25,6 +25,10 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
         return new ImageRoutes(image);
     }
 
+    MetadataImage image() {
+        return image;
+    }
+
     /** The routes of {@code other}, or these if they are newer. */
     public Routes newest(MetadataImage other) {
         MetadataImage own = image;
@@ -48,16 +52,18 @@ public final class RouteBoard implements FeedListener, RouteSource, AutoCloseabl
     @Override
     public synchronized void applied(List<Applied> batches) {
         MetadataImage newer = batches.get(batches.size() - 1).after();
-        if (isNewer(newer)) {
+        if (image.isOfOtherLog(newer.logId())) {
+            replaced(newer);
+        } else if (isNewer(newer)) {
             image = newer;
             watches.forEach(watch -> watch.applied(newer, batches));
             notifyAll();
         }
     }
 
-    /** Another voter may be behind the one that was followed before. */
+    /** Another voter may be behind the one that was followed before. The offsets of two logs cannot be compared. */
     private boolean isNewer(MetadataImage other) {
-        return other.nextOffset() > image.nextOffset();
+        return other.nextOffset() > image.nextOffset() || (other.nextOffset() > 0 && image.isOfOtherLog(other.logId()));
     }
 
     @Override

@@ -62,7 +62,10 @@ final class Touched {
         ImageRoutes now = new ImageRoutes(after);
         List<LeaderChange> leaders = new ArrayList<>();
         slots.stream().forEach(slot -> compare(old, now, slot, leaders));
-        leaders.sort(Comparator.comparing(LeaderChange::resource).thenComparingInt(LeaderChange::partition));
+        // A resource that was created again may have a lower slot, and its old partitions must go first.
+        leaders.sort(Comparator.comparing(LeaderChange::resource)
+                .thenComparingInt(LeaderChange::partition)
+                .thenComparing(change -> change.after() != null));
         List<MemberChange> members = new ArrayList<>();
         for (int id : brokers) {
             Member was = old.member(id).orElse(null);
@@ -78,12 +81,19 @@ final class Touched {
         List<ReplicasChange> changes = new ArrayList<>();
         slots.stream().forEach(slot -> {
             PartitionState is = at(now.image(), slot);
-            if (is != null && is.resource().isReplicated() && !hasSameReplicas(at(old.image(), slot), is)) {
+            if (is != null
+                    && is.resource().isReplicated()
+                    && (!isSameLog(old, now) || !hasSameReplicas(at(old.image(), slot), is))) {
                 changes.add(new ReplicasChange(is.resource().name(), is.partition(), now.replicasOf(is)));
             }
         });
         changes.sort(Comparator.comparing(ReplicasChange::resource).thenComparingInt(ReplicasChange::partition));
         return changes;
+    }
+
+    /** Resource ids are unique only within one log. */
+    private static boolean isSameLog(ImageRoutes old, ImageRoutes now) {
+        return !old.image().isOfOtherLog(now.image().logId());
     }
 
     private static boolean hasSameReplicas(@Nullable PartitionState was, PartitionState is) {
@@ -98,7 +108,10 @@ final class Touched {
         PartitionState is = at(now.image(), slot);
         Leader before = was == null ? null : old.leaderOf(was);
         Leader after = is == null ? null : now.leaderOf(is);
-        if (was != null && is != null && was.resource().id() == is.resource().id()) {
+        if (was != null
+                && is != null
+                && isSameLog(old, now)
+                && was.resource().id() == is.resource().id()) {
             if (before == null ? after != null : !before.equals(after)) {
                 changes.add(new LeaderChange(is.resource().name(), is.partition(), before, after));
             }

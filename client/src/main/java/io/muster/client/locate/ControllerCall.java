@@ -70,6 +70,12 @@ public final class ControllerCall {
         return next;
     }
 
+    /** Keeps trying until the deadline even if no node accepts a connection. Returns this call. */
+    public ControllerCall waitingForNodes() {
+        search.answered();
+        return this;
+    }
+
     /** The timeout from which the deadline was set. */
     public Duration timeout() {
         return timeout;
@@ -249,7 +255,7 @@ public final class ControllerCall {
                             Math.max(1, Math.min(ControllerSearch.DESCRIBE_MS, leftMs())), TimeUnit.MILLISECONDS)
                     .describeNode(DescribeNodeRequest.getDefaultInstance());
             search.answered();
-            if (!cluster.noteOffset(reply.getAppliedOffset())) {
+            if (!cluster.noteOffset(reply)) {
                 cluster.controller = null;
             }
         } catch (StatusRuntimeException e) {

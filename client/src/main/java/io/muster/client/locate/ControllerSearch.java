@@ -112,7 +112,7 @@ final class ControllerSearch {
         }
         everAnswered = true;
         String who = "node " + reply.getNodeId();
-        if (!cluster.noteOffset(reply.getAppliedOffset())) {
+        if (!cluster.noteOffset(reply)) {
             failures.put(node, who + " belongs to the quorum of before its recovery, or has not caught up with it");
         } else if (reply.getControllerId() >= 0 && reply.getControllerId() == reply.getNodeId()) {
             return true;

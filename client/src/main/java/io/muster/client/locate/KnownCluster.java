@@ -4,6 +4,7 @@ import io.muster.client.transport.Channels;
 import io.muster.client.transport.OpenChannels;
 import io.muster.metadata.image.Generation;
 import io.muster.net.HostPort;
+import io.muster.rpc.v1.DescribeNodeReply;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,6 +26,9 @@ public final class KnownCluster implements AutoCloseable {
     volatile @Nullable HostPort controller;
     /** The offset of the node that described itself last; 0 if unknown. */
     volatile long seenOffset;
+
+    /** The log of that offset. */
+    private volatile long seenLogId;
 
     /** When that was, by {@link System#nanoTime}. */
     volatile long seenNs = System.nanoTime();
@@ -83,11 +87,14 @@ public final class KnownCluster implements AutoCloseable {
     }
 
     /** Notes the offset that a node has just reported; false if it belongs to an older generation of the quorum, and is ignored. */
-    boolean noteOffset(long offset) {
-        if (Generation.of(offset) < Generation.of(seenOffset)) {
+    boolean noteOffset(DescribeNodeReply node) {
+        long offset = node.getAppliedOffset();
+        boolean isOtherLog = offset > 0 && node.getLogId() != seenLogId;
+        if (!isOtherLog && Generation.of(offset) < Generation.of(seenOffset)) {
             return false;
         }
         seenOffset = offset;
+        seenLogId = node.getLogId();
         seenNs = System.nanoTime();
         return true;
     }

@@ -29,6 +29,7 @@ public final class Duties {
     private final BalancePace pace;
     private final BalanceDuty balance;
     private final OperationsDuty operations;
+    private final ForgetDuty forgetting;
     private final ParkingLog parking;
     /** The cluster's settings were changed last at this offset, as far as it was looked, and that was seen at this time. */
     private long settingsOffset;
@@ -64,6 +65,7 @@ public final class Duties {
         this.resources = new ResourceDuty(commands, nowNs);
         this.balance = new BalanceDuty(commands, settings, failingPrepares, pace, nowNs);
         this.operations = new OperationsDuty(commands, settings, failingPrepares, nowNs);
+        this.forgetting = new ForgetDuty(commands, failures, settings, nowNs);
         this.parking = new ParkingLog(settings);
         this.settingsOffset = image.settings().changedOffset();
         this.settledSinceNs = nowNs;
@@ -133,6 +135,7 @@ public final class Duties {
         resources.run(committed, nowNs);
         operations.run(committed, nowNs);
         balance.run(committed, nowNs, clockMs);
+        forgetting.run(committed, nowNs, clockMs);
     }
 
     /** How the brokers are, as the duties see it. */
@@ -145,7 +148,7 @@ public final class Duties {
         long next = Math.min(balance.nextNs(), leaderless.nextNs(committed));
         next = Math.min(next, Math.min(resources.nextNs(committed), operations.nextNs(committed)));
         next = Math.min(next, Math.min(fencing.nextNs(nowNs), releases.nextNs(nowNs)));
-        return Math.max(next, nowNs);
+        return Math.max(Math.min(next, forgetting.nextNs()), nowNs);
     }
 
     /** No lease is given before the log says what leases rest on, so this goes first. */

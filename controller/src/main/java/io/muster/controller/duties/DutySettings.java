@@ -13,6 +13,7 @@ import io.muster.controller.decide.suspicion.Parking;
  *
  * @param sessionTimeoutMs what this controller's leases rest on
  * @param replacementDelayMs how long a broker may be fenced before its replicas are replaced
+ * @param forgetAfterMs how long an empty broker may be down before it is forgotten; 0 for ever
  * @param balanceIntervalMs how often moves are planned and continued
  * @param movesInFlightMax replica moves and planned hand-overs under way at once
  * @param movesPerBrokerMax replica moves that one broker may take part in at once
@@ -23,6 +24,7 @@ import io.muster.controller.decide.suspicion.Parking;
 public record DutySettings(
         long sessionTimeoutMs,
         long replacementDelayMs,
+        long forgetAfterMs,
         long balanceIntervalMs,
         int movesInFlightMax,
         int movesPerBrokerMax,
@@ -33,6 +35,7 @@ public record DutySettings(
         return new DutySettings(
                 SessionTimeout.ms(settings),
                 settings.get(ControllerKeys.REPLACEMENT_DELAY_MS),
+                settings.get(ControllerKeys.FORGET_AFTER_MS),
                 settings.get(ControllerKeys.BALANCE_INTERVAL_MS),
                 settings.get(ControllerKeys.MOVES_IN_FLIGHT_MAX),
                 settings.get(ControllerKeys.MOVES_PER_BROKER_MAX),

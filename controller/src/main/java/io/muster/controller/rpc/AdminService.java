@@ -9,6 +9,7 @@ import io.muster.controller.decide.cluster.SetRevocation;
 import io.muster.controller.decide.cluster.SetSettings;
 import io.muster.controller.decide.handover.MoveLeader;
 import io.muster.controller.decide.handover.ReassignPartition;
+import io.muster.controller.decide.membership.AssignNodeId;
 import io.muster.controller.decide.membership.SetFence;
 import io.muster.controller.decide.operation.ChangeOperation;
 import io.muster.controller.decide.operation.FreeBrokerId;
@@ -21,8 +22,11 @@ import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.DeleteResource;
 import io.muster.controller.decide.suspicion.ReleasePartition;
 import io.muster.controller.runtime.ControllerRuntime;
+import io.muster.metadata.log.VoterSeat;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.AssignNodeIdReply;
+import io.muster.rpc.v1.AssignNodeIdRequest;
 import io.muster.rpc.v1.CanStopReply;
 import io.muster.rpc.v1.CanStopRequest;
 import io.muster.rpc.v1.CancelVoterChangeRequest;
@@ -82,7 +86,9 @@ import io.muster.rpc.v1.SetRevocationRequest;
 import io.muster.rpc.v1.SetSettingsRequest;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.rpc.v1.TransferControllerRequest;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /**
  * What operators ask. Served by the controller only: other voters refuse with NOT_CONTROLLER and say where it is. Reads come
@@ -167,7 +173,10 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     }
 
     @Override
-    public void setBrokerCordon(SetBrokerCordonRequest request, StreamObserver<ChangeReply> reply) {
+    public void setBrokerCordon(SetBrokerCordonRequest asked, StreamObserver<ChangeReply> reply) {
+        var request = asked.toBuilder()
+                .setOptions(NodeRights.ofCaller(asked.getOptions()))
+                .build();
         reads.withImage(false, reply, image -> {
             NodeRights.check(request);
             changes.change(new AdminChange<>(new SetCordon(request), request.getOptions(), ChangeReply.class), reply);
@@ -180,12 +189,24 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     }
 
     @Override
+    public void assignNodeId(AssignNodeIdRequest request, StreamObserver<AssignNodeIdReply> reply) {
+        Set<Integer> taken =
+                controller.log().seats().stream().map(VoterSeat::nodeId).collect(Collectors.toSet());
+        changes.change(
+                new AdminChange<>(new AssignNodeId(request, taken), request.getOptions(), AssignNodeIdReply.class),
+                reply);
+    }
+
+    @Override
     public void freeBrokerId(FreeBrokerIdRequest request, StreamObserver<ChangeReply> reply) {
         changes.change(new AdminChange<>(new FreeBrokerId(request), request.getOptions(), ChangeReply.class), reply);
     }
 
     @Override
-    public void startOperation(StartOperationRequest request, StreamObserver<OperationReply> reply) {
+    public void startOperation(StartOperationRequest asked, StreamObserver<OperationReply> reply) {
+        var request = asked.toBuilder()
+                .setOptions(NodeRights.ofCaller(asked.getOptions()))
+                .build();
         reads.withImage(false, reply, image -> {
             NodeRights.check(request);
             reads.withVoters(
@@ -199,7 +220,10 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     }
 
     @Override
-    public void changeOperation(ChangeOperationRequest request, StreamObserver<OperationReply> reply) {
+    public void changeOperation(ChangeOperationRequest asked, StreamObserver<OperationReply> reply) {
+        var request = asked.toBuilder()
+                .setOptions(NodeRights.ofCaller(asked.getOptions()))
+                .build();
         reads.withImage(false, reply, image -> {
             NodeRights.check(request, image);
             changes.change(

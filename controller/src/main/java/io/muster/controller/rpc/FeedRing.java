@@ -9,6 +9,7 @@ import io.muster.metadata.log.MetadataLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ public final class FeedRing implements LogListener {
 
     private long next;
     private boolean started;
+    private long logId;
     private long bytes;
     private volatile Runnable onNews = () -> {};
 
@@ -56,6 +58,7 @@ public final class FeedRing implements LogListener {
             if (next - first == slots.length) {
                 grow();
             }
+            logId = applied.after().logId();
             slots[slot(next)] = applied.batch();
             next++;
             bytes += cost(applied.batch());
@@ -74,6 +77,7 @@ public final class FeedRing implements LogListener {
     public void onImageReplaced(MetadataImage image) {
         synchronized (this) {
             clear(image.nextOffset());
+            logId = image.logId();
         }
         excerpts.replaced(image);
         onNews.run();
@@ -115,6 +119,17 @@ public final class FeedRing implements LogListener {
             }
         }
         return log.image().nextOffset();
+    }
+
+    /** The id of the log; empty while it has no batch. */
+    OptionalLong logId() {
+        synchronized (this) {
+            if (next > 0) {
+                return OptionalLong.of(logId);
+            }
+        }
+        MetadataImage image = log.image();
+        return image.nextOffset() == 0 ? OptionalLong.empty() : OptionalLong.of(image.logId());
     }
 
     /** True if every batch from {@code offset} on is here, or still to come. */

@@ -102,9 +102,9 @@ final class LogWatcher extends Watcher {
     }
 
     private void send(List<Batch> batches) {
-        WatchReply reply = WatchReply.newBuilder()
-                .setBatches(Batches.newBuilder().addAllBatches(batches).setCommittedOffset(ring.nextOffset()))
-                .build();
+        Batches.Builder step = Batches.newBuilder().addAllBatches(batches).setCommittedOffset(ring.nextOffset());
+        ring.logId().ifPresent(step::setLogId);
+        WatchReply reply = WatchReply.newBuilder().setBatches(step).build();
         hand(reply, reply.getSerializedSize());
     }
 

@@ -8,6 +8,7 @@ import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
 import io.muster.rpc.v1.ChangeOperationRequest;
+import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeVotersRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.rpc.v1.StartOperationRequest;
@@ -21,6 +22,14 @@ final class NodeRights {
     private static final String OWN_DRAIN = "drain its own leaderships, and take that back.";
 
     private NodeRights() {}
+
+    /** The options of the current call. A node cannot act as an operator. */
+    static ChangeOptions ofCaller(ChangeOptions options) {
+        return Caller.current()
+                .filter(caller -> caller.kind() == Principal.Kind.NODE)
+                .map(node -> options.toBuilder().setByBroker(true).build())
+                .orElse(options);
+    }
 
     static void check(StartOperationRequest request) {
         require(node -> isOwnDrain(node, request.getKind(), request.getBrokersList()), OWN_DRAIN);
@@ -45,6 +54,7 @@ final class NodeRights {
      * @param own the settings of the controller's node
      */
     static void check(ChangeVotersRequest request, List<VoterStatus> voters, Settings own) {
+        require(node -> !node.isShared(), "run brokers, not voters.");
         boolean removesTheLiving = request.hasRemove()
                 && voters.stream().anyMatch(voter -> voter.nodeId() == request.getRemove() && voter.isRunning());
         require(

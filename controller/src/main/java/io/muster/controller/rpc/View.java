@@ -152,6 +152,7 @@ public final class View {
                 .setLeaderEpoch(status.leadership().epoch())
                 .setHighWatermark(status.commitIndex())
                 .setMetadataOffset(image.nextOffset())
+                .setLogId(image.logId())
                 .setFormatLevel(image.formatLevel())
                 .setGeneration(Generation.of(image.nextOffset()));
         long maxLag = -1;

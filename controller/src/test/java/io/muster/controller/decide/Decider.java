@@ -20,6 +20,8 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Broker;
+import io.muster.metadata.image.ImageLoader;
+import io.muster.metadata.image.ImageWriter;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Resource;
@@ -309,5 +311,12 @@ public final class Decider {
 
     public int replicas(int id) {
         return image.work(id).replicas();
+    }
+
+    /** The image after it was written to a snapshot and loaded again. */
+    public MetadataImage reloaded() {
+        ImageLoader loader = new ImageLoader(ImageWriter.header(image()));
+        ImageWriter.write(image(), loader::add);
+        return loader.finish();
     }
 }

@@ -91,6 +91,16 @@ public record Broker(
         return orders.isCordoned();
     }
 
+    /** True if its own process asked for its cordon, which then ends when it restarts. */
+    public boolean isCordonedByItself() {
+        return orders.isCordonedByItself();
+    }
+
+    /** True if it has a cordon that is not known to be its own. */
+    public boolean isCordonedByOperator() {
+        return isCordoned() && !isCordonedByItself();
+    }
+
     /** The broker that {@code record} registers at {@code epoch}: fenced until it is caught up and ready. */
     static Broker registered(
             BrokerRecord record,
@@ -111,7 +121,7 @@ public record Broker(
                 record.getStateSinceMs(),
                 record.getReason(),
                 record.getDuty() == Duty.DUTY_UNSPECIFIED ? Duty.ACTIVE : record.getDuty(),
-                new BrokerOrders(record.getCordoned(), record.getTraits()),
+                new BrokerOrders(record.getCordoned(), record.getCordonedByBroker(), record.getTraits()),
                 Absence.of(record));
     }
 
@@ -172,6 +182,7 @@ public record Broker(
                 .setReason(reason)
                 .setDuty(duty)
                 .setCordoned(isCordoned())
+                .setCordonedByBroker(isCordonedByItself())
                 .setTraits(orders.traits())
                 .setLosses(losses.toRecord())
                 .setAwaySinceClockMs(absence.awaySinceMs())

@@ -1,21 +1,23 @@
 package io.muster.metadata.image;
 
 import io.muster.log.v1.BrokerTraitsRecord;
+import io.muster.log.v1.CordonRecord;
 
 /**
  * What operators have ordered for a broker; it survives restarts.
  *
  * @param isCordoned it keeps what it has and gets nothing new
+ * @param isCordonedByItself the broker's own process asked for that cordon
  * @param traits what counts instead of its config; fields that are not set are as configured
  */
-record BrokerOrders(boolean isCordoned, BrokerTraitsRecord traits) {
-    static final BrokerOrders NONE = new BrokerOrders(false, BrokerTraitsRecord.getDefaultInstance());
+record BrokerOrders(boolean isCordoned, boolean isCordonedByItself, BrokerTraitsRecord traits) {
+    static final BrokerOrders NONE = new BrokerOrders(false, false, BrokerTraitsRecord.getDefaultInstance());
 
-    BrokerOrders withCordon(boolean cordoned) {
-        return new BrokerOrders(cordoned, traits);
+    BrokerOrders withCordon(CordonRecord cordon) {
+        return new BrokerOrders(cordon.getCordoned(), cordon.getByBroker(), traits);
     }
 
     BrokerOrders withTraits(BrokerTraitsRecord ordered) {
-        return new BrokerOrders(isCordoned, ordered);
+        return new BrokerOrders(isCordoned, isCordonedByItself, ordered);
     }
 }

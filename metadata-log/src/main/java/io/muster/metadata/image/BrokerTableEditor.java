@@ -130,7 +130,7 @@ final class BrokerTableEditor {
 
     void cordon(CordonRecord record) {
         Broker broker = known(record.getBrokerId());
-        put(broker.withOrders(broker.orders().withCordon(record.getCordoned())));
+        put(broker.withOrders(broker.orders().withCordon(record)));
     }
 
     void traits(BrokerTraitsRecord record) {
@@ -154,7 +154,9 @@ final class BrokerTableEditor {
                 "broker %d still holds replicas and cannot be removed",
                 broker.id());
         forget(broker.id());
-        restore(RemovedBroker.of(broker, removed.get(broker.id()), timestampMs));
+        if (!record.getForgotten()) {
+            restore(RemovedBroker.of(broker, removed.get(broker.id()), timestampMs));
+        }
     }
 
     void forget(int id) {

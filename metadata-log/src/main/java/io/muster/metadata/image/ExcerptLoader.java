@@ -40,6 +40,7 @@ public final class ExcerptLoader {
     /** @throws InvariantViolation if the piece contradicts what came before */
     public void add(Excerpt piece) {
         header = piece.getHeader();
+        editor.restoreIds(header);
         editor.partitions.reserve(header.getTableSize());
         if (piece.hasRevocations()) {
             editor.revoke(Revocations.of(piece.getRevocations().getRevocationsList()));

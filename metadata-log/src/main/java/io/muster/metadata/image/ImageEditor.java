@@ -13,8 +13,10 @@ import io.muster.log.v1.ResourceRemovedRecord;
 import io.muster.log.v1.ResourceSizeRecord;
 import io.muster.log.v1.RevocationRecord;
 import io.muster.log.v1.SettingRecord;
+import io.muster.log.v1.SnapshotHeader;
 import io.muster.log.v1.StateKind;
 import io.muster.log.v1.SuspectRecord;
+import io.muster.metadata.record.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
@@ -28,6 +30,8 @@ import org.organicdesign.fp.collections.PersistentTreeMap;
 final class ImageEditor {
     private final MetadataImage before;
     private String clusterId;
+    private long logId;
+    private int lastAssignedNodeId;
     private PersistentHashMap<Long, Resource> resourcesById;
     private PersistentTreeMap<String, Resource> resourcesByName;
     private PersistentTreeMap<Long, Resource> incomplete;
@@ -51,6 +55,8 @@ final class ImageEditor {
     ImageEditor(MetadataImage before) {
         this.before = before;
         this.clusterId = before.clusterId;
+        this.logId = before.logId;
+        this.lastAssignedNodeId = before.lastAssignedNodeId;
         this.resourcesById = before.resourcesById;
         this.resourcesByName = before.resourcesByName;
         this.incomplete = before.incomplete;
@@ -80,6 +86,9 @@ final class ImageEditor {
         for (Record record : batch.getRecordsList()) {
             replay(record, batch, clockMs);
         }
+        if (offset == 0 && Feature.LOG_ID.isIn(formatLevel)) {
+            logId = batch.getTimestampMs();
+        }
         brokers.checkFencedLeadNothing(partitions);
         checkParkedAreUnled();
         MetadataImage after = build(
@@ -99,6 +108,8 @@ final class ImageEditor {
     MetadataImage build(long nextOffset, long controllerEpoch, long timestampMs, long clockMs) {
         return new MetadataImage(
                 clusterId,
+                logId,
+                lastAssignedNodeId,
                 nextOffset,
                 controllerEpoch,
                 timestampMs,
@@ -141,6 +152,7 @@ final class ImageEditor {
             case BROKER_ID_FREED -> brokers.freeId(record.getBrokerIdFreed().getBrokerId());
             case BROKER_ENDPOINTS -> brokers.endpoints(record.getBrokerEndpoints());
             case BROKER_DATA -> brokers.data(record.getBrokerData());
+            case NODE_ID -> lastAssignedNodeId = record.getNodeId().getNodeId();
             case CORDON -> brokers.cordon(record.getCordon());
             case BROKER_TRAITS -> brokers.traits(record.getBrokerTraits());
             case OPERATION -> operations = operations.apply(record.getOperation(), batch, clockMs);
@@ -175,6 +187,11 @@ final class ImageEditor {
         check(clusterId.isEmpty(), "the cluster already has the id %s, cannot become %s", clusterId, id);
         check(!id.isEmpty(), "a cluster id must not be empty");
         clusterId = id;
+    }
+
+    void restoreIds(SnapshotHeader header) {
+        logId = header.getLogId();
+        lastAssignedNodeId = header.getLastAssignedNodeId();
     }
 
     /** Only for a copy of a cluster. */

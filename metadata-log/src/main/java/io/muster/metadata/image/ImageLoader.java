@@ -19,6 +19,7 @@ public final class ImageLoader {
         if (!header.getClusterId().isEmpty()) {
             editor.cluster(header.getClusterId());
         }
+        editor.restoreIds(header);
         editor.restore(new Switches(header.getFencingLiftedUntilMs(), header.getBalancePausedUntilMs()));
         editor.longestSessionTimeout(header.getLongestSessionTimeoutMs());
         editor.formatLevel(header.getFormatLevel());

@@ -27,6 +27,8 @@ public final class ImageWriter {
         return SnapshotHeader.newBuilder()
                 .setFormatLevel(image.formatLevel())
                 .setClusterId(image.clusterId())
+                .setLogId(image.logId())
+                .setLastAssignedNodeId(image.lastAssignedNodeId())
                 .setNextOffset(image.nextOffset())
                 .setControllerEpoch(image.controllerEpoch())
                 .setTimestampMs(image.timestampMs())

@@ -33,6 +33,8 @@ public final class MetadataImage {
     static final MetadataImage EMPTY_EXCERPT = empty(SparseTable.EMPTY);
 
     final String clusterId;
+    final long logId;
+    final int lastAssignedNodeId;
     final long nextOffset;
     final long controllerEpoch;
     final long timestampMs;
@@ -58,6 +60,8 @@ public final class MetadataImage {
 
     MetadataImage(
             String clusterId,
+            long logId,
+            int lastAssignedNodeId,
             long nextOffset,
             long controllerEpoch,
             long timestampMs,
@@ -81,6 +85,8 @@ public final class MetadataImage {
             Revocations revocations,
             PersistentTreeMap<Integer, RemovedBroker> removedBrokers) {
         this.clusterId = clusterId;
+        this.logId = logId;
+        this.lastAssignedNodeId = lastAssignedNodeId;
         this.nextOffset = nextOffset;
         this.controllerEpoch = controllerEpoch;
         this.timestampMs = timestampMs;
@@ -108,6 +114,8 @@ public final class MetadataImage {
     private static MetadataImage empty(PartitionTable table) {
         return new MetadataImage(
                 "",
+                0,
+                0,
                 0,
                 0,
                 0,
@@ -141,6 +149,21 @@ public final class MetadataImage {
     public Applied apply(Batch batch) {
         check(!isExcerpt(), "an excerpt cannot apply the batch at offset %d", batch.getBaseOffset());
         return new ImageEditor(this).apply(batch);
+    }
+
+    /** Tells apart logs with the same cluster id. A restore or a recovery keeps it. 0 if the log was created below format level 5. */
+    public long logId() {
+        return logId;
+    }
+
+    /** True if this image is not empty, and belongs to another log than the one with that id. */
+    public boolean isOfOtherLog(long otherLogId) {
+        return nextOffset > 0 && logId != otherLogId;
+    }
+
+    /** The node id that the controller assigned last; 0 if none. */
+    public int lastAssignedNodeId() {
+        return lastAssignedNodeId;
     }
 
     /**

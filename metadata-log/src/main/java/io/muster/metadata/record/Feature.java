@@ -17,7 +17,11 @@ public enum Feature {
             3,
             "token-fenced resources can be served without a quorum ('muster resources alter --serve-without-quorum')"),
     REPLICATION(4, "leaders can keep the ready sets of a resource ('muster resources create --state replicated')"),
-    DATA_ID(4, "the controller notices a broker whose data was lost or replaced (Muster.Builder.data)");
+    DATA_ID(4, "the controller notices a broker whose data was lost or replaced (Muster.Builder.data)"),
+    LOG_ID(5, "clients and brokers notice a cluster that was formatted again"),
+    OWN_DRAIN(5, "a broker's own drain ends with its process, and it cannot undo an operator's (Muster.drain)"),
+    AUTO_ID(5, "the controller can assign node ids (node.id=auto)"),
+    FORGET(5, "stopped, empty brokers can be forgotten (broker.forget.after.ms)");
 
     private final int level;
     private final String meaning;

@@ -5,7 +5,6 @@ import io.muster.error.MusterException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -120,9 +119,7 @@ final class DirectoryFormat {
                 progress.done("raft");
                 DirectoryAttributes.makeNamesDurable(raft);
                 content.accept(new StorageDirectory(path, identity, channel, held));
-                DurableFiles.write(
-                        path.resolve(MetaProperties.FILE),
-                        MetaProperties.format(identity).getBytes(StandardCharsets.UTF_8));
+                MetaProperties.write(path, identity);
                 progress.done("identity");
                 Files.delete(path.resolve(UNDERWAY));
                 DurableFiles.syncDirectory(path);
@@ -157,7 +154,7 @@ final class DirectoryFormat {
     private static String describe(Path path) {
         try {
             StorageIdentity found = MetaProperties.read(path.resolve(MetaProperties.FILE));
-            return "node " + found.nodeId() + " of cluster " + found.clusterId();
+            return "node " + NodeId.text(found.nodeId()) + " of cluster " + found.clusterId();
         } catch (MusterException e) {
             return "its meta.properties cannot be trusted";
         }

@@ -21,6 +21,10 @@ final class MetaProperties {
 
     private MetaProperties() {}
 
+    static void write(Path directory, StorageIdentity identity) throws IOException {
+        DurableFiles.write(directory.resolve(FILE), format(identity).getBytes(StandardCharsets.UTF_8));
+    }
+
     static String format(StorageIdentity identity) {
         String body = "version=" + VERSION + "\n"
                 + "cluster.id=" + identity.clusterId() + "\n"

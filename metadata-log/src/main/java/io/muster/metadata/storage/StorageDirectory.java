@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * this class only knows their names, because a forced format deletes them. The directory contains
  *
  * <pre>
- * meta.properties    the identity of the directory; never rewritten
+ * meta.properties    the identity of the directory; rewritten only to store an assigned node id
  * voter.properties   whether this voter was admitted, and the directories of the others at that time
  * voters.seen        the latest start that each other voter has announced
  * voters.marks       the last known log position of each other voter; not fsynced
@@ -184,14 +185,38 @@ public final class StorageDirectory implements AutoCloseable {
     public static StorageIdentity read(Path dir, int nodeId) {
         Path path = dir.toAbsolutePath();
         StorageIdentity identity = read(path);
-        if (identity.nodeId() != nodeId) {
+        if (!NodeId.allows(nodeId, identity.nodeId())) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "Directory " + path + " was formatted for node id " + identity.nodeId()
-                            + " but this node has node id " + nodeId
+                    "Directory " + path + " was formatted for node id " + NodeId.text(identity.nodeId())
+                            + " but this node has node id " + NodeId.text(nodeId)
                             + "; correct node.id or log.dir in the configuration.");
         }
         return identity;
+    }
+
+    /**
+     * The node id of a directory that was formatted with {@code node.id=auto}. The first call gets it from {@code assign} and stores it.
+     *
+     * @param assign takes the cluster id; called with the directory locked
+     * @throws MusterException like {@link #open}
+     */
+    public static int assignedNodeId(Path dir, ToIntFunction<String> assign) {
+        try (StorageDirectory storage = open(dir, NodeId.AUTO)) {
+            StorageIdentity identity = read(dir, NodeId.AUTO); // again, with the lock
+            if (identity.nodeId() == NodeId.AUTO) {
+                // A new directory id too, because a container image may hold the formatted directory.
+                identity = new StorageIdentity(
+                        identity.clusterId(),
+                        assign.applyAsInt(identity.clusterId()),
+                        StorageIdentity.randomUuid(),
+                        identity.createdMs());
+                MetaProperties.write(storage.path, identity);
+            }
+            return identity.nodeId();
+        } catch (IOException e) {
+            throw Unreadable.of(dir.resolve(MetaProperties.FILE), "written", e);
+        }
     }
 
     public Path path() {
@@ -361,7 +386,7 @@ public final class StorageDirectory implements AutoCloseable {
     }
 
     private static StorageIdentity checked(StorageIdentity identity) {
-        if (identity.nodeId() < 0 || identity.nodeId() > NodeId.MAX) {
+        if (identity.nodeId() < NodeId.AUTO || identity.nodeId() > NodeId.MAX) {
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,
                     "Node id " + identity.nodeId() + " is outside 0 to " + NodeId.MAX + "; correct node.id.");

@@ -3,7 +3,7 @@ package io.muster.metadata.storage;
 import java.util.UUID;
 
 /**
- * The identity of a storage directory. Written once, by an explicit format, and never changed.
+ * The identity of a storage directory. Written by an explicit format; with {@code node.id=auto}, completed at the first start.
  *
  * @param clusterId UUID of the cluster
  * @param nodeId id of the node

@@ -7,6 +7,7 @@ import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.FormerOwner;
 import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.decide.operation.OwnDrain;
 import io.muster.controller.decide.request.CheckedFields;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.decide.suspicion.Suspicions;
@@ -234,6 +235,11 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
             records.addAll(transitions.records());
             records.addAll(suspicions.records());
             tail = Sentences.join(transitions.summary(), suspicions.summary());
+        }
+        List<Record> drainEnds = OwnDrain.end(image, record.getBrokerId());
+        if (!drainEnds.isEmpty()) {
+            records.addAll(drainEnds);
+            tail = Sentences.join(tail, "the drain that its last process asked for has ended");
         }
         return new Decision<>(
                 Decision.cause(

@@ -45,6 +45,11 @@ public record ChangeOperation(ChangeOperationRequest request) implements AdminCo
                                 ErrorCode.INVALID_ARGUMENT,
                                 "The request does not say what to do with operation " + id + ".");
                 };
+        if (OwnDrain.isAsked(request.getOptions(), image) && !old.getByBroker()) {
+            throw new MusterException(
+                    ErrorCode.PERMISSION_DENIED,
+                    "An operator has started operation " + id + ", and only an operator can change it.");
+        }
         if (old.getState() == state) {
             return Decision.nothing(reply(image, old, context, -1, "Operation " + id + " is " + state + " already"));
         }

@@ -9,7 +9,6 @@ import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.log.v1.BrokerRemovedRecord;
 import io.muster.log.v1.CauseKind;
-import io.muster.log.v1.CordonRecord;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
 import io.muster.log.v1.Record;
@@ -181,11 +180,15 @@ final class OperationRound {
     /** Without a cordon, balance would give the brokers work again at once. */
     private void endCordoned(OperationRecord operation) {
         for (int id : operation.getBrokersList()) {
-            records.add(Record.newBuilder()
-                    .setCordon(CordonRecord.newBuilder().setBrokerId(id).setCordoned(true))
-                    .build());
+            boolean byBroker = operation.getByBroker()
+                    && image.broker(id).filter(Broker::isCordonedByOperator).isEmpty();
+            records.add(OwnDrain.cordon(id, true, byBroker));
         }
-        end(operation, "; it stays cordoned until 'muster brokers uncordon'");
+        end(
+                operation,
+                operation.getByBroker()
+                        ? "; its own cordon lasts until it ends the drain or restarts"
+                        : "; it stays cordoned until 'muster brokers uncordon'");
     }
 
     private void end(OperationRecord operation, String tail) {

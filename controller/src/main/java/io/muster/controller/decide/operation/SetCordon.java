@@ -6,8 +6,8 @@ import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.decide.request.OperatorDecision;
-import io.muster.log.v1.CordonRecord;
-import io.muster.log.v1.Record;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
 import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.ChangeReply;
@@ -29,7 +29,15 @@ public record SetCordon(SetBrokerCordonRequest request) implements AdminCommand<
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.named(image, request.getId());
         boolean cordoned = request.getCordoned();
-        if (broker.isCordoned() == cordoned) {
+        boolean byBroker = OwnDrain.isAsked(request.getOptions(), image);
+        if (byBroker && !cordoned && broker.isCordonedByOperator()) {
+            throw new MusterException(
+                    ErrorCode.PERMISSION_DENIED,
+                    "An operator has cordoned broker " + broker.id()
+                            + ", and only an operator can undo that: 'muster brokers uncordon " + broker.id() + "'.");
+        }
+        boolean operatorTakesOver = !byBroker && broker.isCordonedByItself();
+        if (broker.isCordoned() == cordoned && !operatorTakesOver) {
             return OperatorDecision.nothing(
                     "Broker " + broker.id() + (cordoned ? " is cordoned already" : " is not cordoned"));
         }
@@ -37,12 +45,6 @@ public record SetCordon(SetBrokerCordonRequest request) implements AdminCommand<
         String sentence = "Broker " + broker.id()
                 + (cordoned ? " is cordoned: it keeps what it has and gets nothing new" : " is no longer cordoned")
                 + (why.isEmpty() ? "" : " (" + why + ")");
-        return OperatorDecision.of(
-                sentence,
-                List.of(Record.newBuilder()
-                        .setCordon(CordonRecord.newBuilder()
-                                .setBrokerId(broker.id())
-                                .setCordoned(cordoned))
-                        .build()));
+        return OperatorDecision.of(sentence, List.of(OwnDrain.cordon(broker.id(), cordoned, byBroker)));
     }
 }

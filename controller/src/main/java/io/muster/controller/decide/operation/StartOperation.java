@@ -11,7 +11,6 @@ import io.muster.controller.placement.BrokerUse;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.CauseKind;
-import io.muster.log.v1.CordonRecord;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
@@ -93,6 +92,9 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
                 .setKind(request.getKind())
                 .addAllBrokers(ids)
                 .setAcceptsLoss(request.getAcceptsLoss())
+                .setByBroker(request.getKind() == OperationKind.DRAIN_LEADERS
+                        && ids.size() == 1
+                        && OwnDrain.isAsked(request.getOptions(), image))
                 .setState(OperationState.RUNNING)
                 .setReason(Sentences.clause(request.getReason()));
         if (request.getKind() == OperationKind.REPLACE) {
@@ -108,9 +110,7 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         List<Record> records = new ArrayList<>();
         if (begun.hasReplacement()
                 && image.broker(begun.getReplacement()).map(Broker::isCordoned).orElse(false)) {
-            records.add(Record.newBuilder()
-                    .setCordon(CordonRecord.newBuilder().setBrokerId(begun.getReplacement()))
-                    .build());
+            records.add(OwnDrain.cordon(begun.getReplacement(), false, false));
         }
         records.add(Record.newBuilder().setOperation(begun).build());
         return new Decision<>(

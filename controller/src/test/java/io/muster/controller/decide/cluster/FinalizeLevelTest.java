@@ -7,7 +7,10 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.membership.AssignNodeId;
+import io.muster.controller.decide.membership.ForgetBrokers;
 import io.muster.controller.decide.membership.RecordDataId;
+import io.muster.controller.decide.operation.SetCordon;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.error.ErrorCode;
@@ -20,9 +23,12 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.AssignNodeIdRequest;
+import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.FinalizeFeaturesRequest;
+import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.rpc.v1.SetRevocationRequest;
 import java.util.List;
 import java.util.Set;
@@ -82,7 +88,7 @@ class FinalizeLevelTest {
         assertThat(decider.run(to(2)).getMessage()).contains("at format level 2 already");
         assertRefused(decider, to(1), ErrorCode.FAILED_PRECONDITION, "cannot go back to 1");
         assertThat(decider.run(to(0, voter(1, 4), voter(2, 4), voter(3, 4))).getMessage())
-                .startsWith("The format level is 4 (was 2): ");
+                .startsWith("The format level is 5 (was 2): ");
     }
 
     @Test
@@ -187,5 +193,28 @@ class FinalizeLevelTest {
         assertRefused(decider, revocation, ErrorCode.FAILED_PRECONDITION, "needs format level 2");
         decider.run(to(2, voter(1, 2), voter(2, 2), voter(3, 2)));
         assertThat(decider.run(revocation).getMessage()).isEqualTo("All certificates of operator/eve are revoked");
+    }
+
+    @Test
+    void nothingOfLevelFiveIsWrittenBelowIt() {
+        var own = SetBrokerCordonRequest.newBuilder()
+                .setId(4)
+                .setOptions(ChangeOptions.newBuilder().setByBroker(true));
+        decider.run(new SetCordon(own.setCordoned(true).build()));
+        assertThat(decider.broker(4).isCordonedByItself()).isFalse();
+        decider.run(new SetCordon(own.setCordoned(false).build()));
+        decider.fence(4, CauseKind.GRACEFUL_STOP);
+
+        assertThat(decider.run(new ForgetBrokers(List.of(4), 0))).isZero();
+        assertThat(decider.image().logId()).isZero();
+        assertRefused(
+                decider,
+                new AssignNodeId(
+                        AssignNodeIdRequest.newBuilder()
+                                .setClusterId("cluster-a")
+                                .build(),
+                        VOTERS),
+                ErrorCode.FAILED_PRECONDITION,
+                "needs format level 5");
     }
 }

@@ -1,0 +1,46 @@
+package io.muster.controller.decide.operation;
+
+import io.muster.log.v1.CordonRecord;
+import io.muster.log.v1.OperationRecord;
+import io.muster.log.v1.OperationState;
+import io.muster.log.v1.Record;
+import io.muster.metadata.image.Broker;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.Feature;
+import io.muster.rpc.v1.ChangeOptions;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Tells a broker's own drain or cordon from an operator's. Below format level 5 the log cannot, and both are treated alike. Stateless. */
+public final class OwnDrain {
+    private OwnDrain() {}
+
+    /** True if a change with these options counts as the broker's own. */
+    static boolean isAsked(ChangeOptions options, MetadataImage image) {
+        return options.getByBroker() && Feature.OWN_DRAIN.isIn(image.formatLevel());
+    }
+
+    static Record cordon(int broker, boolean cordoned, boolean byBroker) {
+        return Record.newBuilder()
+                .setCordon(CordonRecord.newBuilder()
+                        .setBrokerId(broker)
+                        .setCordoned(cordoned)
+                        .setByBroker(cordoned && byBroker))
+                .build();
+    }
+
+    /** The records that end the drain and the cordon that the broker's last process asked for. */
+    public static List<Record> end(MetadataImage image, int broker) {
+        List<Record> records = new ArrayList<>();
+        image.operations()
+                .openOn(broker)
+                .filter(OperationRecord::getByBroker)
+                .ifPresent(drain -> records.add(Record.newBuilder()
+                        .setOperation(drain.toBuilder().setState(OperationState.CANCELLED))
+                        .build()));
+        if (image.broker(broker).filter(Broker::isCordonedByItself).isPresent()) {
+            records.add(cordon(broker, false, false));
+        }
+        return records;
+    }
+}
