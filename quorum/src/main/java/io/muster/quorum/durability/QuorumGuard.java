@@ -87,13 +87,18 @@ public final class QuorumGuard implements ServerInterceptor {
     }
 
     private <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, @Nullable Peer peer, String why) {
+        return refuse(call, peer, Status.PERMISSION_DENIED, why);
+    }
+
+    private <Q, A> ServerCall.Listener<Q> refuse(
+            ServerCall<Q, A> call, @Nullable Peer peer, Status status, String why) {
         security.refusals()
                 .add(
                         Optional.ofNullable(peer).map(Peer::principal),
                         call.getMethodDescriptor().getFullMethodName(),
                         call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                         why);
-        call.close(Status.PERMISSION_DENIED.withDescription(why), new Metadata());
+        call.close(status.withDescription(why), new Metadata());
         return new ServerCall.Listener<>() {};
     }
 
@@ -238,7 +243,13 @@ public final class QuorumGuard implements ServerInterceptor {
             }
             if (!refused) {
                 refused = true;
-                refuse(call, peer, why);
+                // The sender keeps its connection after PERMISSION_DENIED, but must replace one that leads to the wrong
+                // node.
+                boolean isMisaddressed = sender != null
+                        && members.names(sender.getRequestorId())
+                        && !RatisIds.areOfOneNode(
+                                self.toStringUtf8(), sender.getReplyId().toStringUtf8());
+                refuse(call, peer, isMisaddressed ? Status.NOT_FOUND : Status.PERMISSION_DENIED, why);
                 super.onCancel();
             }
         }

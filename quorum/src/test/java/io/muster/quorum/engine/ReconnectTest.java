@@ -144,4 +144,21 @@ class ReconnectTest {
             assertThat(leader.log.leadership().epoch()).isEqualTo(epoch);
         }
     }
+
+    @Test
+    void votersLeaveConnectionsThatLeadToTheWrongVoter() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 2, settings -> settings)) {
+            Relay one = quorum.relayTo(1);
+            Relay two = quorum.relayTo(2);
+            one.forwardLike(two);
+            two.forwardLike(one);
+            quorum.startAll();
+            await().during(Duration.ofSeconds(2)).until(quorum::hasNoLeader);
+
+            one.forwardLike(one);
+            two.forwardLike(two);
+
+            await().atMost(Duration.ofSeconds(20)).until(() -> !quorum.hasNoLeader());
+        }
+    }
 }

@@ -25,6 +25,7 @@ final class Relay implements AutoCloseable {
 
     private final ServerSocket listener;
     private final int targetPort;
+    private volatile int forwardPort;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final AtomicInteger accepted = new AtomicInteger();
 
@@ -40,6 +41,7 @@ final class Relay implements AutoCloseable {
     Relay(int port, int targetPort) throws IOException {
         this.listener = new ServerSocket(port, 0, LOOPBACK);
         this.targetPort = targetPort;
+        this.forwardPort = targetPort;
         Threads.daemon("relay-" + port, this::acceptAll).start();
     }
 
@@ -55,6 +57,11 @@ final class Relay implements AutoCloseable {
     /** Limits each direction of each connection. */
     void limit(long rate) {
         bytesPerSecond = rate;
+    }
+
+    /** New connections lead to the voter of {@code relay}, as after a change in DNS. */
+    void forwardLike(Relay relay) {
+        forwardPort = relay.targetPort;
     }
 
     void cut() {
@@ -92,7 +99,7 @@ final class Relay implements AutoCloseable {
             return;
         }
         try {
-            Socket to = new Socket(LOOPBACK, targetPort);
+            Socket to = new Socket(LOOPBACK, forwardPort);
             sockets.add(to);
             var isStalled = new AtomicBoolean();
             Threads.daemon("relay-in", () -> copy(from, to, since, isStalled)).start();
