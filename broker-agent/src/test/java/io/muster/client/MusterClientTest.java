@@ -43,7 +43,7 @@ class MusterClientTest {
         nodes.close();
     }
 
-    /** Says that the node at {@code controller} is the controller. */
+    /** Says that the node at {@code controller} is the controller; this node itself if that is empty. */
     private static final class Names extends NodeServiceGrpc.NodeServiceImplBase {
         private final String controller;
 
@@ -54,7 +54,7 @@ class MusterClientTest {
         @Override
         public void describeNode(DescribeNodeRequest request, StreamObserver<DescribeNodeReply> reply) {
             reply.onNext(DescribeNodeReply.newBuilder()
-                    .setNodeId(7)
+                    .setNodeId(controller.isEmpty() ? 1 : 7)
                     .setControllerId(1)
                     .setController(controller)
                     .build());
@@ -96,7 +96,7 @@ class MusterClientTest {
 
     @Test
     void anyNodeWillDoBecauseItNamesTheController() throws InterruptedException {
-        nodes.start("c:1", new ScriptedFeed(log, true), new Controller());
+        nodes.start("c:1", new ScriptedFeed(log, true), new Controller(), new Names(""));
         nodes.start("a:1", new Names("c:1")); // a broker: it has no feed
         assertThat(client.awaitOffset(0, SOON)).isTrue();
         await().atMost(SOON).until(() -> client.age().compareTo(SOON) < 0);

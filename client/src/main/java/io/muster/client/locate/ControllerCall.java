@@ -255,7 +255,7 @@ public final class ControllerCall {
                             Math.max(1, Math.min(ControllerSearch.DESCRIBE_MS, leftMs())), TimeUnit.MILLISECONDS)
                     .describeNode(DescribeNodeRequest.getDefaultInstance());
             search.answered();
-            if (!cluster.noteOffset(reply)) {
+            if (!cluster.isMember(known, reply) || !cluster.noteOffset(reply)) {
                 cluster.controller = null;
             }
         } catch (StatusRuntimeException e) {

@@ -112,7 +112,9 @@ final class ControllerSearch {
         }
         everAnswered = true;
         String who = "node " + reply.getNodeId();
-        if (!cluster.noteOffset(reply)) {
+        if (!cluster.isMember(node, reply)) {
+            failures.put(node, who + " belongs to another cluster");
+        } else if (!cluster.noteOffset(reply)) {
             failures.put(node, who + " belongs to the quorum of before its recovery, or has not caught up with it");
         } else if (reply.getControllerId() >= 0 && reply.getControllerId() == reply.getNodeId()) {
             return true;

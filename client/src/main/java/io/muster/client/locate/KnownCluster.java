@@ -6,7 +6,9 @@ import io.muster.metadata.image.Generation;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,12 @@ public final class KnownCluster implements AutoCloseable {
     volatile @Nullable HostPort controller;
     /** The offset of the node that described itself last; 0 if unknown. */
     volatile long seenOffset;
+
+    /** The cluster of the bootstrap node that answered last. */
+    private volatile String clusterId = "";
+
+    /** By node, the time before which all calls to it were sent on a connection that is dead. */
+    final Map<HostPort, Long> deadBeforeNs = new ConcurrentHashMap<>();
 
     /** The log of that offset. */
     private volatile long seenLogId;
@@ -83,7 +91,17 @@ public final class KnownCluster implements AutoCloseable {
             recent = Stream.concat(Stream.of(node), recent.stream())
                     .limit(RECENT_MAX)
                     .toList();
+            deadBeforeNs.keySet().retainAll(recent);
         }
+    }
+
+    /** False if a learned address now leads to another cluster than the bootstrap nodes do. */
+    boolean isMember(HostPort node, DescribeNodeReply reply) {
+        if (bootstrap.contains(node)) {
+            clusterId = reply.getClusterId();
+            return true;
+        }
+        return clusterId.equals(reply.getClusterId());
     }
 
     /** Notes the offset that a node has just reported; false if it belongs to an older generation of the quorum, and is ignored. */

@@ -10,12 +10,12 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
 import io.muster.net.HostPort;
+import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.task.Periodic;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 
 /**
  * Fails a call whose node has gone silent, so that the caller can retry it. gRPC's keep-alive would take 13 s. While the reply has not
@@ -48,8 +48,9 @@ final class SilenceWatch implements ClientInterceptor {
     private final class Watched<Q, A> extends SimpleForwardingClientCall<Q, A> {
         private final Context.CancellableContext context;
         private final Periodic checks = new Periodic("the check for a silent controller", this::check, () -> PAUSE_MS);
+        private final long startedNs = System.nanoTime();
         private volatile boolean awaitsReply = true;
-        private Future<?> ping = CompletableFuture.completedFuture(true);
+        private volatile boolean hasAnsweredPing = true;
 
         Watched(ClientCall<Q, A> call, Context.CancellableContext context) {
             super(call);
@@ -84,14 +85,41 @@ final class SilenceWatch implements ClientInterceptor {
         }
 
         private void check() {
-            if (ping.isDone()) {
-                context.run(() -> ping = NodeServiceGrpc.newFutureStub(cluster.channels.to(target))
-                        .describeNode(DescribeNodeRequest.getDefaultInstance()));
-            } else if (findsController() && !ping.isDone() && awaitsReply) {
-                context.cancel(Status.UNAVAILABLE
-                        .withDescription("it has stopped responding")
-                        .asRuntimeException());
+            long nowNs = System.nanoTime();
+            // Once another call has replaced the connection, a ping says nothing about this one.
+            if (cluster.deadBeforeNs.getOrDefault(target, startedNs) - startedNs > 0) {
+                abandon();
+            } else if (hasAnsweredPing) {
+                context.run(this::ping);
+            } else if (findsController() && !hasAnsweredPing && awaitsReply) {
+                cluster.deadBeforeNs.put(target, nowNs);
+                abandon();
             }
+        }
+
+        private void ping() {
+            hasAnsweredPing = false;
+            NodeServiceGrpc.newStub(cluster.channels.to(target))
+                    .describeNode(DescribeNodeRequest.getDefaultInstance(), new StreamObserver<>() {
+                        @Override
+                        public void onNext(DescribeNodeReply reply) {
+                            hasAnsweredPing = true;
+                        }
+
+                        @Override
+                        public void onError(Throwable failure) {
+                            hasAnsweredPing = Status.fromThrowable(failure).getCode() != Status.Code.UNAVAILABLE;
+                        }
+
+                        @Override
+                        public void onCompleted() {}
+                    });
+        }
+
+        private void abandon() {
+            context.cancel(Status.UNAVAILABLE
+                    .withDescription("it has stopped responding")
+                    .asRuntimeException());
         }
 
         private boolean findsController() {

@@ -1,6 +1,7 @@
 package io.muster.client.locate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -80,6 +81,11 @@ class SilentControllerTest {
             viaOne.controller = null;
 
             assertThat(controllerOf(viaOne)).isEqualTo(2);
+
+            two.clusterId = "b";
+            viaOne.controller = null;
+            assertThatThrownBy(() -> new ControllerCall(viaOne, Duration.ofSeconds(2)).ask(admin -> "reached"))
+                    .hasMessageContaining("node 2 belongs to another cluster");
         }
     }
 
@@ -88,6 +94,7 @@ class SilentControllerTest {
         final Server server;
         final AtomicInteger calls = new AtomicInteger();
         volatile String hint = "";
+        volatile String clusterId = "a";
         volatile boolean isSilent;
         /** Counts descriptions down. */
         volatile CountDownLatch repliesAfter = new CountDownLatch(0);
@@ -111,6 +118,7 @@ class SilentControllerTest {
                     out,
                     DescribeNodeReply.newBuilder()
                             .setNodeId(id)
+                            .setClusterId(clusterId)
                             .setControllerId(hint.isEmpty() ? id : -1)
                             .setController(hint)
                             .build());
