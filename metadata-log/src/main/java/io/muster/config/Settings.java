@@ -30,6 +30,15 @@ public final class Settings {
         return replace(key, Optional.of(value));
     }
 
+    /**
+     * These settings with the value that {@code text} means.
+     *
+     * @throws IllegalArgumentException with a reason fit for an operator
+     */
+    public Settings withText(ConfigKey<?> key, String text) {
+        return replace(key, Optional.of(key.read(text)));
+    }
+
     /** These settings without any value for {@code key}, because what was given cannot be read. */
     public Settings withUnknown(ConfigKey<?> key) {
         return replace(key, Optional.empty());

@@ -25,7 +25,7 @@ final class ConfigDraft {
     <T> void put(ConfigKey<T> key, Written value) {
         written.put(key, value);
         try {
-            settings = settings.with(key, key.read(value.text()));
+            settings = settings.withText(key, value.text());
         } catch (IllegalArgumentException e) {
             settings = settings.withUnknown(key);
             problems.add(value.source(), key.name() + ": " + e.getMessage());

@@ -192,10 +192,13 @@ final class AgentRig implements AgentOutputs, AgentListener {
 
     final List<Long> leaderlessResources = new ArrayList<>();
 
+    long controllersLogId;
+
     void registered(long epoch) {
         down(SessionDown.newBuilder()
                 .setRegistered(Registered.newBuilder()
                         .setBrokerEpoch(epoch)
+                        .setLogId(controllersLogId)
                         .setControllerEpoch(1)
                         .setHeartbeatIntervalMs(500)
                         .addAllLeaderlessResources(leaderlessResources)

@@ -470,6 +470,11 @@ class TlsClusterTest {
                                     .setAdd(member.nodeId())
                                     .build())))
                     .hasMessageContaining("node/auto may only run brokers");
+            var two = StartOperationRequest.newBuilder()
+                    .setKind(OperationKind.DRAIN_LEADERS)
+                    .addAllBrokers(List.of(100_000, 100_001));
+            assertThatThrownBy(() -> Answers.await(member.admin().startOperation(two.build())))
+                    .hasMessageContaining("node/auto may only");
         }
     }
 

@@ -201,7 +201,7 @@ public final class FeedClient implements Feed {
         if (!because.equals(failures.get(following.endpoint))) {
             LOG.warn("Feed at offset {}: {}", offset(), because);
         }
-        lost(following, because);
+        lost(following, because, LONGEST_PAUSE_MS);
     }
 
     /** One stream from one voter. All but {@link #open} and {@link #end} runs as a task of the feed, through the channel's executor. */

@@ -95,6 +95,9 @@ public final class FeedFollower {
     }
 
     private void piece(SnapshotPiece piece) {
+        if (piece.hasLogId()) {
+            checkLog(piece.getLogId());
+        }
         SnapshotStream.Reader reader = snapshot;
         if (reader == null) {
             reader = new SnapshotStream.Reader("The snapshot from " + source);
@@ -113,6 +116,9 @@ public final class FeedFollower {
      * @throws RuntimeException like {@link #take(WatchReply)}
      */
     public void take(Excerpt piece) {
+        if (piece.getHeader().getNextOffset() > 0) {
+            checkLog(piece.getHeader().getLogId());
+        }
         ExcerptLoader loader = excerpt;
         if (loader == null) {
             loader = new ExcerptLoader(image, piece);

@@ -20,6 +20,7 @@ import static io.muster.config.ControllerKeys.PARKING_WINDOW_MS;
 import static io.muster.config.ControllerKeys.REPLACEMENT_DELAY_MS;
 
 import io.muster.config.ConfigKey;
+import io.muster.config.ControllerKeys;
 import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.SettingChange;
@@ -44,6 +45,7 @@ final class SettingNotes {
         Map<String, String> reasons = new HashMap<>();
         put(reasons, FENCED, MAX_LOST_SHARE, MAX_LOST_SHARE_RACK, LOST_WINDOW_MS);
         put(reasons, STAYS_AWAY, FLAP_FREE_LOSSES, FLAP_WINDOW_MS, FLAP_WAIT_MS, FLAP_WAIT_MAX_MS);
+        put(reasons, "only brokers without work are forgotten", ControllerKeys.FORGET_AFTER_MS);
         put(reasons, LEADS, PARKING_OWNERS, PARKING_WINDOW_MS, PARKING_MAX_SHARE);
         put(
                 reasons,

@@ -91,14 +91,10 @@ final class LogWatcher extends Watcher {
             next = rendering.nextOffset;
             snapshots.done(this);
         }
-        hand(
-                WatchReply.newBuilder()
-                        .setSnapshot(SnapshotPiece.newBuilder()
-                                .setData(data)
-                                .setLast(last)
-                                .setNextOffset(rendering.nextOffset))
-                        .build(),
-                data.size());
+        SnapshotPiece.Builder step =
+                SnapshotPiece.newBuilder().setData(data).setLast(last).setNextOffset(rendering.nextOffset);
+        ring.logId().ifPresent(step::setLogId);
+        hand(WatchReply.newBuilder().setSnapshot(step).build(), data.size());
     }
 
     private void send(List<Batch> batches) {

@@ -15,6 +15,7 @@ import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.security.Caller;
 import io.muster.security.Principal;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** What the holder of a node's certificate may change about that node. Operators, and callers without TLS, pass. Stateless. */
@@ -67,7 +68,9 @@ final class NodeRights {
     }
 
     private static boolean isOwnDrain(Principal node, OperationKind kind, List<Integer> brokers) {
-        return kind == OperationKind.DRAIN_LEADERS && brokers.stream().allMatch(node::isNode);
+        return kind == OperationKind.DRAIN_LEADERS
+                && Set.copyOf(brokers).size() <= 1
+                && brokers.stream().allMatch(node::isNode);
     }
 
     private static void require(Predicate<Principal> isAllowed, String what) {

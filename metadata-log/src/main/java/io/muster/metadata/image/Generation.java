@@ -35,6 +35,9 @@ public final class Generation {
     /** Reached after 43 years. The generations above it are enough for 1000 more recoveries. */
     private static final long LAST_BY_DATE = LAST / 4 * 3;
 
+    /** Brokers may hold ids that were assigned in the lost part of the log. */
+    private static final int SKIPPED_NODE_IDS = 10_000;
+
     private Generation() {}
 
     /** The generation in which the batch at an offset was written. */
@@ -97,6 +100,7 @@ public final class Generation {
             }
         }
         editor.rename(clusterId);
+        editor.skipNodeIds(SKIPPED_NODE_IDS);
         return editor.build(firstOffset(generation), image.controllerEpoch(), image.timestampMs(), image.clockMs());
     }
 

@@ -194,6 +194,12 @@ final class ImageEditor {
         lastAssignedNodeId = header.getLastAssignedNodeId();
     }
 
+    void skipNodeIds(int count) {
+        if (lastAssignedNodeId > 0) {
+            lastAssignedNodeId = lastAssignedNodeId + count;
+        }
+    }
+
     /** Only for a copy of a cluster. */
     void rename(String id) {
         clusterId = id;

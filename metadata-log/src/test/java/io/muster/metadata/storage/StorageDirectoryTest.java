@@ -293,7 +293,7 @@ class StorageDirectoryTest {
             assertRefused(ErrorCode.INVALID_ARGUMENT, () -> StorageDirectory.format(dir(), id, 1, false))
                     .hasMessageContaining("random-uuid");
         }
-        assertRefused(ErrorCode.INVALID_ARGUMENT, () -> StorageDirectory.format(dir(), CLUSTER, -1, false));
+        assertRefused(ErrorCode.INVALID_ARGUMENT, () -> StorageDirectory.format(dir(), CLUSTER, -2, false));
         assertRefused(ErrorCode.INVALID_ARGUMENT, () -> StorageDirectory.format(dir(), CLUSTER, 1_000_001, false));
         assertThat(dir()).doesNotExist();
     }

@@ -45,7 +45,7 @@ public record AssignNodeId(AssignNodeIdRequest request, Set<Integer> voters)
                             + "; check controller.quorum.bootstrap.servers and log.dir.");
         }
         Feature.AUTO_ID.require(image.formatLevel());
-        int next = Math.max(NodeId.FIRST_ASSIGNED, image.lastAssignedNodeId() + 1);
+        int next = Math.max(NodeId.FIRST_ASSIGNED, Math.min(NodeId.MAX, image.lastAssignedNodeId()) + 1);
         int id = IntStream.concat(IntStream.rangeClosed(next, NodeId.MAX), IntStream.range(NodeId.FIRST_ASSIGNED, next))
                 .filter(free -> image.broker(free).isEmpty()
                         && image.removedBroker(free).isEmpty()

@@ -87,7 +87,7 @@ class FinalizeLevelTest {
         assertThat(decider.image().formatLevel()).isEqualTo(2);
         assertThat(decider.run(to(2)).getMessage()).contains("at format level 2 already");
         assertRefused(decider, to(1), ErrorCode.FAILED_PRECONDITION, "cannot go back to 1");
-        assertThat(decider.run(to(0, voter(1, 4), voter(2, 4), voter(3, 4))).getMessage())
+        assertThat(decider.run(to(0, voter(1, 5), voter(2, 5), voter(3, 5))).getMessage())
                 .startsWith("The format level is 5 (was 2): ");
     }
 

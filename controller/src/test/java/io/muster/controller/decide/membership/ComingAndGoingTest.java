@@ -9,6 +9,7 @@ import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Generation;
 import io.muster.rpc.v1.AssignNodeIdRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
@@ -93,6 +94,8 @@ class ComingAndGoingTest {
         assertThat(assign()).isEqualTo(100_000);
         assertThat(assign(100_002)).isEqualTo(100_003);
         assertThat(decider.reloaded().lastAssignedNodeId()).isEqualTo(100_003);
+        assertThat(Generation.begin(1, decider.image(), "copy").lastAssignedNodeId())
+                .isEqualTo(110_003);
         assertThat(decider.reloaded().logId())
                 .isPositive()
                 .isEqualTo(decider.image().logId());
