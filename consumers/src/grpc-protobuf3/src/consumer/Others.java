@@ -7,8 +7,11 @@ import io.grpc.ManagedChannel;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.testkit.Rehearsal;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.jar.JarFile;
 
 /** What this program does with its own libraries, after Muster was there. */
 final class Others {
@@ -24,8 +27,12 @@ final class Others {
                 .seeds(1, 1)
                 .duration(Duration.ofMinutes(1))
                 .run();
-        Objects.requireNonNull(
-                Others.class.getResource("/io/muster/client/MusterAdmin.java"), "the sources jar lacks the client");
+        try (JarFile sources = new JarFile(System.getProperty("muster.sources"))) {
+            Objects.requireNonNull(
+                    sources.getEntry("io/muster/client/MusterAdmin.java"), "the sources jar lacks the client");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static final class Idle implements Workload {
