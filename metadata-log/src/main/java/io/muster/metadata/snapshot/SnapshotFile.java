@@ -61,18 +61,23 @@ public final class SnapshotFile {
      * @throws MusterException CORRUPT if the file is damaged, truncated, not a snapshot, or of a newer version
      */
     public static MetadataImage read(Path file) throws IOException {
-        String source = "Snapshot " + file;
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            verify(channel, source);
-            channel.position(0);
-            var decoder = new SnapshotDecoder(source, ADVICE);
-            ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-            while (channel.read(buffer) >= 0) {
-                decoder.add(buffer.flip());
-                buffer.clear();
-            }
-            return decoder.finish();
+            return read(channel, file);
         }
+    }
+
+    /** Like {@link #read(Path)}, for a file that is open already. */
+    public static MetadataImage read(FileChannel channel, Path file) throws IOException {
+        String source = "Snapshot " + file;
+        verify(channel, source);
+        channel.position(0);
+        var decoder = new SnapshotDecoder(source, ADVICE);
+        ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+        while (channel.read(buffer) >= 0) {
+            decoder.add(buffer.flip());
+            buffer.clear();
+        }
+        return decoder.finish();
     }
 
     /**

@@ -8,10 +8,8 @@ import io.muster.metadata.snapshot.SnapshotFile;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.quorum.wire.ProtobufBridge;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,8 +23,6 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
  * index. Stateless.
  */
 public final class RatisLogReader {
-    private static final int LISTING_TRIES = 10;
-
     private RatisLogReader() {}
 
     /** An item of the log. */
@@ -84,14 +80,14 @@ public final class RatisLogReader {
     }
 
     private static void readAll(Path raftDirectory, Consumer<Item> out) {
-        try (OpenSegments open = OpenSegments.of(raftDirectory)) {
-            long from = open.segments.isEmpty()
+        try (OpenLog open = OpenLog.of(raftDirectory)) {
+            long from = open.segments().isEmpty()
                     ? Long.MAX_VALUE
-                    : open.segments.get(0).firstIndex();
-            long after = from > 0 ? snapshot(raftDirectory, from, out) : -1;
+                    : open.segments().get(0).firstIndex();
+            long after = from > 0 ? snapshot(raftDirectory, open, from, out) : -1;
             long expected = -1;
-            for (int i = 0; i < open.segments.size(); i++) {
-                RaftFiles.Segment segment = open.segments.get(i);
+            for (int i = 0; i < open.segments().size(); i++) {
+                RaftFiles.Segment segment = open.segments().get(i);
                 if (expected >= 0 && segment.firstIndex() != expected) {
                     throw LogSegmentReader.damaged(
                             segment.file(),
@@ -100,7 +96,7 @@ public final class RatisLogReader {
                 }
                 var sink = new Sink(out, after, segment);
                 LogSegmentReader.End end =
-                        LogSegmentReader.read(open.channels.get(i), segment.file(), segment.open(), sink);
+                        LogSegmentReader.read(open.channel(segment.file()), segment.file(), segment.open(), sink);
                 expected = sink.next;
                 if (end == LogSegmentReader.End.UNFINISHED) {
                     out.accept(new Item.UnfinishedTail(segment.file()));
@@ -157,12 +153,12 @@ public final class RatisLogReader {
 
     /** The last entry of the segments, whatever the snapshots hold; its index is -1 if there is none. */
     static Last lastEntry(Path raftDirectory) throws IOException {
-        try (OpenSegments open = OpenSegments.of(raftDirectory)) {
-            for (int i = open.segments.size() - 1; i >= 0; i--) {
+        try (OpenLog open = OpenLog.of(raftDirectory)) {
+            for (int i = open.segments().size() - 1; i >= 0; i--) {
                 var entries = new LogEntryProto[1];
-                RaftFiles.Segment segment = open.segments.get(i);
+                RaftFiles.Segment segment = open.segments().get(i);
                 LogSegmentReader.read(
-                        open.channels.get(i), segment.file(), segment.open(), entry -> entries[0] = entry);
+                        open.channel(segment.file()), segment.file(), segment.open(), entry -> entries[0] = entry);
                 LogEntryProto found = entries[0];
                 if (found != null) {
                     return new Last(found.getTerm(), found.getIndex());
@@ -172,10 +168,11 @@ public final class RatisLogReader {
         return new Last(0, -1);
     }
 
-    private static long snapshot(Path raftDirectory, long firstIndex, Consumer<Item> out) throws IOException {
-        for (RaftFiles.Snapshot snapshot : RaftFiles.snapshots(raftDirectory)) {
+    private static long snapshot(Path raftDirectory, OpenLog open, long firstIndex, Consumer<Item> out)
+            throws IOException {
+        for (RaftFiles.Snapshot snapshot : open.snapshots()) {
             if (firstIndex == Long.MAX_VALUE || snapshot.index() >= firstIndex - 1) {
-                MetadataImage image = SnapshotFile.read(snapshot.file());
+                MetadataImage image = SnapshotFile.read(open.channel(snapshot.file()), snapshot.file());
                 out.accept(new Item.Snapshot(snapshot.index(), snapshot.term(), image, snapshot.file()));
                 return snapshot.index();
             }
@@ -184,7 +181,7 @@ public final class RatisLogReader {
             throw new MusterException(
                     ErrorCode.CORRUPT,
                     "The log in " + raftDirectory + " begins at index " + firstIndex
-                            + " , but no snapshot covers the entries before it: part of the log is lost. See "
+                            + ", but no snapshot covers the entries before it: part of the log is lost. See "
                             + "docs/voter-refused.md.");
         }
         return -1;
@@ -233,40 +230,5 @@ public final class RatisLogReader {
 
     private static String describe(RaftPeerProto peer) {
         return peer.getId().toStringUtf8() + "@" + peer.getAddress();
-    }
-
-    /**
-     * All segments, opened at the beginning, so that a file that is renamed or purged in the meantime can still be read
-     * to its end.
-     */
-    private static final class OpenSegments implements AutoCloseable {
-        private List<RaftFiles.Segment> segments = List.of();
-        private final List<FileChannel> channels = new ArrayList<>();
-
-        static OpenSegments of(Path raftDirectory) throws IOException {
-            var open = new OpenSegments();
-            for (int tries = 1; ; tries++) {
-                try {
-                    open.segments = RaftFiles.segments(raftDirectory);
-                    for (RaftFiles.Segment segment : open.segments) {
-                        open.channels.add(FileChannel.open(segment.file(), StandardOpenOption.READ));
-                    }
-                    return open;
-                } catch (NoSuchFileException e) {
-                    open.close();
-                    if (tries == LISTING_TRIES) {
-                        throw e;
-                    }
-                }
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            for (FileChannel channel : channels) {
-                channel.close();
-            }
-            channels.clear();
-        }
     }
 }

@@ -1,0 +1,74 @@
+package io.muster.quorum.files;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** The segments and snapshots of a log, held open so that they stay readable while a running node renames or purges them. Not thread-safe. */
+final class OpenLog implements AutoCloseable {
+    private final List<RaftFiles.Segment> segments;
+    private final List<RaftFiles.Snapshot> snapshots;
+    private final Map<Path, FileChannel> channels = new HashMap<>();
+
+    private OpenLog(Path raftDirectory) {
+        // In this order, because a segment is purged only after the snapshot that covers it exists.
+        segments = RaftFiles.segments(raftDirectory);
+        snapshots = RaftFiles.snapshots(raftDirectory);
+    }
+
+    /** Retries for as long as files disappear between the listing and their opening. */
+    static OpenLog of(Path raftDirectory) throws IOException {
+        OpenLog log = new OpenLog(raftDirectory);
+        while (true) {
+            try {
+                log.openAll();
+                return log;
+            } catch (NoSuchFileException e) {
+                OpenLog again = new OpenLog(raftDirectory);
+                if (again.segments.equals(log.segments) && again.snapshots.equals(log.snapshots)) {
+                    throw e;
+                }
+                log = again;
+            }
+        }
+    }
+
+    private void openAll() throws IOException {
+        try {
+            for (RaftFiles.Snapshot snapshot : snapshots) {
+                channels.put(snapshot.file(), FileChannel.open(snapshot.file(), StandardOpenOption.READ));
+            }
+            for (RaftFiles.Segment segment : segments) {
+                channels.put(segment.file(), FileChannel.open(segment.file(), StandardOpenOption.READ));
+            }
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    List<RaftFiles.Segment> segments() {
+        return segments;
+    }
+
+    List<RaftFiles.Snapshot> snapshots() {
+        return snapshots;
+    }
+
+    FileChannel channel(Path file) {
+        return Objects.requireNonNull(channels.get(file));
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (FileChannel channel : channels.values()) {
+            channel.close();
+        }
+    }
+}
