@@ -89,7 +89,7 @@ public final class ControllerCall {
      */
     public <T> T ask(Function<AdminServiceBlockingStub, T> call) {
         while (true) {
-            HostPort known = cluster.controller;
+            HostPort known = cluster.checkedController();
             HostPort target = known == null ? find() : known;
             if (target == null) {
                 pauseOrGiveUp();
@@ -189,7 +189,10 @@ public final class ControllerCall {
     private void retryOrThrow(HostPort target, ManagedChannel channel, StatusRuntimeException e) {
         if (CallFailure.isNotController(e)) {
             search.answered();
-            HostPort named = ErrorStatus.controllerOf(e).orElse(null);
+            // Any other address goes through the search, which checks its cluster.
+            HostPort named = ErrorStatus.controllerOf(e)
+                    .filter(cluster.bootstrap::contains)
+                    .orElse(null);
             HostPort next = target.equals(named) ? null : named;
             cluster.controller = next;
             search.failed(target, "it is not the controller");

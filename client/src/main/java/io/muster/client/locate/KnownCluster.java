@@ -1,5 +1,6 @@
 package io.muster.client.locate;
 
+import io.grpc.ConnectivityState;
 import io.muster.client.transport.Channels;
 import io.muster.client.transport.OpenChannels;
 import io.muster.metadata.image.Generation;
@@ -77,6 +78,19 @@ public final class KnownCluster implements AutoCloseable {
     /** The last known controller; empty if unknown. */
     public Optional<HostPort> controller() {
         return Optional.ofNullable(controller);
+    }
+
+    /** The last known controller; null if unknown. A learned address is dropped with its connection, because it may pass to another cluster. */
+    @Nullable
+    HostPort checkedController() {
+        HostPort known = controller;
+        if (known != null
+                && !bootstrap.contains(known)
+                && channels.to(known).getState(false) != ConnectivityState.READY) {
+            controller = null;
+            return null;
+        }
+        return known;
     }
 
     /** All known nodes, in the order in which to ask them. */

@@ -2,7 +2,9 @@ package io.muster.client.locate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.grpc.ConnectivityState;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -86,6 +88,21 @@ class SilentControllerTest {
             viaOne.controller = null;
             assertThatThrownBy(() -> new ControllerCall(viaOne, Duration.ofSeconds(2)).ask(admin -> "reached"))
                     .hasMessageContaining("node 2 belongs to another cluster");
+        }
+    }
+
+    @Test
+    void aCachedControllerIsCheckedAgainOnANewConnection() {
+        one.hint = two.address();
+        try (KnownCluster viaOne = KnownCluster.of(one.address(), Channels.plain())) {
+            assertThat(controllerOf(viaOne)).isEqualTo(2);
+            one.hint = "";
+            two.clusterId = "b";
+            var channel = viaOne.channels.to(HostPort.parse(two.address()));
+            channel.enterIdle();
+            await().until(() -> channel.getState(false) == ConnectivityState.IDLE);
+
+            assertThat(controllerOf(viaOne)).isEqualTo(1);
         }
     }
 
