@@ -243,10 +243,8 @@ public final class QuorumGuard implements ServerInterceptor {
             }
             if (!refused) {
                 refused = true;
-                // The sender keeps its connection after PERMISSION_DENIED, but must replace one that leads to the wrong
-                // node.
+                // After PERMISSION_DENIED the sender would keep a connection that leads to the wrong node.
                 boolean isMisaddressed = sender != null
-                        && members.names(sender.getRequestorId())
                         && !RatisIds.areOfOneNode(
                                 self.toStringUtf8(), sender.getReplyId().toStringUtf8());
                 refuse(call, peer, isMisaddressed ? Status.NOT_FOUND : Status.PERMISSION_DENIED, why);

@@ -68,6 +68,11 @@ class QuorumGuardTest {
                 assertThatThrownBy(() -> raft.requestVote(vote(node, "9", false)))
                         .isInstanceOf(StatusRuntimeException.class)
                         .hasMessageContaining("9 is not a voter of this quorum");
+                var misaddressed = vote(node, "9", false).toBuilder();
+                misaddressed.getServerRequestBuilder().setReplyId(ByteString.copyFromUtf8("8"));
+                assertThatThrownBy(() -> raft.requestVote(misaddressed.build()))
+                        .as("the status that makes a sender reconnect")
+                        .hasMessageStartingWith("NOT_FOUND");
             } finally {
                 channel.shutdownNow();
             }
