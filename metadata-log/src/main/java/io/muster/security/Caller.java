@@ -23,4 +23,9 @@ public final class Caller {
     public static boolean maySpeakFor(int node) {
         return current().map(principal -> principal.isNode(node)).orElse(true);
     }
+
+    /** Like {@link #maySpeakFor}, but never with the certificate that brokers share. */
+    public static boolean maySpeakForVoter(int node) {
+        return maySpeakFor(node) && current().filter(Principal::isShared).isEmpty();
+    }
 }
