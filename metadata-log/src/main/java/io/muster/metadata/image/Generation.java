@@ -36,7 +36,7 @@ public final class Generation {
     private static final long LAST_BY_DATE = LAST / 4 * 3;
 
     /** Brokers may hold ids that were assigned in the lost part of the log. */
-    private static final int SKIPPED_NODE_IDS = 10_000;
+    public static final int SKIPPED_NODE_IDS = 10_000;
 
     private Generation() {}
 

@@ -8,6 +8,7 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.NodeIdRecord;
 import io.muster.log.v1.Record;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.record.Feature;
 import io.muster.metadata.storage.NodeId;
@@ -45,8 +46,10 @@ public record AssignNodeId(AssignNodeIdRequest request, Set<Integer> voters)
                             + "; check controller.quorum.bootstrap.servers and log.dir.");
         }
         Feature.AUTO_ID.require(image.formatLevel());
-        int next = Math.max(NodeId.FIRST_ASSIGNED, Math.min(NodeId.MAX, image.lastAssignedNodeId()) + 1);
-        int id = IntStream.concat(IntStream.rangeClosed(next, NodeId.MAX), IntStream.range(NodeId.FIRST_ASSIGNED, next))
+        int range = NodeId.MAX - NodeId.FIRST_ASSIGNED + 1;
+        int used = usedIds(image);
+        int id = IntStream.range(used, used + range)
+                .map(n -> NodeId.FIRST_ASSIGNED + n % range)
                 .filter(free -> image.broker(free).isEmpty()
                         && image.removedBroker(free).isEmpty()
                         && !voters.contains(free))
@@ -62,5 +65,13 @@ public record AssignNodeId(AssignNodeIdRequest request, Set<Integer> voters)
                         .setNodeId(NodeIdRecord.newBuilder().setNodeId(id))
                         .build()),
                 offset -> AssignNodeIdReply.newBuilder().setNodeId(id).build());
+    }
+
+    private static int usedIds(MetadataImage image) {
+        if (image.lastAssignedNodeId() > 0) {
+            return image.lastAssignedNodeId() - NodeId.FIRST_ASSIGNED + 1;
+        }
+        // The first assignment may be in the part of the log that a restore has lost.
+        return Generation.of(image.nextOffset()) > 0 ? Generation.SKIPPED_NODE_IDS : 0;
     }
 }

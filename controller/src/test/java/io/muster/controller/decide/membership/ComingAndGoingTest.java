@@ -10,6 +10,7 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.AssignNodeIdRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
@@ -99,5 +100,25 @@ class ComingAndGoingTest {
         assertThat(decider.reloaded().logId())
                 .isPositive()
                 .isEqualTo(decider.image().logId());
+    }
+
+    @Test
+    void aRestoreSkipsIdsBeforeTheFirstAssignmentAndAcrossTheWrap() {
+        assertThat(assignAfterRestores(1)).isEqualTo(110_000);
+
+        assertThat(assign()).isEqualTo(100_000);
+        assertThat(assignAfterRestores(91)).isEqualTo(110_000);
+    }
+
+    private int assignAfterRestores(int restores) {
+        MetadataImage image = decider.image();
+        for (int generation = 1; generation <= restores; generation++) {
+            image = Generation.begin(generation, image, image.clusterId());
+        }
+        var request =
+                AssignNodeIdRequest.newBuilder().setClusterId(image.clusterId()).build();
+        return Decider.from(image, decider.wallMs(), 1 << 20)
+                .run(new AssignNodeId(request, Set.of()))
+                .getNodeId();
     }
 }
