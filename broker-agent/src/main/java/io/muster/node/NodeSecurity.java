@@ -55,8 +55,9 @@ final class NodeSecurity implements AutoCloseable {
     }
 
     private void checkOwn(Identity identity, int nodeId) {
-        if (!identity.principal().isNode(nodeId)
-                || (config.isController() && identity.principal().isShared())) {
+        if (config.isController()
+                ? !identity.principal().isVoter(nodeId)
+                : !identity.principal().isNode(nodeId)) {
             transport.close();
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,

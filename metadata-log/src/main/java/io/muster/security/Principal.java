@@ -103,6 +103,11 @@ public record Principal(String trustDomain, Kind kind, String name) {
         return isShared() ? NodeId.allows(NodeId.AUTO, id) : kind == Kind.NODE && name.equals(Integer.toString(id));
     }
 
+    /** True if this may act as the voter with that id. */
+    public boolean isVoter(int id) {
+        return !isShared() && isNode(id);
+    }
+
     /** True for {@code node/auto}, the identity of all brokers with {@code node.id=auto}. It never votes. */
     public boolean isShared() {
         return kind == Kind.NODE && name.equals(NodeId.AUTO_TEXT);

@@ -45,8 +45,9 @@ final class CertifiedReply extends ClientStreamTracer.Factory implements ClientI
         }
         try {
             Principal node = Principal.of((X509Certificate) tls.getPeerCertificates()[0]);
-            return node.isNode(reply.getNodeId())
-                    && !(node.isShared() && reply.getRolesList().contains(Role.CONTROLLER.word()));
+            return reply.getRolesList().contains(Role.CONTROLLER.word())
+                    ? node.isVoter(reply.getNodeId())
+                    : node.isNode(reply.getNodeId());
         } catch (SSLPeerUnverifiedException | CertificateException e) {
             return false;
         }

@@ -138,9 +138,7 @@ public final class QuorumGuard implements ServerInterceptor {
             return ""; // without TLS, which the listener has accepted
         }
         String problem = peer.problem();
-        if (problem.isEmpty()
-                && (peer.principal().isShared()
-                        || !peer.principal().isNode(RatisIds.nodeId(RaftPeerId.valueOf(sender))))) {
+        if (problem.isEmpty() && !peer.principal().isVoter(RatisIds.nodeId(RaftPeerId.valueOf(sender)))) {
             return "a message in the name of voter " + sender.toStringUtf8() + " came with the certificate of "
                     + peer.principal();
         }
