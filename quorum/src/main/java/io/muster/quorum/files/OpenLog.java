@@ -16,21 +16,30 @@ final class OpenLog implements AutoCloseable {
     private final List<RaftFiles.Snapshot> snapshots;
     private final Map<Path, FileChannel> channels = new HashMap<>();
 
-    private OpenLog(Path raftDirectory) {
+    private OpenLog(Path raftDirectory, boolean withSnapshots) {
         // In this order, because a segment is purged only after the snapshot that covers it exists.
         segments = RaftFiles.segments(raftDirectory);
-        snapshots = RaftFiles.snapshots(raftDirectory);
+        snapshots = withSnapshots ? RaftFiles.snapshots(raftDirectory) : List.of();
+    }
+
+    static OpenLog of(Path raftDirectory) throws IOException {
+        return open(raftDirectory, true);
+    }
+
+    /** Opens no snapshot, so an unreadable one does not matter. */
+    static OpenLog ofSegments(Path raftDirectory) throws IOException {
+        return open(raftDirectory, false);
     }
 
     /** Retries for as long as files disappear between the listing and their opening. */
-    static OpenLog of(Path raftDirectory) throws IOException {
-        OpenLog log = new OpenLog(raftDirectory);
+    private static OpenLog open(Path raftDirectory, boolean withSnapshots) throws IOException {
+        OpenLog log = new OpenLog(raftDirectory, withSnapshots);
         while (true) {
             try {
                 log.openAll();
                 return log;
             } catch (NoSuchFileException e) {
-                OpenLog again = new OpenLog(raftDirectory);
+                OpenLog again = new OpenLog(raftDirectory, withSnapshots);
                 if (again.segments.equals(log.segments) && again.snapshots.equals(log.snapshots)) {
                     throw e;
                 }

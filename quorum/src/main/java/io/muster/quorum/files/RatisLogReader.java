@@ -86,8 +86,7 @@ public final class RatisLogReader {
                     : open.segments().get(0).firstIndex();
             long after = from > 0 ? snapshot(raftDirectory, open, from, out) : -1;
             long expected = -1;
-            for (int i = 0; i < open.segments().size(); i++) {
-                RaftFiles.Segment segment = open.segments().get(i);
+            for (RaftFiles.Segment segment : open.segments()) {
                 if (expected >= 0 && segment.firstIndex() != expected) {
                     throw LogSegmentReader.damaged(
                             segment.file(),
@@ -153,7 +152,7 @@ public final class RatisLogReader {
 
     /** The last entry of the segments, whatever the snapshots hold; its index is -1 if there is none. */
     static Last lastEntry(Path raftDirectory) throws IOException {
-        try (OpenLog open = OpenLog.of(raftDirectory)) {
+        try (OpenLog open = OpenLog.ofSegments(raftDirectory)) {
             for (int i = open.segments().size() - 1; i >= 0; i--) {
                 var entries = new LogEntryProto[1];
                 RaftFiles.Segment segment = open.segments().get(i);

@@ -52,6 +52,13 @@ class RatisLogReaderTest {
         assertThatThrownBy(this::read).hasMessageContaining("snapshot.1_1").hasMessageContaining("check the disk");
     }
 
+    @Test
+    void theEndOfTheLogIsFoundWithoutOpeningASnapshot() throws IOException {
+        Files.createSymbolicLink(withDigest(1), raft.resolve("missing"));
+
+        assertThat(RatisLogReader.last(raft)).isEqualTo(new RatisLogReader.Last(1, 1));
+    }
+
     private List<Item> read() {
         List<Item> items = new ArrayList<>();
         RatisLogReader.readLogWhile(raft, items::add);
