@@ -5,7 +5,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
-import java.util.List;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
@@ -13,9 +12,6 @@ import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
-import org.apache.ratis.thirdparty.io.grpc.InternalConfigurator;
-import org.apache.ratis.thirdparty.io.grpc.InternalConfiguratorRegistry;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -36,30 +32,6 @@ final class ReplyFilter implements ClientInterceptor {
 
     private static final Metadata.Key<String> EXCEPTION_TYPE =
             Metadata.Key.of("exception-type", Metadata.ASCII_STRING_MARSHALLER);
-
-    private static boolean isTried;
-
-    private ReplyFilter() {}
-
-    /** Ratis's channels cannot be configured, so this applies to all later channels of its private copy of gRPC. */
-    static synchronized void install() {
-        if (isTried) {
-            return;
-        }
-        isTried = true;
-        try {
-            InternalConfiguratorRegistry.setConfigurators(List.of(new InternalConfigurator() {
-                @Override
-                public void configureChannelBuilder(ManagedChannelBuilder<?> builder) {
-                    builder.intercept(new ReplyFilter());
-                }
-            }));
-        } catch (IllegalStateException taken) {
-            LOG.warn(
-                    "This program has configured the gRPC inside Ratis, so Java objects in replies between voters are not"
-                            + " filtered. Start the JVM with -Djdk.serialFilter to limit them.");
-        }
-    }
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts an election before Ratis's own random timeout: at once when the leader's process is known to be dead, and after
  * a fixed time when the leader is silent. The followers become candidates one after the other ({@link Succession}), so
- * that they do not split the votes.
+ * that they do not split the votes. {@link PreVoteTieBreak} resolves a collision with Ratis's timer on another follower.
  *
  * <p>Ratis 3.3.0 offers one way to trigger an election: the message with which a leader transfers leadership ({@code
  * startLeaderElection}). A follower accepts it from its current leader, in the current term, if its log is not behind
@@ -189,11 +189,12 @@ public final class EarlyElection implements AutoCloseable {
         if (!lost.signs().full().getAsBoolean()) {
             return seemsAlive(leader);
         }
-        long waitNs = lost.succession().waitNs(own, positions.await(turnNs / 2), turnNs, System.nanoTime());
+        List<PollReply> others = positions.await(turnNs / 2);
+        long waitNs = lost.succession().waitNs(own, others, turnNs, System.nanoTime());
         if (waitNs > 0) {
             return waitNs;
         }
-        if (!lost.signs().dead() && !isGranted(poll.preVotes(leader, own).await(turnNs / 2))) {
+        if (!lost.signs().dead() && !winsPreVote(own, others)) {
             return turnNsMax; // the others still hear from the leader
         }
         if (follows(lost.leader(), lost.term()) && lost.signs().quick().getAsBoolean()) {
@@ -207,8 +208,13 @@ public final class EarlyElection implements AutoCloseable {
         return 0;
     }
 
-    private boolean isGranted(List<PollReply> replies) {
-        return 1 + replies.stream().filter(PollReply::granted).count() >= members.majority();
+    /** Asks only the voters that have just replied, and waits for them: a grant that is ignored delays the election by a timeout. */
+    private boolean winsPreVote(VoterPosition own, List<PollReply> others) throws InterruptedException {
+        List<Integer> reachable = others.stream()
+                .filter(other -> other.reach() == PollReply.Reach.REPLIED)
+                .map(PollReply::nodeId)
+                .toList();
+        return poll.preVotes(reachable, own).awaitGrants(members.majority() - 1, turnNsMax);
     }
 
     private void start(Loss lost, TermIndex last) throws IOException {

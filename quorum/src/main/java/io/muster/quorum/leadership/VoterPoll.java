@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
@@ -41,7 +42,7 @@ final class VoterPoll implements AutoCloseable {
     private static final long DOWN_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** The end of a log that is behind every other, so no voter supports it. */
-    private static final TermIndexProto BEHIND_ALL = TermIndexProto.getDefaultInstance();
+    static final TermIndexProto BEHIND_ALL = TermIndexProto.getDefaultInstance();
 
     private final RaftServerRpc rpc;
     private final RaftGroupMemberId self;
@@ -80,9 +81,33 @@ final class VoterPoll implements AutoCloseable {
 
         /** Waits for all replies, but not longer than {@code patienceNs}. */
         List<PollReply> await(long patienceNs) throws InterruptedException {
+            return await(all(), patienceNs);
+        }
+
+        /** Whether {@code needed} voters grant the request within {@code patienceNs}. Does not wait for further replies. */
+        boolean awaitGrants(int needed, long patienceNs) throws InterruptedException {
+            CompletableFuture<?> decided = all();
+            AtomicInteger grants = new AtomicInteger();
+            for (CompletableFuture<PollReply> question : pending.values()) {
+                var unused = question.thenAccept(reply -> {
+                    if (reply.granted() && grants.incrementAndGet() >= needed) {
+                        decided.complete(null);
+                    }
+                });
+            }
+            return await(decided, patienceNs).stream()
+                            .filter(PollReply::granted)
+                            .count()
+                    >= needed;
+        }
+
+        private CompletableFuture<?> all() {
+            return CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new));
+        }
+
+        private List<PollReply> await(CompletableFuture<?> done, long patienceNs) throws InterruptedException {
             try {
-                CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
-                        .get(patienceNs, TimeUnit.NANOSECONDS);
+                done.get(patienceNs, TimeUnit.NANOSECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 // each reply says for itself what became of it
             }
@@ -94,7 +119,7 @@ final class VoterPoll implements AutoCloseable {
 
     /** Asks all other voters but the leader for their positions. No voter changes its state. Returns at once. */
     Replies positions(int leader, long term) {
-        return ask(leader, term, BEHIND_ALL);
+        return ask(others().stream().filter(voter -> voter != leader).toList(), term, BEHIND_ALL);
     }
 
     /**
@@ -103,9 +128,9 @@ final class VoterPoll implements AutoCloseable {
      *
      * @param own term and end of this voter's log
      */
-    Replies preVotes(int leader, VoterPosition own) {
+    Replies preVotes(List<Integer> voters, VoterPosition own) {
         return ask(
-                leader,
+                voters,
                 own.term(),
                 TermIndexProto.newBuilder()
                         .setTerm(own.lastTerm())
@@ -113,15 +138,13 @@ final class VoterPoll implements AutoCloseable {
                         .build());
     }
 
-    private Replies ask(int leader, long term, TermIndexProto end) {
+    private Replies ask(List<Integer> voters, long term, TermIndexProto end) {
         var replies = new Replies();
-        for (int voter : others()) {
-            if (voter != leader) {
-                replies.pending.put(
-                        voter,
-                        CompletableFuture.supplyAsync(() -> askOne(voter, term, end), asking)
-                                .exceptionally(failure -> PollReply.none(voter, PollReply.Reach.DOWN)));
-            }
+        for (int voter : voters) {
+            replies.pending.put(
+                    voter,
+                    CompletableFuture.supplyAsync(() -> askOne(voter, term, end), asking)
+                            .exceptionally(failure -> PollReply.none(voter, PollReply.Reach.DOWN)));
         }
         return replies;
     }

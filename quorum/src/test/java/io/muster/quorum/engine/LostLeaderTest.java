@@ -7,6 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class LostLeaderTest {
+    private static final String BEFORE_VOTE = "RaftServerImpl.requestVote";
+
     @TempDir
     private Path dir;
 
@@ -67,6 +75,43 @@ class LostLeaderTest {
             Node next = quorum.awaitLeader();
             assertThat(id(next)).isEqualTo(id(quorum.nodes().iterator().next()));
             assertThat(next.listener.leadingEpoch).isEqualTo(epoch + 1);
+        }
+    }
+
+    @Test
+    void preVotesThatCrossDoNotSplitTheVote() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(3_000, 4_000))) {
+            quorum.startAll();
+            Node leader = quorum.awaitLeader();
+            QuorumHarness.appendMany(leader, 10);
+            quorum.awaitOffset(10);
+            long epoch = leader.listener.leadingEpoch;
+            Set<Object> candidates = ConcurrentHashMap.newKeySet();
+            var bothHaveAsked = new CompletableFuture<Boolean>();
+            CodeInjectionForTesting.put(BEFORE_VOTE, (voter, candidate, termAndLastEntry) -> {
+                if (((TermIndex) termAndLastEntry[1]).getTerm() == 0) {
+                    return false; // a poll for positions
+                }
+                if ((long) termAndLastEntry[0] > epoch) {
+                    // A slow vote request leaves the other follower time to become a candidate, too.
+                    return new CompletableFuture<Boolean>()
+                            .completeOnTimeout(true, 500, TimeUnit.MILLISECONDS)
+                            .join();
+                }
+                if (candidates.add(candidate) && candidates.size() == 2) {
+                    bothHaveAsked.complete(true);
+                }
+                return bothHaveAsked
+                        .completeOnTimeout(false, 10, TimeUnit.SECONDS)
+                        .join();
+            });
+
+            quorum.stop(id(leader));
+
+            assertThat(quorum.awaitLeader().listener.leadingEpoch).isEqualTo(epoch + 1);
+            assertThat(bothHaveAsked).isCompletedWithValue(true);
+        } finally {
+            CodeInjectionForTesting.remove(BEFORE_VOTE);
         }
     }
 }

@@ -33,7 +33,7 @@ class ReplyFilterTest {
 
     @Test
     void ratisReadsItsOwnExceptionsAndNothingElse() throws Exception {
-        ReplyFilter.install();
+        RatisProcess.interceptChannels();
 
         assertThat(readByRatis(new NotLeaderException(null, null, List.of()))).isInstanceOf(NotLeaderException.class);
         assertThat(readByRatis(new Gadget())).isNotInstanceOf(Gadget.class);
@@ -41,7 +41,7 @@ class ReplyFilterTest {
 
     @Test
     void theFilterFactoryRemainsTheHostPrograms() {
-        ReplyFilter.install();
+        RatisProcess.interceptChannels();
 
         assertThat(ObjectInputFilter.Config.getSerialFilterFactory().getClass().getName())
                 .startsWith("java.io.");
