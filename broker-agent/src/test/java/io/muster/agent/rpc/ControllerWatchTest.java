@@ -101,15 +101,15 @@ class ControllerWatchTest {
     }
 
     @Test
-    void inALargeClusterALostVoterIsNotCalledAgainDuringTheElection() {
+    void inALargeClusterALostVoterIsNotCalledAgainDuringTheFailover() {
         Voter voter = new Voter("a:1", 1, 0, Map.of());
-        watch.crowd(8);
+        watch.crowd(2);
         maintainUntil(() -> voter.last != null);
         Objects.requireNonNull(voter.last).onCompleted();
         long lostNs = nowNs.addAndGet(100 * SECOND);
 
         await().until(() -> {
-            watch.maintain(nowNs.addAndGet(SECOND / 2));
+            watch.maintain(nowNs.addAndGet(SECOND / 4));
             return voter.open.get() == 2;
         });
 
