@@ -13,10 +13,12 @@ import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.ListBrokersRequest;
 import io.muster.rpc.v1.ListPartitionsRequest;
+import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.rpc.v1.PartitionInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,7 +27,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,7 @@ final class ProcessCluster implements AutoCloseable {
     private final Places places;
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final Map<Integer, ManagedChannel> channels = new ConcurrentHashMap<>();
-    private final Map<String, Process> processOfIncarnation = new HashMap<>();
+    private final Map<Process, String> incarnations = new ConcurrentHashMap<>();
     private final FreePorts ports = new FreePorts(new Random());
     private final List<String> nodeArgs;
     private final int[] raftPorts;
@@ -291,7 +292,8 @@ final class ProcessCluster implements AutoCloseable {
         try {
             return await(what)
                     .atMost(patience)
-                    .pollInterval(Duration.ofMillis(50))
+                    // Each poll costs the nodes processor time, so a long wait polls less often.
+                    .pollInterval((polls, last) -> Duration.ofMillis(Math.min(250, 50 + 10L * polls)))
                     .until(probe, Optional::isPresent);
         } catch (ConditionTimeoutException e) {
             throw new AssertionError("did not happen within " + patience + ": " + what + "\n" + tails(), e);
@@ -353,13 +355,24 @@ final class ProcessCluster implements AutoCloseable {
                         .orElse(false));
     }
 
-    /** False if the incarnation was already seen while an earlier process of that node ran. */
+    /** False if the registration is that of another process than the one that runs the node now. */
     private boolean isCurrent(BrokerInfo broker) {
         return nodes.stream()
                 .filter(node -> node.id() == broker.getId())
-                .flatMap(node -> node.process().stream())
-                .allMatch(running -> running.equals(
-                        processOfIncarnation.computeIfAbsent(broker.getIncarnation(), first -> running)));
+                .allMatch(node -> node.process()
+                        .map(running -> broker.getIncarnation()
+                                .equals(incarnations.computeIfAbsent(
+                                        running, unknown -> askIncarnation(node).orElse(null))))
+                        .orElse(true));
+    }
+
+    private Optional<String> askIncarnation(NodeProcess node) {
+        return ask(
+                node,
+                admin -> NodeServiceGrpc.newBlockingStub(admin.getChannel())
+                        .withDeadline(admin.getCallOptions().getDeadline())
+                        .describeNode(DescribeNodeRequest.getDefaultInstance())
+                        .getIncarnation());
     }
 
     void create(String name, int partitions, int replicas) {
