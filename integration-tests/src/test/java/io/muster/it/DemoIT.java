@@ -60,7 +60,6 @@ class DemoIT {
     }
 
     @Test
-    @Tag("serial")
     void aRollingRestartOfAllNodesLeavesNoPartitionUnservedForLong() {
         Distribution.Result result = demo("--fault", "restart");
         assertThat(number(result.out(), "overlaps")).isZero();

@@ -178,7 +178,6 @@ class VotersIT {
 
     /** Three voters become five, and the first three go; their config files name them still. */
     @Test
-    @Tag("serial") // six JVMs start at once, and then wait a whole session timeout
     @Tag("trust-10")
     @Tag("trust-11")
     void allFirstVotersAreReplacedAndNoOldFileBringsThemBack() throws Exception {
