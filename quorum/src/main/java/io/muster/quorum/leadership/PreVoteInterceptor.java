@@ -27,10 +27,11 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Applies a voter's {@link PreVoteTieBreak} to the pre-vote replies that it sends and receives. Votes pass unchanged. Thread-safe. */
+/** Applies a voter's {@link PreVoteTieBreak} and {@link PendingPreVotes} to its pre-votes. Votes pass unchanged. Thread-safe. */
 public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseable {
     private static final String REQUEST_VOTE =
             RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName();
@@ -41,6 +42,7 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
     private final RaftGroupMemberId self;
     private final QuorumMembers members;
     private final PreVoteTieBreak tieBreak;
+    private final PendingPreVotes pendingPreVotes = new PendingPreVotes();
 
     public PreVoteInterceptor(RaftGroupId group, QuorumMembers members, QuorumSettings settings) {
         this.self = RaftGroupMemberId.valueOf(members.self(), group);
@@ -80,15 +82,21 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
             /** Ratis decides and replies here. The tie-break must see the replies in the order of the decisions. */
             @Override
             public void onHalfClose() {
-                if (request.get() instanceof RequestVoteRequestProto vote && vote.getPreVote()) {
+                if (!(request.get() instanceof RequestVoteRequestProto vote)) {
+                    super.onHalfClose();
+                } else if (vote.getPreVote()) {
                     synchronized (PreVoteInterceptor.this) {
                         super.onHalfClose();
                     }
                 } else {
-                    super.onHalfClose();
+                    pendingPreVotes.handleVote(vote, super::onHalfClose);
                 }
             }
         };
+    }
+
+    private static @Nullable PreVoteInterceptor senderOf(RaftRpcRequestProto request) {
+        return VOTERS.get(ProtoUtils.toRaftGroupMemberId(request.getRequestorId(), request.getRaftGroupId()));
     }
 
     private boolean grants(RequestVoteRequestProto request, RequestVoteReplyProto reply) {
@@ -106,8 +114,7 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
     private static boolean counts(RequestVoteRequestProto request, RequestVoteReplyProto reply) {
         boolean isGranted = reply.getServerReply().getSuccess();
         RaftRpcRequestProto header = request.getServerRequest();
-        PreVoteInterceptor sender =
-                VOTERS.get(ProtoUtils.toRaftGroupMemberId(header.getRequestorId(), header.getRaftGroupId()));
+        PreVoteInterceptor sender = senderOf(header);
         if (!isGranted || sender == null || !sender.appliesTo(request, reply)) {
             return isGranted;
         }
@@ -150,6 +157,7 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
 
     private static final class VoteCall<Q, A> extends SimpleForwardingClientCall<Q, A> {
         private volatile @Nullable Q request;
+        private volatile Runnable unregister = () -> {};
 
         VoteCall(ClientCall<Q, A> call) {
             super(call);
@@ -161,10 +169,31 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
             super.sendMessage(message);
         }
 
+        /** Ratis's calls block, so the same thread runs this and then the listener. */
+        @Override
+        public void halfClose() {
+            super.halfClose();
+            if (request instanceof RequestVoteRequestProto vote
+                    && vote.getPreVote()
+                    && !vote.getCandidateLastEntry().equals(VoterPoll.BEHIND_ALL)) {
+                PreVoteInterceptor sender = senderOf(vote.getServerRequest());
+                if (sender != null) {
+                    sender.pendingPreVotes.add(this, vote);
+                    unregister = () -> sender.pendingPreVotes.remove(this);
+                }
+            }
+        }
+
         @Override
         public void start(Listener<A> listener, Metadata headers) {
             super.start(
                     new SimpleForwardingClientCallListener<>(listener) {
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            unregister.run();
+                            super.onClose(status, trailers);
+                        }
+
                         @Override
                         public void onMessage(A reply) {
                             super.onMessage(

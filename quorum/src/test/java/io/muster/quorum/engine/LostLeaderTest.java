@@ -1,8 +1,11 @@
 package io.muster.quorum.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.muster.quorum.engine.QuorumHarness.Node;
+import io.muster.quorum.wire.RaftHeader;
+import io.muster.quorum.wire.RatisIds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,7 +14,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,6 +120,48 @@ class LostLeaderTest {
             assertThat(bothHaveAsked).isCompletedWithValue(true);
         } finally {
             CodeInjectionForTesting.remove(BEFORE_VOTE);
+        }
+    }
+
+    @Test
+    void voteIsGrantedWhileOwnPreVoteWaitsForSilentLeader() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(4_000, 4_500))) {
+            List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
+            quorum.startAll();
+            Node leader = quorum.awaitLeader();
+            QuorumHarness.appendMany(leader, 10);
+            quorum.awaitOffset(10);
+            long epoch = leader.listener.leadingEpoch;
+            int candidate = id(leader) % 3 + 1;
+            int voter = candidate % 3 + 1;
+            var vote = RequestVoteRequestProto.newBuilder()
+                    .setServerRequest(RaftHeader.from(
+                            RaftGroupMemberId.valueOf(
+                                    RaftPeerId.valueOf("" + candidate), RatisIds.groupId(leader.storage)),
+                            RaftPeerId.valueOf("" + voter)))
+                    .setCandidateTerm(epoch + 1)
+                    .setCandidateLastEntry(TermIndex.valueOf(epoch, 1_000).toProto())
+                    .build();
+            quorum.stop(candidate);
+            relays.get(id(leader) - 1).cut();
+            quorum.stop(id(leader));
+            await("Ratis's pre-vote")
+                    .atMost(20, TimeUnit.SECONDS)
+                    .until(() -> Thread.getAllStackTraces().keySet().stream()
+                            .anyMatch(thread -> thread.getName().matches(voter + "@.*LeaderElection.*")));
+
+            var channel = NettyChannelBuilder.forAddress(
+                            "127.0.0.1", quorum.settings(voter).bindPort())
+                    .usePlaintext()
+                    .build();
+            try {
+                // The deadline expires before the pre-vote times out.
+                var stub =
+                        RaftServerProtocolServiceGrpc.newBlockingStub(channel).withDeadlineAfter(2, TimeUnit.SECONDS);
+                assertThat(stub.requestVote(vote).getServerReply().getSuccess()).isTrue();
+            } finally {
+                channel.shutdownNow();
+            }
         }
     }
 }
