@@ -31,7 +31,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Applies a voter's {@link PreVoteTieBreak} and {@link PendingPreVotes} to its pre-votes. Votes pass unchanged. Thread-safe. */
+/** Applies a voter's {@link PreVoteTieBreak} and {@link PendingVoteCalls}. Never turns a refusal of a vote into a grant. Thread-safe. */
 public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseable {
     private static final String REQUEST_VOTE =
             RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName();
@@ -42,7 +42,7 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
     private final RaftGroupMemberId self;
     private final QuorumMembers members;
     private final PreVoteTieBreak tieBreak;
-    private final PendingPreVotes pendingPreVotes = new PendingPreVotes();
+    private final PendingVoteCalls pendingCalls = new PendingVoteCalls();
 
     public PreVoteInterceptor(RaftGroupId group, QuorumMembers members, QuorumSettings settings) {
         this.self = RaftGroupMemberId.valueOf(members.self(), group);
@@ -88,11 +88,20 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
                     synchronized (PreVoteInterceptor.this) {
                         super.onHalfClose();
                     }
+                } else if (isFromOtherVoter(vote)) {
+                    pendingCalls.handleVote(vote, super::onHalfClose);
                 } else {
-                    pendingPreVotes.handleVote(vote, super::onHalfClose);
+                    super.onHalfClose();
                 }
             }
         };
+    }
+
+    private boolean isFromOtherVoter(RequestVoteRequestProto vote) {
+        return members.others().stream()
+                .anyMatch(peer -> peer.getId()
+                        .toByteString()
+                        .equals(vote.getServerRequest().getRequestorId()));
     }
 
     private static @Nullable PreVoteInterceptor senderOf(RaftRpcRequestProto request) {
@@ -173,13 +182,11 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
         @Override
         public void halfClose() {
             super.halfClose();
-            if (request instanceof RequestVoteRequestProto vote
-                    && vote.getPreVote()
-                    && !vote.getCandidateLastEntry().equals(VoterPoll.BEHIND_ALL)) {
+            if (request instanceof RequestVoteRequestProto vote && !VoterPoll.IS_POLL.get()) {
                 PreVoteInterceptor sender = senderOf(vote.getServerRequest());
                 if (sender != null) {
-                    sender.pendingPreVotes.add(this, vote);
-                    unregister = () -> sender.pendingPreVotes.remove(this);
+                    sender.pendingCalls.add(this, vote);
+                    unregister = () -> sender.pendingCalls.remove(this);
                 }
             }
         }

@@ -26,6 +26,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.thirdparty.io.grpc.Context;
 
 /**
  * Asks the other voters for their positions with Raft's pre-vote, which changes no term and no vote. Between elections
@@ -35,6 +36,9 @@ import org.apache.ratis.server.RaftServerRpc;
  * <p>All messages go through Ratis's own connections, so exactly those are ready for the election. Thread-safe.
  */
 final class VoterPoll implements AutoCloseable {
+    /** Marks the calls of a poll, which Ratis does not wait for. */
+    static final Context.Key<Boolean> IS_POLL = Context.keyWithDefault("muster-poll", false);
+
     /** Interval at which {@link #keepWarm} should be called. */
     static final long WARM_MS = 1000;
 
@@ -163,9 +167,19 @@ final class VoterPoll implements AutoCloseable {
         }
     }
 
+    private RequestVoteReplyProto send(RequestVoteRequestProto request) throws IOException {
+        Context poll = Context.current().withValue(IS_POLL, true);
+        Context previous = poll.attach();
+        try {
+            return rpc.requestVote(request);
+        } finally {
+            poll.detach(previous);
+        }
+    }
+
     private PollReply preVote(int voter, long term, TermIndexProto end) throws IOException {
         long sentNs = System.nanoTime();
-        RequestVoteReplyProto reply = rpc.requestVote(RequestVoteRequestProto.newBuilder()
+        RequestVoteReplyProto reply = send(RequestVoteRequestProto.newBuilder()
                 .setServerRequest(RaftHeader.from(self, idOf(voter)))
                 .setCandidateTerm(term)
                 .setCandidateLastEntry(end)

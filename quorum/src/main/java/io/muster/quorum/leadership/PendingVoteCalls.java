@@ -8,20 +8,20 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 
 /**
- * Cancels a voter's pre-vote calls while it handles a vote request of a later term. Ratis replies to that request only after its own
- * pre-vote has ended, which would wait for a silent leader until the election timeout. Thread-safe.
+ * Cancels a voter's outgoing vote calls while it handles a vote request of a later term. Ratis replies to that request only after its own
+ * election or pre-vote has ended, which would wait for a silent leader until the election timeout. Thread-safe.
  */
-final class PendingPreVotes {
-    private final Map<ClientCall<?, ?>, RequestVoteRequestProto> preVotes = new ConcurrentHashMap<>();
+final class PendingVoteCalls {
+    private final Map<ClientCall<?, ?>, RequestVoteRequestProto> calls = new ConcurrentHashMap<>();
     private final Queue<RequestVoteRequestProto> votesInProgress = new ConcurrentLinkedQueue<>();
 
-    void add(ClientCall<?, ?> call, RequestVoteRequestProto preVote) {
-        preVotes.put(call, preVote);
+    void add(ClientCall<?, ?> call, RequestVoteRequestProto own) {
+        calls.put(call, own);
         votesInProgress.forEach(this::cancelBefore);
     }
 
     void remove(ClientCall<?, ?> call) {
-        preVotes.remove(call);
+        calls.remove(call);
     }
 
     /** Runs {@code handler}, which blocks until Ratis has replied to {@code vote}. */
@@ -36,14 +36,16 @@ final class PendingPreVotes {
     }
 
     private void cancelBefore(RequestVoteRequestProto vote) {
-        preVotes.forEach((call, preVote) -> {
+        calls.forEach((call, own) -> {
             // The candidate is alive and replies by itself.
-            boolean isToCandidate = preVote.getServerRequest()
+            boolean isToCandidate = own.getServerRequest()
                     .getReplyId()
                     .equals(vote.getServerRequest().getRequestorId());
-            if (preVote.getCandidateTerm() < vote.getCandidateTerm()
-                    && !isToCandidate
-                    && preVotes.remove(call, preVote)) {
+            // A pre-vote carries the current term, in which this voter can still vote.
+            boolean isSuperseded = own.getPreVote()
+                    ? own.getCandidateTerm() <= vote.getCandidateTerm()
+                    : own.getCandidateTerm() < vote.getCandidateTerm();
+            if (isSuperseded && !isToCandidate && calls.remove(call, own)) {
                 call.cancel("another voter has started an election", null);
             }
         });
