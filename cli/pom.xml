@@ -23,6 +23,10 @@
       <artifactId>muster-testkit</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>muster-voter</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -72,6 +76,10 @@
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
           </archive>
+          <!-- the generator of the man pages and the site runs only during the build -->
+          <excludes>
+            <exclude>io/muster/cli/manual/**</exclude>
+          </excludes>
         </configuration>
       </plugin>
     </plugins>

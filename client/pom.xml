@@ -19,6 +19,10 @@
       <groupId>io.muster</groupId>
       <artifactId>muster-metadata-log</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>muster-config</artifactId>
+    </dependency>
     <!-- the wire; shaded so that it cannot clash with the host's own netty -->
     <dependency>
       <groupId>io.grpc</groupId>

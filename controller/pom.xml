@@ -21,6 +21,11 @@
       <artifactId>muster-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>muster-log-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
     </dependency>

@@ -16,6 +16,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>muster-base</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
@@ -27,11 +31,6 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
-    </dependency>
-    <!-- TLS managers whose certificates are replaced while connections are open; netty's transport brings it anyway -->
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-util</artifactId>
     </dependency>
     <!-- persistent vector with cheap bulk edits: measured in docs/benchmarks.md -->
     <dependency>

@@ -21,6 +21,10 @@
       <artifactId>muster-metadata-log</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>muster-config</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
     </dependency>

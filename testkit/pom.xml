@@ -19,6 +19,10 @@
       <groupId>io.muster</groupId>
       <artifactId>muster-voter</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>muster-log-fixtures</artifactId>
+    </dependency>
     <!-- for @MusterTest; a user's tests bring their own -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -1,10 +1,10 @@
 package io.muster;
 
 import io.muster.agent.Workload;
+import io.muster.config.ports.FreePorts;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.storage.FileTree;
-import io.muster.net.FreePorts;
 import io.muster.task.Waits;
 import io.muster.text.Lengths;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.node.LocalCluster;
 import java.io.File;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.muster.bench;
 
-import io.muster.net.FreePorts;
+import io.muster.config.ports.FreePorts;
 import io.muster.task.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;

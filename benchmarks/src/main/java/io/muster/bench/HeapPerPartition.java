@@ -3,8 +3,8 @@ package io.muster.bench;
 import io.muster.client.follow.RouteBoard;
 import io.muster.log.v1.Excerpt;
 import io.muster.metadata.image.ExcerptLoader;
-import io.muster.metadata.image.ExcerptWriter;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.excerpt.ExcerptWriter;
 import java.lang.ref.Reference;
 
 /**

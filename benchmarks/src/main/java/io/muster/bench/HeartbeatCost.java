@@ -2,7 +2,7 @@ package io.muster.bench;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.muster.controller.liveness.Liveness;
-import io.muster.controller.rpc.SessionService;
+import io.muster.controller.rpc.session.SessionService;
 import io.muster.node.rpc.RpcServer;
 import io.muster.voter.rpc.ConnectionEnds;
 import java.io.BufferedReader;

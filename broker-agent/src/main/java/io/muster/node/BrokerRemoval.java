@@ -2,7 +2,7 @@ package io.muster.node;
 
 import io.muster.agent.shell.Agent;
 import io.muster.logging.SafeLogger;
-import io.muster.metadata.image.RemovedBroker;
+import io.muster.metadata.image.broker.RemovedBroker;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.node.voter.VoterRole;
 import io.muster.task.Threads;

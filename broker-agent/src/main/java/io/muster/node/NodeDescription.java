@@ -2,8 +2,8 @@ package io.muster.node;
 
 import io.muster.agent.shell.Agent;
 import io.muster.config.Role;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.record.LogCodec;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeDescription {
     private final DescribeNodeReply fixed;
     private final StorageDirectory storage;
-    private final FactWatch facts;
+    private final ConfigDriftMonitor facts;
     private final Supplier<MetadataImage> image;
     private final @Nullable VoterRole voter;
     private final @Nullable Agent agent;
@@ -27,7 +27,7 @@ final class NodeDescription {
             NodeConfig config,
             StorageDirectory storage,
             String incarnation,
-            FactWatch facts,
+            ConfigDriftMonitor facts,
             Supplier<MetadataImage> image,
             @Nullable VoterRole voter,
             @Nullable Agent agent) {

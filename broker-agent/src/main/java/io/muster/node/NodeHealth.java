@@ -24,7 +24,7 @@ final class NodeHealth {
     private static final long LAG_MAX = 1_000;
 
     private final StorageDirectory storage;
-    private final FactWatch facts;
+    private final ConfigDriftMonitor facts;
     private final StopQuestion stop;
     private final @Nullable VoterRole voter;
     private final @Nullable Agent agent;
@@ -32,7 +32,7 @@ final class NodeHealth {
 
     NodeHealth(
             StorageDirectory storage,
-            FactWatch facts,
+            ConfigDriftMonitor facts,
             StopQuestion stop,
             @Nullable VoterRole voter,
             @Nullable Agent agent,

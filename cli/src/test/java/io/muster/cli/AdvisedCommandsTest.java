@@ -84,7 +84,9 @@ class AdvisedCommandsTest {
         for (String part : List.of(
                 "README.md",
                 "docs",
+                "base/src/main",
                 "metadata-log/src/main",
+                "config/src/main",
                 "client/src/main",
                 "voter/src/main",
                 "cli/src/deb",

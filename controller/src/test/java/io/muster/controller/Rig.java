@@ -14,7 +14,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
-import io.muster.metadata.image.Broker;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.memory.InMemoryMetadataLog;
 import io.muster.metadata.log.memory.InMemoryQuorum;

@@ -3,7 +3,7 @@ package io.muster.it;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.CreateResourceRequest;

@@ -2,8 +2,8 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.config.ports.FreePorts;
 import io.muster.log.v1.CauseKind;
-import io.muster.net.FreePorts;
 import io.muster.rpc.v1.AddressState;
 import io.muster.testkit.witness.WitnessSink;
 import java.net.InetAddress;

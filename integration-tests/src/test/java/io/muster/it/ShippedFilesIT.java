@@ -36,7 +36,8 @@ class ShippedFilesIT {
     @Test
     void everyPageThatAMessageOrACommentNamesIsThere() throws IOException {
         Set<String> named = new TreeSet<>();
-        for (String part : List.of("metadata-log", "client", "quorum", "controller", "broker-agent", "voter", "cli")) {
+        for (String part : List.of(
+                "base", "metadata-log", "config", "client", "quorum", "controller", "broker-agent", "voter", "cli")) {
             for (Path file :
                     files(SOURCES.resolve(part).resolve("src"), ".*/src/(main|dist)/.*\\.(java|properties|yml)")) {
                 named.addAll(found(PAGE, file));

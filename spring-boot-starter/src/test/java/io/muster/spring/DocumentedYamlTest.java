@@ -9,7 +9,7 @@ import io.muster.agent.Workload;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
-import io.muster.net.FreePorts;
+import io.muster.config.ports.FreePorts;
 import io.muster.node.config.NodeConfigReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -11,7 +11,7 @@ import io.muster.agent.Workload;
 import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
 import io.muster.error.MusterException;
-import io.muster.net.FreePorts;
+import io.muster.config.ports.FreePorts;
 import io.muster.rpc.v1.ListBrokersRequest;
 import java.io.IOException;
 import java.nio.file.Files;

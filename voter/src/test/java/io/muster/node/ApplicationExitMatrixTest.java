@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.exit.ExitHandler;
-import io.muster.metadata.image.Broker;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.node.config.NodeConfigReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
+import io.muster.config.ports.FreePorts;
 import io.muster.exit.ExitHandler;
 import io.muster.exit.NodeExit;
 import io.muster.metadata.storage.StorageDirectory;
-import io.muster.net.FreePorts;
 import io.muster.node.config.NodeConfigReader;
 import java.nio.file.Files;
 import java.nio.file.Path;

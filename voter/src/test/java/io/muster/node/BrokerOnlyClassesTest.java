@@ -2,8 +2,8 @@ package io.muster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.config.ports.FreePorts;
 import io.muster.metadata.storage.StorageDirectory;
-import io.muster.net.FreePorts;
 import io.muster.node.config.NodeConfigReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

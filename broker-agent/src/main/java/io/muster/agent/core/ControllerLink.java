@@ -1,12 +1,12 @@
 package io.muster.agent.core;
 
 import io.muster.client.locate.ControllerFinder;
+import io.muster.client.locate.Reachability;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.net.Reachability;
 import io.muster.rpc.v1.AddressState;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;

@@ -2,8 +2,8 @@ package io.muster.agent.core;
 
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import org.jspecify.annotations.Nullable;
 
 /**

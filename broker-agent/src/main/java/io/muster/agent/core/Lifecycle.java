@@ -2,7 +2,7 @@ package io.muster.agent.core;
 
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
-import io.muster.metadata.image.Broker;
+import io.muster.metadata.image.broker.Broker;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 

@@ -1,7 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
-import io.muster.metadata.image.LoadSteps;
+import io.muster.metadata.image.resource.LoadSteps;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LoadReport;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.muster.agent.core;
 import io.muster.agent.Partition;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

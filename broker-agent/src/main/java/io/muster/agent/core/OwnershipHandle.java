@@ -8,7 +8,7 @@ import io.muster.agent.ReadySet;
 import io.muster.agent.ResourceDetails;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;

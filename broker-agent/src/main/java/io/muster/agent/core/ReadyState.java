@@ -1,9 +1,9 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Follower;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.muster.node.config;
 
 import io.muster.config.BrokerKeys;
-import io.muster.metadata.image.BrokerLimits;
+import io.muster.metadata.image.broker.BrokerLimits;
 import io.muster.rpc.v1.Registration;
 import java.util.Map;
 

@@ -19,10 +19,10 @@ record HealthReport(boolean healthy, String text) {
      * @param excluded names of checks that do not count
      * @param verbose list the checks even if all have passed
      */
-    static HealthReport of(String endpoint, List<HealthDesk.Answer> answers, Set<String> excluded, boolean verbose) {
+    static HealthReport of(String endpoint, List<HealthHandler.Answer> answers, Set<String> excluded, boolean verbose) {
         List<String> lines = new ArrayList<>();
         boolean healthy = true;
-        for (HealthDesk.Answer answer : answers) {
+        for (HealthHandler.Answer answer : answers) {
             if (excluded.contains(answer.check())) {
                 lines.add("[+]" + answer.check() + " excluded: ok");
                 continue;

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * @param name "readyz"
  * @param desk runs the checks
  */
-record HealthRoute(String name, HealthDesk desk) {
+record HealthRoute(String name, HealthHandler desk) {
     /** True if this route answers {@code path}. */
     boolean serves(String path) {
         return path.equals("/" + name) || path.startsWith("/" + name + "/");
@@ -38,7 +38,7 @@ record HealthRoute(String name, HealthDesk desk) {
         return new HttpReply(503, "the checks did not answer in time\n" + name + " check failed\n");
     }
 
-    private HttpReply ofAll(List<HealthDesk.Answer> answers, String query) {
+    private HttpReply ofAll(List<HealthHandler.Answer> answers, String query) {
         Set<String> excluded = new HashSet<>();
         boolean verbose = false;
         for (String parameter : query.split("&", -1)) {
@@ -52,7 +52,7 @@ record HealthRoute(String name, HealthDesk desk) {
         return reply(HealthReport.of(name, answers, excluded, verbose));
     }
 
-    private HttpReply ofOne(List<HealthDesk.Answer> answers, String check) {
+    private HttpReply ofOne(List<HealthHandler.Answer> answers, String check) {
         return answers.stream()
                 .filter(answer -> answer.check().equals(check))
                 .findFirst()

@@ -42,8 +42,8 @@ public final class HttpEndpoint implements AutoCloseable {
     private static final long SECURED_S_MAX = 600;
 
     private final List<HealthRoute> health;
-    private final MetricsDesk metrics;
-    private final RoutesDesk routes;
+    private final MetricsCache metrics;
+    private final RoutesHandler routes;
     private final Site site;
     private final EventLoopGroup loop;
     private final Channel server;
@@ -59,10 +59,10 @@ public final class HttpEndpoint implements AutoCloseable {
         this.site = site;
         this.health = health.entrySet().stream()
                 .map(route -> new HealthRoute(
-                        route.getKey(), new HealthDesk(route.getKey(), route.getValue(), limits.healthMs())))
+                        route.getKey(), new HealthHandler(route.getKey(), route.getValue(), limits.healthMs())))
                 .toList();
-        this.metrics = new MetricsDesk(page, limits);
-        this.routes = new RoutesDesk(routes);
+        this.metrics = new MetricsCache(page, limits);
+        this.routes = new RoutesHandler(routes);
         this.loop = new MultiThreadIoEventLoopGroup(1, Threads.daemons("muster-http"), NioIoHandler.newFactory());
         ChannelFuture bound = bind(address, limits, tls).awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -129,7 +129,7 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     private ChannelFuture bind(InetSocketAddress address, HttpLimits limits, Optional<SslContext> tls) {
-        Visitors visitors = new Visitors(limits.connections());
+        OpenConnections visitors = new OpenConnections(limits.connections());
         HttpDecoderConfig decoding = new HttpDecoderConfig()
                 .setMaxInitialLineLength(limits.lineBytes())
                 .setMaxHeaderSize(limits.headerBytes());
@@ -143,7 +143,7 @@ public final class HttpEndpoint implements AutoCloseable {
                         tls.ifPresent(context -> secure(channel, context));
                         channel.pipeline()
                                 .addLast(new HttpServerCodec(decoding))
-                                .addLast(new Conversation(limits, visitors, metrics, health, routes, site));
+                                .addLast(new HttpConnection(limits, visitors, metrics, health, routes, site));
                     }
                 })
                 .bind(address);

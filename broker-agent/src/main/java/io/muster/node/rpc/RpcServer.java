@@ -110,7 +110,8 @@ public final class RpcServer implements AutoCloseable {
         ServerChannel made = loops.newListener();
         made.pipeline()
                 .addFirst(
-                        new Doorkeeper(ServerLimits.CONNECTIONS_MAX, ServerLimits.CONNECTIONS_OF_ONE_ADDRESS_MAX),
+                        new ConnectionLimiter(
+                                ServerLimits.CONNECTIONS_MAX, ServerLimits.CONNECTIONS_OF_ONE_ADDRESS_MAX),
                         new ChannelInboundHandlerAdapter() {
                             @Override
                             public void channelRead(ChannelHandlerContext context, Object message) {

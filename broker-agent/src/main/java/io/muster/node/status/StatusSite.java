@@ -91,7 +91,7 @@ public final class StatusSite implements Site, AutoCloseable {
             return Optional.of(ask(() -> actions.run(name.substring(API.length()), json(uri), authorization)));
         }
         if (name.startsWith(API) && isGet) {
-            return Optional.of(ask(() -> Questions.ask(admin, name.substring(API.length()), json(uri))));
+            return Optional.of(ask(() -> Queries.ask(admin, name.substring(API.length()), json(uri))));
         }
         if (name.equals("events") && isGet) {
             return Optional.of(stream.add(

@@ -76,7 +76,7 @@ class HttpEndpointTest {
     void anAdvisoryCheckIsToldAndFailsNothing() {
         HealthReport report = HealthReport.of(
                 "readyz",
-                List.of(new HealthDesk.Answer("facts_agree", Optional.of("a is b\nforged"), true)),
+                List.of(new HealthHandler.Answer("facts_agree", Optional.of("a is b\nforged"), true)),
                 Set.of(),
                 true);
         assertThat(report.healthy()).isTrue();

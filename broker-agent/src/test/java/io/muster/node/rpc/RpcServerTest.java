@@ -10,7 +10,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.muster.client.transport.Channels;
 import io.muster.client.transport.EventLoops;
-import io.muster.metadata.net.Knock;
+import io.muster.net.ConnectProbe;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -68,9 +68,10 @@ class RpcServerTest {
                 assertThat(client.getInputStream().read()).isEqualTo(-1);
             }
             assertThat(server.listenerLost().toCompletableFuture()).isNotDone();
-            assertThat(Knock.at(InetAddress.getLoopbackAddress(), port, 500)).isEqualTo(Knock.REFUSED);
-            assertThat(Knock.at(InetAddress.getLoopbackAddress(), other.port(), 500))
-                    .isEqualTo(Knock.ACCEPTED);
+            assertThat(ConnectProbe.at(InetAddress.getLoopbackAddress(), port, 500))
+                    .isEqualTo(ConnectProbe.REFUSED);
+            assertThat(ConnectProbe.at(InetAddress.getLoopbackAddress(), other.port(), 500))
+                    .isEqualTo(ConnectProbe.ACCEPTED);
         }
     }
 

@@ -27,12 +27,12 @@ public final class ChangeArguments {
     private long expectedOffset;
 
     /** True if nothing is to be changed. */
-    boolean isDryRun() {
+    public boolean isDryRun() {
         return dryRun;
     }
 
     /** Leaves the request id empty if none was given; the client then generates one. */
-    ChangeOptions toOptions() {
+    public ChangeOptions toOptions() {
         return ChangeOptions.newBuilder()
                 .setRequestId(requestId == null ? "" : requestId)
                 .setDryRun(dryRun)

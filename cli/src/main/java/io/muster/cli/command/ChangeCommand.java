@@ -5,12 +5,12 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Mixin;
 
 /** A command that changes the cluster and prints the sentence that says what was done. */
-abstract class ChangeCommand extends ClusterCommand<ChangeReply> {
+public abstract class ChangeCommand extends ClusterCommand<ChangeReply> {
     @Mixin
-    ChangeArguments change = new ChangeArguments();
+    protected ChangeArguments change = new ChangeArguments();
 
     @Override
-    final void print(ChangeReply reply, PrintWriter out) {
+    protected final void print(ChangeReply reply, PrintWriter out) {
         out.println(reply.getMessage());
     }
 }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
  *
  * @param <T> the answer
  */
-abstract class ClusterCommand<T extends MessageOrBuilder> implements Callable<Integer> {
+public abstract class ClusterCommand<T extends MessageOrBuilder> implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -45,7 +45,7 @@ abstract class ClusterCommand<T extends MessageOrBuilder> implements Callable<In
     }
 
     /** Asks and prints. Returns the exit code. */
-    int run(MusterAdmin admin, Screen out) throws InterruptedException {
+    protected int run(MusterAdmin admin, Screen out) throws InterruptedException {
         T reply = answer(admin);
         out.print(text(reply, out));
         out.flush();
@@ -53,12 +53,12 @@ abstract class ClusterCommand<T extends MessageOrBuilder> implements Callable<In
     }
 
     /** Makes the call, and waits for the reply that is to be printed. */
-    T answer(MusterAdmin admin) throws InterruptedException {
+    protected T answer(MusterAdmin admin) throws InterruptedException {
         return Answers.await(ask(admin));
     }
 
     /** The reply in the format that was asked for. */
-    final String text(T reply, Screen out) {
+    protected final String text(T reply, Screen out) {
         if (options.output() == OutputFormat.json) {
             return Json.of(reply) + System.lineSeparator();
         }
@@ -67,27 +67,27 @@ abstract class ClusterCommand<T extends MessageOrBuilder> implements Callable<In
         return text.toString();
     }
 
-    final ClusterOptions options() {
+    protected final ClusterOptions options() {
         return options;
     }
 
-    final PrintWriter err() {
+    protected final PrintWriter err() {
         return spec.commandLine().getErr();
     }
 
     /** The exit code for a reply. */
-    int exitCode(T reply) {
+    protected int exitCode(T reply) {
         return ExitCodes.OK;
     }
 
     /** The change, if only its consequences are to be shown. */
-    Optional<Supposition> supposed() {
+    protected Optional<Supposition> supposed() {
         return Optional.empty();
     }
 
     /** Makes the call. */
-    abstract CompletionStage<T> ask(MusterAdmin admin);
+    protected abstract CompletionStage<T> ask(MusterAdmin admin);
 
     /** Prints the reply as text. */
-    abstract void print(T reply, PrintWriter out);
+    protected abstract void print(T reply, PrintWriter out);
 }

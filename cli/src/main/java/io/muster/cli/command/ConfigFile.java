@@ -14,11 +14,11 @@ public final class ConfigFile {
             description = "The node's config file.")
     private Path file = Path.of("");
 
-    Path path() {
+    public Path path() {
         return file;
     }
 
-    NodeConfig read() {
+    public NodeConfig read() {
         return NodeConfigReader.read(file);
     }
 }

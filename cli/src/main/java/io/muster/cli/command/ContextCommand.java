@@ -58,7 +58,7 @@ public final class ContextCommand extends GroupCommand {
         private @Nullable Path config;
 
         @Override
-        String change(Contexts contexts) {
+        protected String change(Contexts contexts) {
             if (config != null) {
                 Credentials.read(config).close();
             }
@@ -70,7 +70,7 @@ public final class ContextCommand extends GroupCommand {
     @Command(name = "use", description = "Make a context the default of all commands.")
     static final class Use extends Change {
         @Override
-        String change(Contexts contexts) {
+        protected String change(Contexts contexts) {
             contexts.use(name);
             boolean isHidden =
                     !System.getenv().getOrDefault("MUSTER_BOOTSTRAP", "").isEmpty();
@@ -82,7 +82,7 @@ public final class ContextCommand extends GroupCommand {
     @Command(name = "delete", description = "Forget a context. The cluster is not changed.")
     static final class Delete extends Change {
         @Override
-        String change(Contexts contexts) {
+        protected String change(Contexts contexts) {
             contexts.delete(name);
             return "Context " + name + " is deleted.";
         }

@@ -15,18 +15,18 @@ import java.time.Duration;
 import java.util.List;
 
 /** Prints what would happen. Stateless. */
-final class ForecastPrinter {
+public final class ForecastPrinter {
     /** More are for programs. */
     private static final int MOVES_SHOWN = 20;
 
     private ForecastPrinter() {}
 
-    static ForecastReply ask(MusterAdmin admin, Supposition supposed) {
+    public static ForecastReply ask(MusterAdmin admin, Supposition supposed) {
         return Answers.await(admin.forecast(
                 ForecastRequest.newBuilder().addSuppositions(supposed).build()));
     }
 
-    static void print(ForecastReply forecast, boolean asJson, PrintWriter out) {
+    public static void print(ForecastReply forecast, boolean asJson, PrintWriter out) {
         if (asJson) {
             out.println(Json.of(forecast));
         } else {
@@ -35,7 +35,7 @@ final class ForecastPrinter {
         out.flush();
     }
 
-    static void print(ForecastReply forecast, PrintWriter out) {
+    public static void print(ForecastReply forecast, PrintWriter out) {
         out.println("Nothing was changed. What would happen:");
         out.println();
         printMoves(forecast, out);
@@ -62,8 +62,8 @@ final class ForecastPrinter {
         if (!shown.isEmpty()) {
             new Table<ReplicaMove>()
                     .text("PARTITION", move -> move.getResource() + "/" + move.getPartition())
-                    .number("FROM", move -> PartitionTable.node(move.getFrom()))
-                    .number("TO", move -> PartitionTable.node(move.getTo()))
+                    .number("FROM", move -> PartitionPrinter.node(move.getFrom()))
+                    .number("TO", move -> PartitionPrinter.node(move.getTo()))
                     .print(out, shown);
             int more = forecast.getMoveCount() - shown.size();
             if (more > 0) {

@@ -5,7 +5,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** A command that only groups subcommands and does nothing itself. */
-abstract class GroupCommand implements Runnable {
+public abstract class GroupCommand implements Runnable {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 

@@ -7,14 +7,14 @@ import java.io.PrintWriter;
 import java.util.Locale;
 
 /** Prints changes as text. Stateless. */
-final class HistoryPrinter {
+public final class HistoryPrinter {
     private HistoryPrinter() {}
 
     /**
      * Prints one change: offset, time, kind, actor and sentence, and below them its effects on the filtered partition,
      * broker or resource.
      */
-    static void line(HistoryChange change, PrintWriter out) {
+    public static void line(HistoryChange change, PrintWriter out) {
         var cause = change.getCause();
         out.println(String.format(
                         Locale.ROOT,
@@ -31,7 +31,7 @@ final class HistoryPrinter {
         }
     }
 
-    static void heading(PrintWriter out) {
+    public static void heading(PrintWriter out) {
         out.println(String.format(
                 Locale.ROOT, "%7s  %-24s  %-17s  %-10s  %s", "OFFSET", "TIME", "KIND", "ACTOR", "SENTENCE"));
     }

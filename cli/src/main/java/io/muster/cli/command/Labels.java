@@ -7,24 +7,24 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Formats labels and enum values the way users type them: "disk=ssd,zone=a", "leased". Stateless. */
-final class Labels {
+public final class Labels {
     private Labels() {}
 
-    static String show(Map<String, String> labels) {
+    public static String show(Map<String, String> labels) {
         return labels.entrySet().stream()
                 .map(e -> e.getKey() + "=" + e.getValue())
                 .collect(Collectors.joining(","));
     }
 
-    static String show(StateKind state) {
+    public static String show(StateKind state) {
         return state == StateKind.STATE_DURABLE ? "durable" : "none";
     }
 
-    static String show(ProofOfDeath proof) {
+    public static String show(ProofOfDeath proof) {
         return proof == ProofOfDeath.PROOF_OF_DEATH_NEVER ? "never" : "cluster";
     }
 
-    static String show(OwnershipMode ownership) {
+    public static String show(OwnershipMode ownership) {
         return ownership == OwnershipMode.TOKEN_FENCED ? "fenced" : "leased";
     }
 }

@@ -9,9 +9,9 @@ import picocli.CommandLine.TypeConversionException;
  * @param resource the resource's name
  * @param partition the partition number
  */
-record PartitionName(String resource, int partition) {
+public record PartitionName(String resource, int partition) {
     /** For picocli. */
-    static final class Converter implements ITypeConverter<PartitionName> {
+    public static final class Converter implements ITypeConverter<PartitionName> {
         @Override
         public PartitionName convert(String value) {
             int slash = value.lastIndexOf('/');

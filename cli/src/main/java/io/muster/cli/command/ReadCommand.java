@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
  *
  * @param <T> the answer
  */
-abstract class ReadCommand<T extends MessageOrBuilder> extends ClusterCommand<T> {
+public abstract class ReadCommand<T extends MessageOrBuilder> extends ClusterCommand<T> {
     @Option(
             names = {"-w", "--watch"},
             description =
@@ -21,11 +21,11 @@ abstract class ReadCommand<T extends MessageOrBuilder> extends ClusterCommand<T>
     private boolean watch;
 
     @Override
-    int run(MusterAdmin admin, Screen out) throws InterruptedException {
+    protected int run(MusterAdmin admin, Screen out) throws InterruptedException {
         return watch ? watch(admin, out) : super.run(admin, out);
     }
 
-    final int watch(MusterAdmin admin, Screen out) throws InterruptedException {
+    protected final int watch(MusterAdmin admin, Screen out) throws InterruptedException {
         String shown = null;
         while (!out.checkError()) {
             try {
@@ -36,14 +36,14 @@ abstract class ReadCommand<T extends MessageOrBuilder> extends ClusterCommand<T>
                 }
                 shown = text;
             } catch (MusterException e) {
-                if (shown == null || !Retries.mayPass(e)) {
+                if (shown == null || !ReadRetries.mayPass(e)) {
                     throw e;
                 }
                 shown = "";
                 err().println("muster: " + e.getMessage());
                 err().flush();
             }
-            Retries.pause();
+            ReadRetries.pause();
         }
         return ExitCodes.OUTPUT_CLOSED;
     }

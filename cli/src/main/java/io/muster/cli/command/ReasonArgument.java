@@ -3,7 +3,7 @@ package io.muster.cli.command;
 import picocli.CommandLine.Option;
 
 /** Why an operator changes something. */
-final class ReasonArgument {
+public final class ReasonArgument {
     @Option(
             names = "--reason",
             paramLabel = "TEXT",
@@ -11,7 +11,7 @@ final class ReasonArgument {
             description = "The reason, recorded in the cluster's history.")
     private String text = "";
 
-    String text() {
+    public String text() {
         return text;
     }
 }

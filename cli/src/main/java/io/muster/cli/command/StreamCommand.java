@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
  *
  * @param <P> a piece of the reply
  */
-abstract class StreamCommand<P extends Message> implements Callable<Integer> {
+public abstract class StreamCommand<P extends Message> implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -74,26 +74,26 @@ abstract class StreamCommand<P extends Message> implements Callable<Integer> {
     }
 
     /** True if the reply is printed as JSON. */
-    final boolean isJson() {
+    protected final boolean isJson() {
         return options.output() == OutputFormat.json;
     }
 
     /** True if all pieces together are printed as one JSON object; otherwise {@link #print} gets them. */
-    boolean isOneObject() {
+    protected boolean isOneObject() {
         return isJson();
     }
 
     /** Makes the call; {@code out} takes the pieces. */
-    abstract CompletionStage<@Nullable Void> ask(MusterAdmin admin, Consumer<P> out);
+    protected abstract CompletionStage<@Nullable Void> ask(MusterAdmin admin, Consumer<P> out);
 
     /** Prints a piece as text. */
-    abstract void print(P piece, PrintWriter out);
+    protected abstract void print(P piece, PrintWriter out);
 
     /** How many rows a piece has. */
-    abstract int rows(P piece);
+    protected abstract int rows(P piece);
 
     /** What is said on stderr after the last piece of a text; empty for nothing. */
-    String summary(long rows) {
+    protected String summary(long rows) {
         return "";
     }
 }

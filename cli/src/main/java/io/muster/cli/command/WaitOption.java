@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /** {@code --wait}, for a command that checks something. */
-final class WaitOption {
+public final class WaitOption {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
@@ -23,7 +23,7 @@ final class WaitOption {
     private Duration limit = Duration.ZERO;
 
     /** The first good answer, or the last one when the time is over. */
-    <T> T until(Supplier<CompletionStage<T>> question, Predicate<T> isGood) throws InterruptedException {
+    public <T> T until(Supplier<CompletionStage<T>> question, Predicate<T> isGood) throws InterruptedException {
         long deadlineNs = Waits.deadlineNs(limit);
         while (true) {
             try {
@@ -32,11 +32,11 @@ final class WaitOption {
                     return answer;
                 }
             } catch (MusterException e) {
-                if (!Retries.mayPass(e) || System.nanoTime() - deadlineNs >= 0) {
+                if (!ReadRetries.mayPass(e) || System.nanoTime() - deadlineNs >= 0) {
                     throw e;
                 }
             }
-            Retries.pause();
+            ReadRetries.pause();
         }
     }
 }

@@ -2,12 +2,12 @@ package io.muster.cli.local;
 
 import io.muster.config.SecurityKeys;
 import io.muster.config.StatusPageKeys;
+import io.muster.config.ports.FreePorts;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.storage.FileTree;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
-import io.muster.net.FreePorts;
 import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.config.NodeConfigReader;

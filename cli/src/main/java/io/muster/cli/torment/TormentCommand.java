@@ -1,13 +1,13 @@
 package io.muster.cli.torment;
 
-import io.muster.cli.command.ResourcesCommand;
 import io.muster.cli.command.Signals;
+import io.muster.cli.command.resource.ResourcesCommand;
 import io.muster.cli.input.DurationConverter;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Narrator;
 import io.muster.cli.output.OutputFormat;
 import io.muster.client.ResourceSpec;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;

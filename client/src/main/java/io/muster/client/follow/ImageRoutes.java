@@ -1,9 +1,9 @@
 package io.muster.client.follow;
 
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.routes.Leader;
 import io.muster.routes.Member;
 import io.muster.routes.Replica;

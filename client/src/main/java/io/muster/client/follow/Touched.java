@@ -1,11 +1,11 @@
 package io.muster.client.follow;
 
 import io.muster.metadata.image.Applied;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.ImageDelta.BrokerChange;
 import io.muster.metadata.image.ImageDelta.PartitionChange;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.routes.Leader;
 import io.muster.routes.Member;
 import io.muster.routes.RoutesChange;

@@ -9,7 +9,7 @@ import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.Channels;
-import io.muster.net.FreePorts;
+import io.muster.config.ports.FreePorts;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.DescribeNodeReply;

@@ -2,8 +2,8 @@ package io.muster.controller.decide;
 
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 
 /** Finds the broker that a request means, or refuses it. Stateless. */
 public final class KnownBrokers {

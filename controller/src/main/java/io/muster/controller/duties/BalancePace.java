@@ -2,8 +2,8 @@ package io.muster.controller.duties;
 
 import io.muster.controller.decide.balance.Throttle;
 import io.muster.logging.SafeLogger;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.ImageDelta;
+import io.muster.metadata.image.broker.Broker;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;

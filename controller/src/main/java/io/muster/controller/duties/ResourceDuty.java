@@ -6,7 +6,7 @@ import io.muster.controller.decide.resource.ShrinkResource;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.BrokerLoad;
 import io.muster.rpc.v1.ForecastReply;
 import io.muster.rpc.v1.OperationInfo;

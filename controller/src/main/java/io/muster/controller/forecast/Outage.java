@@ -1,8 +1,8 @@
 package io.muster.controller.forecast;
 
 import io.muster.log.v1.CauseKind;
-import io.muster.metadata.image.Broker;
-import io.muster.metadata.image.Losses;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.Losses;
 import io.muster.rpc.v1.ReplayTotals;
 import io.muster.rpc.v1.ReplayedOutage;
 

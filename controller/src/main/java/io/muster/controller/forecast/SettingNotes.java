@@ -21,8 +21,8 @@ import static io.muster.config.ControllerKeys.REPLACEMENT_DELAY_MS;
 
 import io.muster.config.ConfigKey;
 import io.muster.config.ControllerKeys;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.SettingChange;
 import java.util.ArrayList;
 import java.util.HashMap;

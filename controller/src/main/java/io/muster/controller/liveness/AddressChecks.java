@@ -1,8 +1,8 @@
 package io.muster.controller.liveness;
 
+import io.muster.client.locate.Reachability;
 import io.muster.logging.SafeLogger;
 import io.muster.net.HostPort;
-import io.muster.net.Reachability;
 import io.muster.rpc.v1.AddressState;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;

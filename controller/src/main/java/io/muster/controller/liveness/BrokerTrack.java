@@ -1,8 +1,8 @@
 package io.muster.controller.liveness;
 
+import io.muster.client.locate.Reachability;
 import io.muster.log.v1.BrokerState;
-import io.muster.metadata.image.Broker;
-import io.muster.net.Reachability;
+import io.muster.metadata.image.broker.Broker;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 

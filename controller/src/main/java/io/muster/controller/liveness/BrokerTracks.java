@@ -2,9 +2,9 @@ package io.muster.controller.liveness;
 
 import io.muster.controller.confirm.Appends;
 import io.muster.controller.confirm.ConfirmationQueue;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.ImageDelta.BrokerChange;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import java.util.Arrays;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -2,7 +2,7 @@ package io.muster.controller.liveness;
 
 import io.muster.controller.confirm.Appends;
 import io.muster.log.v1.BrokerState;
-import io.muster.metadata.image.Broker;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.Registration;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,6 +1,6 @@
 package io.muster.controller.placement;
 
-import io.muster.metadata.image.Broker;
+import io.muster.metadata.image.broker.Broker;
 
 /** The rules that hold in every cluster. */
 enum BrokerRule implements PlacementRule {

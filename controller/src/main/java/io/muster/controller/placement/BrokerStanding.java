@@ -1,7 +1,7 @@
 package io.muster.controller.placement;
 
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import java.util.Map;
 
 /**

@@ -2,8 +2,8 @@ package io.muster.controller.placement;
 
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 
 /** What operators have planned for a broker: the sum of its cordon and of the operation that it takes part in. */
 public enum BrokerUse {

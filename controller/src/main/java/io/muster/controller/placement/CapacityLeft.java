@@ -1,9 +1,9 @@
 package io.muster.controller.placement;
 
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
-import io.muster.metadata.image.ResourceIndex;
-import io.muster.metadata.image.ResourcePolicy;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.image.resource.ResourceIndex;
+import io.muster.metadata.image.resource.ResourcePolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

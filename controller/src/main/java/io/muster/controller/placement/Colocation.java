@@ -1,10 +1,10 @@
 package io.muster.controller.placement;
 
 import io.muster.log.v1.StateKind;
-import io.muster.metadata.image.Affinity;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Affinity;
+import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

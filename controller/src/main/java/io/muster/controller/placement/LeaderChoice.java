@@ -2,7 +2,7 @@ package io.muster.controller.placement;
 
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.muster.controller.placement;
 
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 
 /**
  * Places a new resource. Goals: every broker holds the floor or the ceiling of its fair share, racks are kept apart, leaders are

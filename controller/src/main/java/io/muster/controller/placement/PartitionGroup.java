@@ -1,10 +1,10 @@
 package io.muster.controller.placement;
 
-import io.muster.metadata.image.LoadSteps;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionLoads;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.LoadSteps;
+import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

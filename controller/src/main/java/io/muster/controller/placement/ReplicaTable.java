@@ -1,7 +1,7 @@
 package io.muster.controller.placement;
 
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.stream.IntStream;

@@ -1,7 +1,7 @@
 package io.muster.controller.placement;
 
 import io.muster.log.v1.FailurePolicy;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -8,14 +8,14 @@ import io.muster.controller.session.ControllerStatus;
 import java.util.concurrent.TimeUnit;
 
 /** Answers and refuses administrators' calls. Thread-safe. */
-final class Replies {
+public final class Replies {
     private final ControllerStatus controller;
 
-    Replies(ControllerStatus controller) {
+    public Replies(ControllerStatus controller) {
         this.controller = controller;
     }
 
-    <R> void answer(StreamObserver<R> reply, R value) {
+    public <R> void answer(StreamObserver<R> reply, R value) {
         if (!isCancelled(reply)) {
             reply.onNext(value);
             reply.onCompleted();
@@ -23,18 +23,18 @@ final class Replies {
     }
 
     /** Says what went wrong, and where the controller is if it is another voter. */
-    void refuse(StreamObserver<?> reply, Throwable error) {
+    public void refuse(StreamObserver<?> reply, Throwable error) {
         if (!isCancelled(reply)) {
             reply.onError(ErrorMapper.toStatus(error, controller.controllerEndpoint()));
         }
     }
 
-    static boolean isCancelled(StreamObserver<?> reply) {
+    public static boolean isCancelled(StreamObserver<?> reply) {
         return reply instanceof ServerCallStreamObserver<?> call && call.isCancelled();
     }
 
     /** How long the present call may take: its deadline, or this service's own limit. */
-    static long timeoutMs() {
+    public static long timeoutMs() {
         Deadline deadline = Context.current().getDeadline();
         return deadline == null
                 ? RpcLimits.ADMIN_TIMEOUT_MS

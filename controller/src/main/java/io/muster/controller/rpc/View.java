@@ -4,12 +4,12 @@ import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.BrokerWork;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.log.ReplicationStatus;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.DescribeQuorumReply;
@@ -85,7 +85,7 @@ public final class View {
     }
 
     /** @throws MusterException NOT_FOUND if the resource has no partition of this number */
-    static void checkPartition(Resource resource, int partition) {
+    public static void checkPartition(Resource resource, int partition) {
         if (partition < 0 || partition >= resource.partitions()) {
             throw new MusterException(
                     ErrorCode.NOT_FOUND,
@@ -111,7 +111,7 @@ public final class View {
                 info.setPhase(PartitionPhase.PARKED);
             }
         });
-        Waits.describe(image, state, info);
+        WaitReasons.describe(image, state, info);
         addAll(state.replicas(), info::addReplicas);
         addAll(state.readyBrokers(), info::addReady);
         if (state.resource().isReplicated()) {

@@ -5,7 +5,7 @@ import io.muster.controller.decide.handover.ElectByPosition;
 import io.muster.controller.placement.Blocker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.ArrayList;
 import java.util.HashMap;

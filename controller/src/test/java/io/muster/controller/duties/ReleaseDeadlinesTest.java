@@ -10,7 +10,7 @@ import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.ProofOfDeath;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.MovePartitionRequest;

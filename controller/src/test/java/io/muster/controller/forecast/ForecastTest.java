@@ -17,7 +17,7 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.BrokerLoad;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ForecastReply;

@@ -7,7 +7,7 @@ import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,10 @@ import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.muster.controller.Rig;
+import io.muster.controller.rpc.admin.AdminService;
+import io.muster.controller.rpc.feed.FeedRing;
+import io.muster.controller.rpc.feed.FeedService;
+import io.muster.controller.rpc.session.SessionService;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -17,16 +21,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** A {@link Rig} that is served over gRPC inside the process; one thread drives it, and time stands still unless moved. */
-final class LocalVoter implements AutoCloseable {
-    final Rig rig = new Rig();
+public final class LocalVoter implements AutoCloseable {
+    public final Rig rig = new Rig();
     final FeedRing ring;
-    final FeedService feed;
-    final ManagedChannel channel;
+    public final FeedService feed;
+    public final ManagedChannel channel;
     private final Server server;
     private final ExecutorService driver = Executors.newSingleThreadExecutor();
     private volatile boolean closed;
 
-    LocalVoter(long ringBytes) throws IOException {
+    public LocalVoter(long ringBytes) throws IOException {
         ring = new FeedRing(rig.log, ringBytes);
         feed = new FeedService(ring, Rig.CLUSTER, () -> rig.nowNs);
         rig.extra = ring;
@@ -54,7 +58,7 @@ final class LocalVoter implements AutoCloseable {
     }
 
     /** Runs something on the thread that drives the rig. */
-    <T> T on(Callable<T> task) {
+    public <T> T on(Callable<T> task) {
         try {
             return driver.submit(task).get(10, TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
@@ -63,7 +67,7 @@ final class LocalVoter implements AutoCloseable {
     }
 
     /** Runs something on this thread while the rig has settled and stands still: its log in memory is not thread-safe. */
-    <T> T still(Callable<T> task) {
+    public <T> T still(Callable<T> task) {
         CountDownLatch settled = new CountDownLatch(1);
         CountDownLatch done = new CountDownLatch(1);
         driver.execute(() -> {

@@ -28,6 +28,8 @@ class ArchitectureTest {
         public boolean includes(Location location) {
             return new DoNotIncludeTests().includes(location)
                     && !location.contains("/test/")
+                    // build tooling, which the jar excludes
+                    && !location.contains("io/muster/cli/manual/")
                     // other projects' classes under names of ours
                     && !location.contains("io/muster/shaded/");
         }
@@ -35,7 +37,7 @@ class ArchitectureTest {
 
     /** Rooms where time and randomness are parameters and nothing blocks. */
     private static final String[] PURE = {
-        "io.muster.metadata.image",
+        "io.muster.metadata.image..",
         "io.muster.metadata.record",
         "io.muster.metadata.log",
         "io.muster.metadata.log.memory",

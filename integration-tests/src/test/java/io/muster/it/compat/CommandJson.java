@@ -23,9 +23,9 @@ final class CommandJson {
     private static final Map<String, String> BY_SOURCE = Map.of(
             "demo", "demo/DemoReport.java",
             "demo --fault restart", "demo/RestartReport.java",
-            "witness sink", "command/WitnessCommand.java",
-            "simulate", "command/SimulateCommand.java",
-            "log verify", "command/LogVerifier.java");
+            "witness sink", "command/testing/WitnessCommand.java",
+            "simulate", "command/testing/SimulateCommand.java",
+            "log verify", "command/storage/LogVerifier.java");
 
     /** These accept the flag with the other connection options, but print text. */
     private static final Set<String> TEXT_ONLY = Set.of("muster debug bundle", "muster restart run");

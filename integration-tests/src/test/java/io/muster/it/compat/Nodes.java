@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.Muster;
 import io.muster.agent.Workload;
-import io.muster.net.FreePorts;
+import io.muster.config.ports.FreePorts;
 import io.muster.testkit.witness.WitnessWorkload;
 import java.io.IOException;
 import java.nio.file.Files;

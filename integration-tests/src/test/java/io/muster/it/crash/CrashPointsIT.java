@@ -2,11 +2,11 @@ package io.muster.it.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.config.ports.FreePorts;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.it.lab.CrashingDisk;
 import io.muster.metadata.image.Generation;
-import io.muster.net.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.muster.metadata.image;
 
+import io.muster.metadata.image.resource.Resource;
 import java.util.PrimitiveIterator;
 import java.util.stream.IntStream;
 import org.roaringbitmap.PeekableIntIterator;
@@ -12,8 +13,8 @@ import org.roaringbitmap.RoaringBitmap;
 public final class BrokerWork {
     static final BrokerWork EMPTY = new BrokerWork(new RoaringBitmap(), new RoaringBitmap(), 0, 0);
 
-    final RoaringBitmap slots;
-    final RoaringBitmap releasing;
+    public final RoaringBitmap slots;
+    public final RoaringBitmap releasing;
     private final int leaders;
     private final long reportsValidFrom;
 

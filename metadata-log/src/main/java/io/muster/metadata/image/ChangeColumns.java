@@ -14,6 +14,7 @@ import static io.muster.log.v1.PartitionChangesRecord.VERSIONS_FIELD_NUMBER;
 import static io.muster.metadata.image.InvariantViolation.check;
 
 import io.muster.log.v1.PartitionChangesRecord;
+import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -7,10 +7,13 @@ import io.muster.log.v1.Excerpt;
 import io.muster.log.v1.PartitionChangesRecord;
 import io.muster.log.v1.SnapshotChunk;
 import io.muster.log.v1.SnapshotHeader;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.image.resource.SlotOwners;
 
 /**
  * Makes the next image of a follower that gets excerpts, from the pieces of one excerpt in the order in which {@link
- * ExcerptWriter} wrote them. Not thread-safe.
+ * io.muster.metadata.image.excerpt.ExcerptWriter} wrote them. Not thread-safe.
  */
 public final class ExcerptLoader {
     private final MetadataImage before;

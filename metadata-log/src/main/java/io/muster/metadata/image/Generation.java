@@ -5,6 +5,8 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.BrokerStateRecord;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.random.RandomGenerator;

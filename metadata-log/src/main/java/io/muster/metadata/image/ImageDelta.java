@@ -1,5 +1,7 @@
 package io.muster.metadata.image;
 
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -5,6 +5,10 @@ import static io.muster.metadata.image.InvariantViolation.check;
 import io.muster.log.v1.PartitionChangesRecord;
 import io.muster.log.v1.SnapshotChunk;
 import io.muster.log.v1.SnapshotHeader;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.RemovedBroker;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.image.resource.SlotOwners;
 
 /**
  * Builds an image from the pieces of a snapshot, in the order in which {@link ImageWriter} wrote them. Not thread-safe.

@@ -10,6 +10,10 @@ import io.muster.log.v1.RevocationRecord;
 import io.muster.log.v1.SettingRecord;
 import io.muster.log.v1.SnapshotChunk;
 import io.muster.log.v1.SnapshotHeader;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.RemovedBroker;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.image.resource.SlotRuns;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 

@@ -4,6 +4,11 @@ import static io.muster.metadata.image.InvariantViolation.check;
 
 import com.google.protobuf.ByteString;
 import io.muster.log.v1.Batch;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.RemovedBroker;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.image.resource.ResourceIndex;
+import io.muster.metadata.image.resource.SlotRuns;
 import io.muster.metadata.record.LogCodec;
 import java.util.Comparator;
 import java.util.Optional;

@@ -3,6 +3,8 @@ package io.muster.metadata.image;
 import static io.muster.metadata.image.InvariantViolation.check;
 
 import io.muster.log.v1.PartitionLoadRecord;
+import io.muster.metadata.image.resource.LoadSteps;
+import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

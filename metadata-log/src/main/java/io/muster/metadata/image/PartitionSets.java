@@ -1,6 +1,8 @@
 package io.muster.metadata.image;
 
 import io.muster.log.v1.PinRecord;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.image.resource.SlotRuns;
 import java.util.PrimitiveIterator;
 import org.organicdesign.fp.collections.PersistentTreeMap;
 import org.roaringbitmap.RoaringBitmap;
@@ -123,7 +125,7 @@ public final class PartitionSets {
     }
 
     /** How many of the slots are of a resource. */
-    static int count(RoaringBitmap slots, Resource resource) {
+    public static int count(RoaringBitmap slots, Resource resource) {
         long count = 0;
         for (SlotRuns.Range range : resource.slots().ranges(resource.partitions())) {
             count += slots.rangeCardinality(range.from(), range.to());

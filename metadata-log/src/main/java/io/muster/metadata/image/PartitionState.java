@@ -1,6 +1,7 @@
 package io.muster.metadata.image;
 
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
@@ -128,7 +129,7 @@ public sealed class PartitionState {
         return replicas.clone();
     }
 
-    int[] sharedReplicas() {
+    public int[] sharedReplicas() {
         return replicas;
     }
 

@@ -2,6 +2,8 @@ package io.muster.metadata.image;
 
 import io.muster.log.v1.PartitionLoadRecord;
 import io.muster.log.v1.PinRecord;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.image.resource.SlotRuns;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

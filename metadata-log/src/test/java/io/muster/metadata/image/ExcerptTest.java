@@ -7,6 +7,9 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.Excerpt;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.RevocationRecord;
+import io.muster.metadata.image.excerpt.ExcerptTracker;
+import io.muster.metadata.image.excerpt.ExcerptWriter;
+import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,13 +23,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A broker's excerpt agrees with the whole image at its offset, whatever it missed in between. */
 class ExcerptTest {
     private final ImageFixture cluster = ImageFixture.cluster(RandomImageTest.BROKERS);
-    private final ExcerptBoard board = new ExcerptBoard(cluster::image);
+    private final ExcerptTracker board = new ExcerptTracker(cluster::image);
 
     /** A broker that reads now and then. */
     private final class Follower {
         final int broker;
         MetadataImage image = MetadataImage.EMPTY;
-        ExcerptBoard.Reader reader;
+        ExcerptTracker.Reader reader;
         private @Nullable ExcerptLoader loader;
 
         Follower(int broker) {
@@ -217,7 +220,7 @@ class ExcerptTest {
 
     @Test
     void anEmptyLogHasNoExcerpt() {
-        ExcerptBoard empty = new ExcerptBoard(() -> MetadataImage.EMPTY);
+        ExcerptTracker empty = new ExcerptTracker(() -> MetadataImage.EMPTY);
         assertThat(empty.read(1, 0).hasNext()).isFalse();
     }
 

@@ -2,6 +2,7 @@ package io.muster.metadata.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.metadata.image.broker.Broker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;

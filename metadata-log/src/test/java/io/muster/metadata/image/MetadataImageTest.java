@@ -9,6 +9,9 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.Cause;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.SettingRecord;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.Losses;
+import io.muster.metadata.image.resource.Resource;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

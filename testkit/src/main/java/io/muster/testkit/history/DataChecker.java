@@ -6,7 +6,7 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;

@@ -2,10 +2,10 @@ package io.muster.testkit.invariant;
 
 import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.Separation;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.muster.testkit.invariant;
 
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -10,11 +10,11 @@ import io.muster.log.v1.OperationState;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import java.util.Arrays;
 import java.util.PrimitiveIterator;
 

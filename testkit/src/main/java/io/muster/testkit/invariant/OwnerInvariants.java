@@ -5,7 +5,7 @@ import io.muster.agent.Partition;
 import io.muster.agent.core.OwnershipHandle;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.Applied;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

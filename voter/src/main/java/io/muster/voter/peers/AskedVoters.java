@@ -1,7 +1,7 @@
 package io.muster.voter.peers;
 
 import io.muster.client.locate.NodeQuestions;
-import io.muster.controller.rpc.OtherNodes;
+import io.muster.controller.rpc.admin.OtherNodes;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.net.HostPort;

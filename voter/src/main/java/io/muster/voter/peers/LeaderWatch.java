@@ -2,7 +2,7 @@ package io.muster.voter.peers;
 
 import io.muster.client.transport.Channels;
 import io.muster.logging.SafeLogger;
-import io.muster.metadata.net.Refusal;
+import io.muster.net.ConnectionRefused;
 import io.muster.net.HostPort;
 import io.muster.task.Threads;
 import java.util.Map;
@@ -168,7 +168,7 @@ public final class LeaderWatch implements AutoCloseable {
         return quorum.hasHungUp(now.id)
                 && now.listener.isRefused()
                 && quorum.raftOf(now.id)
-                        .filter(raft -> Refusal.isEverywhere(raft.host(), raft.port(), Set.of(), TIMEOUT_MS))
+                        .filter(raft -> ConnectionRefused.isEverywhere(raft.host(), raft.port(), Set.of(), TIMEOUT_MS))
                         .isPresent();
     }
 

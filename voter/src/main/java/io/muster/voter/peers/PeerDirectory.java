@@ -1,8 +1,8 @@
 package io.muster.voter.peers;
 
 import io.muster.client.locate.NodeQuestions;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.task.Surviving;

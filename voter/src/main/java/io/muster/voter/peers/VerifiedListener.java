@@ -5,7 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.Channels;
 import io.muster.logging.SafeLogger;
-import io.muster.metadata.net.Refusal;
+import io.muster.net.ConnectionRefused;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
@@ -80,7 +80,7 @@ final class VerifiedListener implements AutoCloseable {
     }
 
     private @Nullable ManagedChannel open() {
-        List<InetAddress> meanings = List.copyOf(Refusal.meaningsOf(listener.host()));
+        List<InetAddress> meanings = List.copyOf(ConnectionRefused.resolve(listener.host()));
         if (meanings.isEmpty()) {
             return null;
         }
@@ -128,7 +128,8 @@ final class VerifiedListener implements AutoCloseable {
 
     /** True if connections are refused at every address where the process has answered, and at every one its host name has now. */
     boolean isRefused() {
-        return !verified.isEmpty() && Refusal.isEverywhere(listener.host(), listener.port(), verified, timeoutMs);
+        return !verified.isEmpty()
+                && ConnectionRefused.isEverywhere(listener.host(), listener.port(), verified, timeoutMs);
     }
 
     private void closeChannel() {

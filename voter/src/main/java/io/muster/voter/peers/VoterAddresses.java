@@ -2,8 +2,8 @@ package io.muster.voter.peers;
 
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.log.VoterSeat;
-import io.muster.metadata.net.Knock;
-import io.muster.metadata.net.Refusal;
+import io.muster.net.ConnectProbe;
+import io.muster.net.ConnectionRefused;
 import io.muster.net.HostPort;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +44,9 @@ public final class VoterAddresses {
 
     /** Whether any address of the endpoint accepts a connection. Blocks. */
     public static boolean accepts(HostPort endpoint) {
-        return Refusal.meaningsOf(endpoint.host()).stream()
-                .anyMatch(address -> Knock.at(address, endpoint.port(), Knock.TIMEOUT_MS_MAX) == Knock.ACCEPTED);
+        return ConnectionRefused.resolve(endpoint.host()).stream()
+                .anyMatch(address -> ConnectProbe.at(address, endpoint.port(), ConnectProbe.TIMEOUT_MS_MAX)
+                        == ConnectProbe.ACCEPTED);
     }
 
     /** Records how the voter at the gRPC listener {@code server} describes itself; empty if no voter of this quorum answered. */

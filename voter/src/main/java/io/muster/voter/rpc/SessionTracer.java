@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.muster.controller.liveness.SessionEnd;
-import io.muster.controller.rpc.SessionStream;
+import io.muster.controller.rpc.session.SessionStream;
 import io.muster.rpc.v1.SessionServiceGrpc;
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
 import io.muster.controller.liveness.SessionEnd;
-import io.muster.controller.rpc.SessionStream;
+import io.muster.controller.rpc.session.SessionStream;
 import io.muster.node.rpc.RpcServer;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionServiceGrpc;

@@ -6,9 +6,9 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.placement.FailingReplica;
 import io.muster.log.v1.CauseKind;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Suspect;
+import io.muster.metadata.image.broker.Broker;
 import java.util.Set;
 
 /**

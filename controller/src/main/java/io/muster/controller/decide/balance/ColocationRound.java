@@ -7,7 +7,7 @@ import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

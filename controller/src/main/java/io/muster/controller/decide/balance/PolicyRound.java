@@ -6,7 +6,7 @@ import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.ClusterPlan;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.PrimitiveIterator;

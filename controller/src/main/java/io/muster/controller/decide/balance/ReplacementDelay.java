@@ -4,10 +4,10 @@ import io.muster.controller.placement.BrokerUse;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationState;
-import io.muster.metadata.image.Absence;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.broker.Absence;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -1,7 +1,7 @@
 package io.muster.controller.decide.cluster;
 
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.NodeSoftware;

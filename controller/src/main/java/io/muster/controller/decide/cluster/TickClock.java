@@ -6,8 +6,8 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.membership.Flapping;
 import io.muster.log.v1.CauseKind;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 
 /**
  * The last lease of a broker's process is over, by the clocks of the failure detector. No image shows that, so a decision that

@@ -7,9 +7,9 @@ import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.Released;
 import java.util.List;
 

@@ -15,7 +15,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.ReplicaPosition;

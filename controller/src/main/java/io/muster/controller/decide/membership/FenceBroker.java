@@ -13,9 +13,9 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Duty;
 import io.muster.log.v1.Record;
-import io.muster.metadata.image.Broker;
-import io.muster.metadata.image.Losses;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.Losses;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,8 +3,8 @@ package io.muster.controller.decide.membership;
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 import io.muster.log.v1.CauseKind;
-import io.muster.metadata.image.Broker;
-import io.muster.metadata.image.Losses;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.Losses;
 import io.muster.text.Lengths;
 import java.time.Duration;
 

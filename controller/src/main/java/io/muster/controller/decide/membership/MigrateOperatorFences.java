@@ -6,8 +6,8 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Duty;
 import io.muster.log.v1.Record;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import java.util.ArrayList;
 import java.util.List;
 

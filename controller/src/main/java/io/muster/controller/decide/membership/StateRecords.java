@@ -4,8 +4,8 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.BrokerStateRecord;
 import io.muster.log.v1.Duty;
 import io.muster.log.v1.Record;
-import io.muster.metadata.image.Broker;
-import io.muster.metadata.image.Losses;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.Losses;
 
 /** Facts about the state of a broker. Stateless. */
 final class StateRecords {

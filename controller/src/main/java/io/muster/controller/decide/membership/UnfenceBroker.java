@@ -9,8 +9,8 @@ import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import java.util.ArrayList;
 import java.util.List;
 

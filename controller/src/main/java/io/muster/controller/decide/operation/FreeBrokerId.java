@@ -9,7 +9,7 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerIdFreedRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.RemovedBroker;
+import io.muster.metadata.image.broker.RemovedBroker;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.FreeBrokerIdRequest;
 import java.util.List;

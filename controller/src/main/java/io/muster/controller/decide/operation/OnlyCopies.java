@@ -2,9 +2,9 @@ package io.muster.controller.decide.operation;
 
 import io.muster.controller.decide.Sentences;
 import io.muster.log.v1.StateKind;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.muster.controller.decide.operation;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import java.util.PrimitiveIterator;
 
 /** Which replicas of dead brokers others can get. Durable state that only the dead one may have is not among them. Not thread-safe. */

@@ -1,8 +1,8 @@
 package io.muster.controller.decide.resource;
 
-import io.muster.metadata.image.Affinity;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Affinity;
+import io.muster.metadata.image.resource.Resource;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.muster.controller.decide.resource;
 
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import java.util.Optional;
 
 /** What a cluster holds at most. Stateless. */

@@ -6,7 +6,7 @@ import io.muster.controller.decide.request.AdminCommand;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.text.Lengths;
 import java.time.Duration;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceSizeRecord;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CreateResourceReply;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.muster.controller.decide.resource;
 
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

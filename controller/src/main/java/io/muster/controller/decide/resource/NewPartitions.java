@@ -9,7 +9,7 @@ import io.muster.controller.placement.ReplicaTable;
 import io.muster.log.v1.ResourceSizeRecord;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.explain.PartitionExplanation;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import java.util.Arrays;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.log.v1.CauseKind;
-import io.muster.metadata.image.Losses;
+import io.muster.metadata.image.broker.Losses;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import io.muster.metadata.image.ImageLoader;
 import io.muster.metadata.image.ImageWriter;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.CreateResourceReply;

@@ -9,7 +9,7 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.error.ErrorCode;
 import io.muster.log.v1.CauseKind;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.CreateResourceReply;

@@ -1,7 +1,7 @@
 package io.muster.testkit.sim.nemesis;
 
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Resource;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.world.DiskState;

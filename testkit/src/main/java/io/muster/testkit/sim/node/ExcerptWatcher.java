@@ -2,8 +2,8 @@ package io.muster.testkit.sim.node;
 
 import io.muster.log.v1.Excerpt;
 import io.muster.metadata.image.Applied;
-import io.muster.metadata.image.ExcerptBoard;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.excerpt.ExcerptTracker;
 import java.util.SplittableRandom;
 
 /** A voter's end of a watch by a broker that gets excerpts. Several steps may go in one, as when the voter is busy. */
@@ -17,7 +17,7 @@ final class ExcerptWatcher implements FeedWatcher {
     }
 
     private final SimVoter voter;
-    private final ExcerptBoard.Reader reader;
+    private final ExcerptTracker.Reader reader;
     private final SplittableRandom random;
     private final boolean loses;
     private final Receiver receiver;

@@ -7,10 +7,10 @@ import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.controller.runtime.ControllerSettings;
 import io.muster.controller.runtime.Environment;
 import io.muster.metadata.image.Applied;
-import io.muster.metadata.image.ExcerptBoard;
 import io.muster.metadata.image.ImageLoader;
 import io.muster.metadata.image.ImageWriter;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.excerpt.ExcerptTracker;
 import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.memory.InMemoryMetadataLog;
@@ -48,7 +48,7 @@ public final class SimVoter implements LogListener {
     private final Deque<Runnable> loopTasks = new ArrayDeque<>();
     private final Deque<Applied> history = new ArrayDeque<>();
     private final List<FeedWatcher> watchers = new ArrayList<>();
-    private final ExcerptBoard excerpts = new ExcerptBoard(this::image);
+    private final ExcerptTracker excerpts = new ExcerptTracker(this::image);
     private final Alarm poll;
     private final Alarm tick;
     private boolean loopScheduled;
@@ -273,7 +273,7 @@ public final class SimVoter implements LogListener {
     }
 
     /** For brokers that follow only what concerns them. */
-    ExcerptBoard excerpts() {
+    ExcerptTracker excerpts() {
         return excerpts;
     }
 

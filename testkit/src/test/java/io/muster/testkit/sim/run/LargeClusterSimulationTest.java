@@ -2,8 +2,8 @@ package io.muster.testkit.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.metadata.image.Broker;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimCluster;

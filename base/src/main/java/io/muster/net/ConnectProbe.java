@@ -1,0 +1,51 @@
+package io.muster.net;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+
+/**
+ * One attempt to connect. The result is derived from the type of the exception, never from its text, which depends on
+ * the locale.
+ */
+public enum ConnectProbe {
+    /** Somebody listens. */
+    ACCEPTED,
+    /** The host, or a device in its name, replied that nobody listens. */
+    REFUSED,
+    /** Anything else: a timeout, a missing route, or another error. */
+    FAILED;
+
+    /**
+     * The longest time for an attempt. When the kernel itself gives up, the exception is the same as for a refusal. It
+     * gives up after one second at the earliest (at the first SYN retransmission), so an attempt must end before that.
+     */
+    public static final int TIMEOUT_MS_MAX = 900;
+
+    /**
+     * Connects and closes the connection again. Blocks.
+     *
+     * @param timeoutMs at most {@link #TIMEOUT_MS_MAX}
+     */
+    public static ConnectProbe at(InetAddress address, int port, int timeoutMs) {
+        if (timeoutMs < 1 || timeoutMs > TIMEOUT_MS_MAX) {
+            throw new IllegalArgumentException("a knock of " + timeoutMs + " ms");
+        }
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address, port), timeoutMs);
+            return ACCEPTED;
+        } catch (IOException | RuntimeException e) {
+            return isRefusal(e) ? REFUSED : FAILED;
+        }
+    }
+
+    /**
+     * Only ConnectException itself counts: its subclasses in other libraries are timeouts, and a missing route has
+     * another class.
+     */
+    static boolean isRefusal(Exception e) {
+        return e.getClass() == ConnectException.class;
+    }
+}

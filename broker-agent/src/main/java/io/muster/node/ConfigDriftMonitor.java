@@ -1,0 +1,137 @@
+package io.muster.node;
+
+import io.muster.client.locate.NodeQuestions;
+import io.muster.logging.SafeLogger;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.net.HostPort;
+import io.muster.node.config.NodeConfig;
+import io.muster.rpc.v1.DescribeNodeReply;
+import io.muster.task.Periodic;
+import io.muster.text.OneLine;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Regularly compares settings that are stored in several places, and logs those that differ. Thread-safe. */
+final class ConfigDriftMonitor implements AutoCloseable {
+    private static final SafeLogger LOG = SafeLogger.of(ConfigDriftMonitor.class);
+    private static final long ASK_TIMEOUT_MS = 1_000;
+    private static final long FIRST_MS = 500;
+    /** Pause soon after the start, while not every server has answered, or something differs that may pass. */
+    private static final long SOON_MS = 5_000;
+
+    private static final int SOON_TIMES = 24;
+    private static final long LATER_MS = 60_000;
+
+    /** Limits the questions that a voter gets from all brokers together. */
+    private static final long LATER_MS_PER_BROKER = 2_000;
+
+    private final FactComparison comparison;
+    private final NodeConfig config;
+    private final NodeQuestions questions;
+    private final Supplier<MetadataImage> image;
+    private final Supplier<List<String>> logVoters;
+    private final Periodic asking =
+            new Periodic("the comparison of settings with other nodes", this::round, this::pauseMs);
+    private int rounds;
+    private boolean isSettled;
+    private volatile List<String> own = List.of();
+    private Set<String> overruled = Set.of();
+    private volatile List<String> ofOthers = List.of();
+
+    /**
+     * @param questions asks nodes who they are
+     * @param image the newest image
+     * @param logVoters the voters in the Raft log, "id@host:port"; empty if not known
+     */
+    ConfigDriftMonitor(
+            NodeConfig config,
+            NodeQuestions questions,
+            FactComparison comparison,
+            Supplier<MetadataImage> image,
+            Supplier<List<String>> logVoters) {
+        this.config = config;
+        this.questions = questions;
+        this.comparison = comparison;
+        this.image = image;
+        this.logVoters = logVoters;
+    }
+
+    /** Starts comparing. This node's own listener should be open. */
+    void start() {
+        asking.start(FIRST_MS);
+    }
+
+    private void round() {
+        rounds++;
+        isSettled = false; // in case of an exception
+        isSettled = compare() && own.isEmpty();
+    }
+
+    private long pauseMs() {
+        long laterMs = Math.max(LATER_MS, image.get().brokerCount() * LATER_MS_PER_BROKER);
+        return isSettled || rounds >= SOON_TIMES ? laterMs : SOON_MS;
+    }
+
+    /** The differences that this node has found, one sentence each. */
+    List<String> own() {
+        return own;
+    }
+
+    /** The differences that this node and the other voters have found. */
+    List<String> all() {
+        List<String> all = new ArrayList<>(own);
+        all.addAll(ofOthers);
+        return all;
+    }
+
+    /** All differences as one text, for a health check; empty if there are none. */
+    Optional<String> problem() {
+        List<String> now = own;
+        return now.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", now));
+    }
+
+    /** Returns true if every server answered. */
+    private boolean compare() {
+        Map<HostPort, DescribeNodeReply> answers = new LinkedHashMap<>();
+        for (HostPort server : config.bootstrapServers()) {
+            questions.ask(server, ASK_TIMEOUT_MS).ifPresent(reply -> answers.put(server, reply));
+        }
+        List<String> told = new ArrayList<>();
+        answers.values().stream()
+                .filter(node -> node.getNodeId() != config.nodeId())
+                .forEach(node -> node.getDifferencesList()
+                        .forEach(sentence -> told.add("Node " + node.getNodeId() + ": " + OneLine.of(sentence))));
+        ofOthers = List.copyOf(told);
+        MetadataImage newest = image.get();
+        tell(comparison.differences(newest, logVoters.get(), answers));
+        tellOverruled(Set.copyOf(comparison.overruled(newest)));
+        return answers.keySet().containsAll(config.bootstrapServers());
+    }
+
+    private void tell(List<String> now) {
+        List<String> before = own;
+        now.stream()
+                .filter(sentence -> !before.contains(sentence))
+                .forEach(sentence -> LOG.warn("Settings differ: {}", sentence));
+        before.stream()
+                .filter(sentence -> !now.contains(sentence))
+                .forEach(sentence -> LOG.info("Settings no longer differ: {}", sentence));
+        own = now;
+    }
+
+    /** It is as somebody wanted it, so it is no difference to put right. */
+    private void tellOverruled(Set<String> now) {
+        now.stream().filter(sentence -> !overruled.contains(sentence)).forEach(sentence -> LOG.info("{}", sentence));
+        overruled = now;
+    }
+
+    @Override
+    public void close() {
+        asking.close();
+    }
+}

@@ -1,0 +1,216 @@
+package io.muster.node.http;
+
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObject;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpLineException;
+import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
+import io.muster.logging.SafeLogger;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection with one request and one answer. The client has a deadline for sending the request and another for reading the
+ * answer, so no thread waits for it. Runs on the endpoint's event loop.
+ */
+final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
+    private static final SafeLogger LOG = SafeLogger.of(HttpConnection.class);
+
+    private final HttpLimits limits;
+    private final OpenConnections visitors;
+    private final MetricsCache metrics;
+    private final List<HealthRoute> health;
+    private final RoutesHandler routes;
+    private final Site site;
+    private boolean asked;
+    private boolean answered;
+    private @Nullable CompletableFuture<HttpReply> awaited;
+    private @Nullable ScheduledFuture<?> deadline;
+
+    HttpConnection(
+            HttpLimits limits,
+            OpenConnections visitors,
+            MetricsCache metrics,
+            List<HealthRoute> health,
+            RoutesHandler routes,
+            Site site) {
+        this.site = site;
+        this.limits = limits;
+        this.visitors = visitors;
+        this.metrics = metrics;
+        this.health = health;
+        this.routes = routes;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        visitors.came(context.channel());
+        closeIn(context, limits.requestMs());
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        visitors.left(context.channel());
+        endDeadline();
+        if (awaited != null) {
+            awaited.cancel(false);
+        }
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
+        // a body, or another request on the same connection: ignored
+        if (asked || !(part instanceof HttpRequest request)) {
+            return;
+        }
+        asked = true;
+        visitors.asked(context.channel());
+        closeIn(context, limits.answerMs());
+        if (request.decoderResult().isFailure()) {
+            answer(context, unreadable(request.decoderResult().cause()), "");
+            return;
+        }
+        Optional<CompletableFuture<HttpReply>> page = site.answer(request, context.channel());
+        if (page.isPresent()) {
+            endDeadline();
+            answerWhenDone(context, page.get());
+            return;
+        }
+        if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
+            answer(context, new HttpReply(405, "only GET and HEAD are supported\n"), "GET, HEAD");
+            return;
+        }
+        String uri = request.uri();
+        int mark = uri.indexOf('?');
+        String path = mark < 0 ? uri : uri.substring(0, mark);
+        String query = mark < 0 ? "" : uri.substring(mark + 1);
+        String accept = Optional.ofNullable(request.headers().get(HttpHeaderNames.ACCEPT))
+                .orElse("");
+        long nowNs = System.nanoTime();
+        if (path.equals("/routes")) {
+            answerRoutes(
+                    context,
+                    query,
+                    request.method().equals(HttpMethod.GET) && accept.contains(RoutesStream.CONTENT_TYPE));
+            return;
+        }
+        if (path.equals("/metrics")) {
+            answerWhenDone(context, metrics.ask(accept, nowNs));
+            return;
+        }
+        for (HealthRoute route : health) {
+            if (route.serves(path)) {
+                var unused = context.executor()
+                        .schedule(() -> answer(context, route.late(), ""), limits.healthMs(), TimeUnit.MILLISECONDS);
+                answerWhenDone(context, route.answer(path, query, nowNs));
+                return;
+            }
+        }
+        answer(context, new HttpReply(404, "not found; try /metrics, /routes, /livez, /readyz or /can-stop\n"), "");
+    }
+
+    private void answerRoutes(ChannelHandlerContext context, String query, boolean asStream) {
+        RoutesQuestion question;
+        try {
+            question = RoutesQuestion.of(query);
+        } catch (IllegalArgumentException e) {
+            answer(context, new HttpReply(400, e.getMessage() + "\n"), "");
+            return;
+        }
+        CompletableFuture<HttpReply> reply;
+        if (asStream) {
+            endDeadline(); // the stream ends itself if nobody reads it
+            reply = routes.follow(question, context.channel());
+        } else {
+            closeIn(context, RoutesHandler.WAIT_MS_MAX + limits.answerMs());
+            reply = routes.ask(question);
+        }
+        awaited = reply;
+        answerWhenDone(context, reply);
+    }
+
+    private static HttpReply unreadable(Throwable cause) {
+        if (cause instanceof TooLongHttpLineException) {
+            return new HttpReply(414, "the request line is too long\n");
+        }
+        return cause instanceof TooLongHttpHeaderException
+                ? new HttpReply(431, "the header is too large\n")
+                : new HttpReply(400, "this is not an HTTP request\n");
+    }
+
+    private void answerWhenDone(ChannelHandlerContext context, CompletableFuture<HttpReply> reply) {
+        var unused = reply.whenComplete((done, error) -> context.executor()
+                .execute(() -> answer(
+                        context,
+                        error == null ? done : new HttpReply(500, "internal error; the log has the details\n"),
+                        "")));
+    }
+
+    private void answer(ChannelHandlerContext context, HttpReply reply, String allow) {
+        if (answered || !context.channel().isActive()) {
+            reply.body().release();
+            return;
+        }
+        answered = true;
+        closeIn(context, limits.answerMs());
+        var response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(reply.status()), reply.body());
+        response.headers()
+                .set(HttpHeaderNames.CONTENT_TYPE, reply.contentType())
+                .setInt(HttpHeaderNames.CONTENT_LENGTH, reply.body().readableBytes())
+                .set("X-Content-Type-Options", "nosniff")
+                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, "default-src 'self'; frame-ancestors 'none'")
+                .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+                .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        if (!allow.isEmpty()) {
+            response.headers().set(HttpHeaderNames.ALLOW, allow);
+        }
+        var unused = context.writeAndFlush(response).addListener((ChannelFuture sent) -> {
+            if (sent.isSuccess() && sent.channel() instanceof SocketChannel channel) {
+                // Let the client close the connection. Closing it here while some of its bytes are unread would reset
+                // it,
+                // and the answer would be lost. The deadline closes it otherwise.
+                var unusedToo = channel.shutdownOutput();
+            } else {
+                var unusedToo = context.close();
+            }
+        });
+    }
+
+    private void endDeadline() {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+    }
+
+    private void closeIn(ChannelHandlerContext context, long delayMs) {
+        endDeadline();
+        deadline = context.executor()
+                .schedule(
+                        () -> {
+                            var unused = context.close();
+                        },
+                        delayMs,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        // clients may reset connections at any time, so this is no warning
+        LOG.debug("An HTTP connection failed: {}", cause.toString());
+        var unused = context.close();
+    }
+}

@@ -1,0 +1,21 @@
+package io.muster.cli.command;
+
+import io.muster.error.MusterException;
+import java.util.concurrent.TimeUnit;
+
+/** Asks a cluster again. Stateless. */
+public final class ReadRetries {
+    private ReadRetries() {}
+
+    /** True for an outage, as opposed to a refusal. */
+    public static boolean mayPass(MusterException failure) {
+        return switch (failure.code()) {
+            case UNAVAILABLE, NOT_CONTROLLER, TIMED_OUT, OVERLOADED -> true;
+            default -> false;
+        };
+    }
+
+    public static void pause() throws InterruptedException {
+        TimeUnit.SECONDS.sleep(1);
+    }
+}

@@ -1,0 +1,270 @@
+package io.muster.cli.command.broker;
+
+import io.muster.cli.command.ChangeCommand;
+import io.muster.cli.command.ReadCommand;
+import io.muster.cli.command.ReasonArgument;
+import io.muster.cli.command.WaitOption;
+import io.muster.cli.command.operation.StartOperationCommand;
+import io.muster.cli.input.DurationConverter;
+import io.muster.cli.output.ExitCodes;
+import io.muster.client.MusterAdmin;
+import io.muster.log.v1.OperationKind;
+import io.muster.rpc.v1.CanStopReply;
+import io.muster.rpc.v1.CanStopRequest;
+import io.muster.rpc.v1.ChangeReply;
+import io.muster.rpc.v1.FreeBrokerIdRequest;
+import io.muster.rpc.v1.SetBrokerCordonRequest;
+import io.muster.rpc.v1.StartOperationRequest;
+import io.muster.rpc.v1.Supposition;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The subcommands of {@code muster brokers} for planned work: what is taken out, replaced, restarted. */
+final class BrokerOperationCommands {
+    private BrokerOperationCommands() {}
+
+    /** Cordons a broker, or removes the cordon. */
+    abstract static class SetCordon extends ChangeCommand {
+        private final boolean cordoned;
+
+        @Parameters(paramLabel = "ID", description = "The broker's node id.")
+        private int id;
+
+        @Mixin
+        private ReasonArgument reason = new ReasonArgument();
+
+        SetCordon(boolean cordoned) {
+            this.cordoned = cordoned;
+        }
+
+        private SetBrokerCordonRequest request() {
+            return SetBrokerCordonRequest.newBuilder()
+                    .setId(id)
+                    .setCordoned(cordoned)
+                    .setReason(reason.text())
+                    .setOptions(change.toOptions())
+                    .build();
+        }
+
+        @Override
+        protected Optional<Supposition> supposed() {
+            return change.isDryRun()
+                    ? Optional.of(Supposition.newBuilder().setCordon(request()).build())
+                    : Optional.empty();
+        }
+
+        @Override
+        protected CompletionStage<ChangeReply> ask(MusterAdmin admin) {
+            return admin.setBrokerCordon(request());
+        }
+    }
+
+    @Command(name = "cordon", description = "Cordon a broker: it keeps what it has and gets nothing new.")
+    static final class Cordon extends SetCordon {
+        Cordon() {
+            super(true);
+        }
+    }
+
+    @Command(name = "uncordon", description = "Let a cordoned or drained broker get work again.")
+    static final class Uncordon extends SetCordon {
+        Uncordon() {
+            super(false);
+        }
+    }
+
+    /** An operation on some brokers that gives their work to others. */
+    abstract static class Leave extends StartOperationCommand {
+        @Parameters(paramLabel = "ID", arity = "1..*", description = "The brokers' node ids.")
+        private List<Integer> ids = List.of();
+
+        @Option(
+                names = "--as-far-as-possible",
+                description = "Begin although the other brokers cannot take everything; the rest stays.")
+        private boolean asFarAsPossible;
+
+        abstract OperationKind kind();
+
+        @Override
+        protected StartOperationRequest.Builder request() {
+            return StartOperationRequest.newBuilder()
+                    .setKind(kind())
+                    .addAllBrokers(ids)
+                    .setAsFarAsPossible(asFarAsPossible);
+        }
+    }
+
+    @Command(
+            name = "drain",
+            description =
+                    "Move everything away from brokers, a few partitions at a time. They stay in the cluster, cordoned.")
+    static final class Drain extends Leave {
+        @Option(names = "--leaders-only", description = "Move only the leaderships; replicas stay.")
+        private boolean leadersOnly;
+
+        @Override
+        protected OperationKind kind() {
+            return leadersOnly ? OperationKind.DRAIN_LEADERS : OperationKind.DRAIN;
+        }
+    }
+
+    @Command(
+            name = "decommission",
+            description = "Move everything away from brokers, then remove them from the cluster for good.")
+    static final class Decommission extends Leave {
+        @Override
+        protected OperationKind kind() {
+            return OperationKind.DECOMMISSION;
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = "Remove dead brokers that will not come back. Their replicas are replaced at once.")
+    static final class Remove extends Leave {
+        @Option(
+                names = "--accept-loss",
+                description = "Give up durable partitions of which only these brokers have the data.")
+        private boolean acceptLoss;
+
+        @Override
+        protected OperationKind kind() {
+            return OperationKind.REMOVE;
+        }
+
+        @Override
+        protected StartOperationRequest.Builder request() {
+            return super.request().setAcceptsLoss(acceptLoss);
+        }
+    }
+
+    @Command(
+            name = "replace-now",
+            description = {
+                "Give the replicas of dead brokers to others at once, without waiting for replacement.delay.ms.",
+                "The brokers stay in the cluster and get work again when they are back. Durable partitions of which only they"
+                        + " have the data stay."
+            })
+    static final class ReplaceNow extends Leave {
+        @Override
+        protected OperationKind kind() {
+            return OperationKind.REPLACE_NOW;
+        }
+    }
+
+    @Command(
+            name = "replace",
+            description = "Let one broker take the place of another, partition by partition. Nothing else moves.")
+    static final class Replace extends StartOperationCommand {
+        @Parameters(paramLabel = "OLD", description = "The broker whose place is taken.")
+        private int old;
+
+        @Option(names = "--with", paramLabel = "ID", required = true, description = "The broker that takes its place.")
+        private int with;
+
+        @Option(
+                names = "--may-join-later",
+                description =
+                        "The new broker need not have joined yet. When it does, it gets the work of the old one and nothing "
+                                + "else.")
+        private boolean mayJoinLater;
+
+        @Override
+        protected StartOperationRequest.Builder request() {
+            return StartOperationRequest.newBuilder()
+                    .setReplacementMayJoinLater(mayJoinLater)
+                    .setKind(OperationKind.REPLACE)
+                    .addBrokers(old)
+                    .setReplacement(with);
+        }
+    }
+
+    @Command(
+            name = "maintenance",
+            description =
+                    "Take the leaderships from brokers for a limited time. Their replicas stay, and are not replaced while they "
+                            + "are away.")
+    static final class Maintenance extends StartOperationCommand {
+        @Parameters(paramLabel = "ID", arity = "1..*", description = "The brokers' node ids.")
+        private List<Integer> ids = List.of();
+
+        @Option(
+                names = "--for",
+                paramLabel = "DURATION",
+                converter = DurationConverter.class,
+                required = true,
+                description = "How long, at most 30 days: 30m, 2h.")
+        private Duration duration = Duration.ofHours(1);
+
+        @Override
+        protected StartOperationRequest.Builder request() {
+            return StartOperationRequest.newBuilder()
+                    .setKind(OperationKind.MAINTENANCE)
+                    .addAllBrokers(ids)
+                    .setDurationMs(duration.toMillis());
+        }
+    }
+
+    @Command(
+            name = "can-stop",
+            description =
+                    "Say whether brokers can be stopped now, all together, without harm. Exit code 0 if so, else 4.")
+    static final class CanStop extends ReadCommand<CanStopReply> {
+        @Parameters(paramLabel = "ID", arity = "1..*", description = "The brokers' node ids.")
+        private List<Integer> ids = List.of();
+
+        @Mixin
+        private WaitOption wait = new WaitOption();
+
+        @Override
+        protected CanStopReply answer(MusterAdmin admin) throws InterruptedException {
+            return wait.until(() -> ask(admin), CanStopReply::getCanStop);
+        }
+
+        @Override
+        protected CompletionStage<CanStopReply> ask(MusterAdmin admin) {
+            return admin.canStop(CanStopRequest.newBuilder()
+                    .addAllBrokers(ids)
+                    .setStrict(true)
+                    .build());
+        }
+
+        @Override
+        protected void print(CanStopReply reply, PrintWriter out) {
+            out.println(reply.getCanStop() ? "yes" : "no");
+            reply.getReasonsList().forEach(out::println);
+            int more = reply.getReasonCount() - reply.getReasonsCount();
+            if (more > 0) {
+                out.println("and " + more + " more");
+            }
+        }
+
+        @Override
+        protected int exitCode(CanStopReply reply) {
+            return reply.getCanStop() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
+        }
+    }
+
+    @Command(
+            name = "free-id",
+            description = "Let a new broker use the node id of one that was removed. The old log.dir stays refused.")
+    static final class FreeId extends ChangeCommand {
+        @Parameters(paramLabel = "ID", description = "The node id.")
+        private int id;
+
+        @Override
+        protected CompletionStage<ChangeReply> ask(MusterAdmin admin) {
+            return admin.freeBrokerId(FreeBrokerIdRequest.newBuilder()
+                    .setId(id)
+                    .setOptions(change.toOptions())
+                    .build());
+        }
+    }
+}

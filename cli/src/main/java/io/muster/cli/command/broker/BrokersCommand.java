@@ -1,0 +1,276 @@
+package io.muster.cli.command.broker;
+
+import io.muster.cli.command.ChangeCommand;
+import io.muster.cli.command.GroupCommand;
+import io.muster.cli.command.Labels;
+import io.muster.cli.command.Listing;
+import io.muster.cli.command.PartitionPrinter;
+import io.muster.cli.command.ReadCommand;
+import io.muster.cli.command.ReasonArgument;
+import io.muster.cli.input.DurationConverter;
+import io.muster.cli.output.Facts;
+import io.muster.cli.output.Table;
+import io.muster.cli.output.Times;
+import io.muster.client.MusterAdmin;
+import io.muster.client.locate.Reachability;
+import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.ChangeReply;
+import io.muster.rpc.v1.DescribeBrokerReply;
+import io.muster.rpc.v1.DescribeBrokerRequest;
+import io.muster.rpc.v1.ExplainBrokerReply;
+import io.muster.rpc.v1.ExplainBrokerRequest;
+import io.muster.rpc.v1.LiftFencingHoldRequest;
+import io.muster.rpc.v1.ListBrokersReply;
+import io.muster.rpc.v1.ListBrokersRequest;
+import io.muster.rpc.v1.SetBrokerFenceRequest;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code muster brokers}. */
+@Command(
+        description = "List and inspect brokers, take them out, replace them, fence them.",
+        subcommands = {
+            BrokersCommand.ListAll.class,
+            BrokersCommand.Describe.class,
+            BrokersCommand.Explain.class,
+            BrokersCommand.Fence.class,
+            BrokersCommand.Unfence.class,
+            BrokersCommand.LiftHold.class,
+            BrokerOperationCommands.Cordon.class,
+            BrokerOperationCommands.Uncordon.class,
+            BrokerOperationCommands.Drain.class,
+            BrokerOperationCommands.Maintenance.class,
+            BrokerOperationCommands.Decommission.class,
+            BrokerOperationCommands.Remove.class,
+            BrokerOperationCommands.Replace.class,
+            BrokerOperationCommands.ReplaceNow.class,
+            BrokerOperationCommands.CanStop.class,
+            BrokerOperationCommands.FreeId.class,
+            SetTraitsCommand.class
+        })
+public final class BrokersCommand extends GroupCommand {
+    public static String state(BrokerInfo broker) {
+        String plan =
+                broker.hasOperation() ? ",OPERATION-" + broker.getOperation() : broker.getCordoned() ? ",CORDONED" : "";
+        return broker.getState() + plan;
+    }
+
+    private static String ordered(boolean isOrdered) {
+        return isOrdered ? " (set by 'muster brokers set', not as configured)" : "";
+    }
+
+    private static String since(BrokerInfo broker) {
+        return Times.toTheSecond(broker.getStateSinceMs());
+    }
+
+    private static String age(BrokerInfo broker) {
+        return Times.age(broker.getStateSinceMs(), System.currentTimeMillis());
+    }
+
+    private static String addressProblem(BrokerInfo broker) {
+        return Reachability.problem(broker.getId(), broker.getEndpoint(), broker.getAddress());
+    }
+
+    private static String lease(BrokerInfo broker) {
+        return broker.getLeaseLeftMs() == 0 ? "none" : Times.seconds(broker.getLeaseLeftMs());
+    }
+
+    private static String heard(BrokerInfo broker) {
+        return broker.getLastContactMs() < 0 ? "never" : Times.seconds(broker.getLastContactMs()) + " ago";
+    }
+
+    @Command(
+            name = "list",
+            description = {
+                "List all brokers with their state, how long they have been in it, and why. Fenced brokers are "
+                        + "included.",
+                "LEASE is the time left on the newest lease that this controller granted. HEARD is the time since "
+                        + "its last heartbeat from the broker. Both are reset when another controller takes over."
+            })
+    static final class ListAll extends ReadCommand<ListBrokersReply> implements Listing {
+        @Override
+        protected CompletionStage<ListBrokersReply> ask(MusterAdmin admin) {
+            return admin.listBrokers(ListBrokersRequest.getDefaultInstance());
+        }
+
+        @Override
+        protected void print(ListBrokersReply reply, PrintWriter out) {
+            new Table<BrokerInfo>()
+                    .number("ID", BrokerInfo::getId)
+                    .text("STATE", BrokersCommand::state)
+                    .text("SINCE", BrokersCommand::since)
+                    .number("AGE", BrokersCommand::age)
+                    .number("LEADS", BrokerInfo::getLeaders)
+                    .number("HOLDS", BrokerInfo::getReplicas)
+                    .number("LEASE", BrokersCommand::lease)
+                    .number("HEARD", BrokersCommand::heard)
+                    .wide("VERSION", BrokerInfo::getVersion)
+                    .wide("RACK", BrokerInfo::getRack)
+                    .wide("LISTENER", BrokerInfo::getEndpoint)
+                    .wide("APPLICATION", broker -> Labels.show(new TreeMap<>(broker.getEndpointsMap())))
+                    .text("REASON", BrokerInfo::getReason)
+                    .print(out, reply.getBrokersList());
+            reply.getBrokersList().stream()
+                    .map(BrokersCommand::addressProblem)
+                    .filter(problem -> !problem.isEmpty())
+                    .forEach(problem -> {
+                        out.println();
+                        out.println(problem);
+                    });
+            if (!reply.getFencingHold().isEmpty()) {
+                out.println();
+                out.println(reply.getFencingHold());
+            }
+        }
+    }
+
+    @Command(name = "explain", description = "Explain why a broker has the work that it has, and what is coming to it.")
+    static final class Explain extends ReadCommand<ExplainBrokerReply> {
+        @Parameters(paramLabel = "ID", description = "The broker's node id.")
+        private int id;
+
+        @Override
+        protected CompletionStage<ExplainBrokerReply> ask(MusterAdmin admin) {
+            return admin.explainBroker(
+                    ExplainBrokerRequest.newBuilder().setId(id).build());
+        }
+
+        @Override
+        protected void print(ExplainBrokerReply reply, PrintWriter out) {
+            BrokerInfo broker = reply.getBroker();
+            out.println("Broker " + broker.getId() + " is " + state(broker) + ", leads " + broker.getLeaders()
+                    + " partitions and holds " + broker.getReplicas() + " replicas.");
+            reply.getReasonsList().forEach(out::println);
+        }
+    }
+
+    @Command(name = "describe", description = "Show one broker and its partitions.")
+    static final class Describe extends ReadCommand<DescribeBrokerReply> {
+        @Parameters(paramLabel = "ID", description = "The broker's node id.")
+        private int id;
+
+        @Override
+        protected CompletionStage<DescribeBrokerReply> ask(MusterAdmin admin) {
+            return admin.describeBroker(
+                    DescribeBrokerRequest.newBuilder().setId(id).build());
+        }
+
+        @Override
+        protected void print(DescribeBrokerReply reply, PrintWriter out) {
+            BrokerInfo b = reply.getBroker();
+            new Facts()
+                    .add("Id", b.getId())
+                    .add("State", b.getState())
+                    .add("Duty", b.getDuty())
+                    .add("Cordoned", b.getCordoned() ? "yes" : "no")
+                    .add("Operation", b.hasOperation() ? b.getOperation() : "")
+                    .add("Reason", b.getReason())
+                    .add("Since", since(b) + " (" + age(b) + ")")
+                    .add("Leaders", b.getLeaders())
+                    .add("Replicas", b.getReplicas())
+                    .add("BrokerEpoch", b.getBrokerEpoch())
+                    .add("Incarnation", b.getIncarnation())
+                    .add("DirectoryId", b.getDirectoryId())
+                    .add("Endpoint", b.getEndpoint())
+                    .add("Application", Labels.show(new TreeMap<>(b.getEndpointsMap())))
+                    .add("Rack", b.getRack() + ordered(b.getOrderedTraits().hasRack()))
+                    .add(
+                            "Tags",
+                            Labels.show(new TreeMap<>(b.getTagsMap()))
+                                    + ordered(b.getOrderedTraits().hasTags()))
+                    .add(
+                            "Capacity",
+                            b.getCapacity() + ordered(b.getOrderedTraits().hasCapacity()))
+                    .add("LastContact", heard(b))
+                    .add("LeaseLeft", lease(b))
+                    .add("Voter", b.getVoter())
+                    .add("Version", b.getVersion())
+                    .add("Address", addressProblem(b))
+                    .print(out);
+            if (reply.getPartitionsCount() > 0) {
+                out.println();
+                PartitionPrinter.print(reply.getPartitionsList(), out);
+            }
+        }
+    }
+
+    /** Fences a broker, or removes the fence. */
+    abstract static class SetFence extends ChangeCommand {
+        private final boolean fenced;
+
+        @Parameters(paramLabel = "ID", description = "The broker's node id.")
+        private int id;
+
+        @Mixin
+        private ReasonArgument reason = new ReasonArgument();
+
+        SetFence(boolean fenced) {
+            this.fenced = fenced;
+        }
+
+        @Override
+        protected CompletionStage<ChangeReply> ask(MusterAdmin admin) {
+            SetBrokerFenceRequest.Builder request = SetBrokerFenceRequest.newBuilder()
+                    .setId(id)
+                    .setFenced(fenced)
+                    .setReason(reason.text());
+            return admin.setBrokerFence(request.setOptions(change.toOptions()).build());
+        }
+    }
+
+    @Command(
+            name = "fence",
+            description = "Fence a broker: move all its work to others and give it none until " + "'unfence'.")
+    static final class Fence extends SetFence {
+        Fence() {
+            super(true);
+        }
+    }
+
+    @Command(
+            name = "unfence",
+            description =
+                    "Remove an operator's fence, or end a flapping broker's back-off; the broker rejoins when it is "
+                            + "ready.")
+    static final class Unfence extends SetFence {
+        Unfence() {
+            super(false);
+        }
+    }
+
+    @Command(
+            name = "lift-hold",
+            description =
+                    "Let the controller fence brokers that look dead, however many they are. When too many look dead "
+                            + "at once, the controller holds fencing, because the fault is more likely its own. Use "
+                            + "this command when you know that the brokers really are dead.")
+    static final class LiftHold extends ChangeCommand {
+        @Option(
+                names = "--for",
+                paramLabel = "DURATION",
+                converter = DurationConverter.class,
+                defaultValue = "10m",
+                description = "How long fencing stays unrestricted, at most one day. Default: ${DEFAULT-VALUE}.")
+        private Duration duration = Duration.ofMinutes(10);
+
+        @Option(names = "--end", description = "End an earlier 'lift-hold' now.")
+        private boolean end;
+
+        @Mixin
+        private ReasonArgument reason = new ReasonArgument();
+
+        @Override
+        protected CompletionStage<ChangeReply> ask(MusterAdmin admin) {
+            LiftFencingHoldRequest.Builder request = LiftFencingHoldRequest.newBuilder()
+                    .setDurationMs(end ? 0 : duration.toMillis())
+                    .setReason(reason.text());
+            return admin.liftFencingHold(request.setOptions(change.toOptions()).build());
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.muster.cli.command.broker;
+
+import io.muster.cli.command.ChangeCommand;
+import io.muster.cli.command.ReasonArgument;
+import io.muster.client.MusterAdmin;
+import io.muster.log.v1.BrokerTraitsRecord;
+import io.muster.rpc.v1.ChangeReply;
+import io.muster.rpc.v1.SetBrokerTraitsRequest;
+import io.muster.rpc.v1.Supposition;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code muster brokers set}. */
+@Command(
+        name = "set",
+        description =
+                "Set the capacity, rack or tags of a broker instead of its config, without a restart. Balance moves what "
+                        + "has to move.")
+final class SetTraitsCommand extends ChangeCommand {
+    @Parameters(paramLabel = "ID", description = "The broker's node id.")
+    private int id;
+
+    @Option(names = "--capacity", paramLabel = "N", description = "Its relative capacity; 100 is one share.")
+    private @Nullable Integer capacity;
+
+    @Option(names = "--rack", paramLabel = "NAME", description = "Its failure domain.")
+    private @Nullable String rack;
+
+    @Option(
+            names = "--tags",
+            paramLabel = "KEY=VALUE",
+            split = ",",
+            description = "Its tags; they replace the ones that it has.")
+    private @Nullable Map<String, String> tags;
+
+    @Option(names = "--reset", description = "Forget what was set before; the config counts again.")
+    private boolean reset;
+
+    @Mixin
+    private ReasonArgument reason = new ReasonArgument();
+
+    private SetBrokerTraitsRequest request() {
+        BrokerTraitsRecord.Builder traits = BrokerTraitsRecord.newBuilder().setBrokerId(id);
+        if (capacity != null) {
+            traits.setCapacity(capacity);
+        }
+        if (rack != null) {
+            traits.setRack(rack);
+        }
+        if (tags != null) {
+            traits.setTags(BrokerTraitsRecord.Tags.newBuilder().putAllTags(tags));
+        }
+        return SetBrokerTraitsRequest.newBuilder()
+                .setTraits(traits)
+                .setReset(reset)
+                .setReason(reason.text())
+                .setOptions(change.toOptions())
+                .build();
+    }
+
+    @Override
+    protected Optional<Supposition> supposed() {
+        return change.isDryRun()
+                ? Optional.of(Supposition.newBuilder().setTraits(request()).build())
+                : Optional.empty();
+    }
+
+    @Override
+    protected CompletionStage<ChangeReply> ask(MusterAdmin admin) {
+        return admin.setBrokerTraits(request());
+    }
+}

@@ -1,0 +1,61 @@
+package io.muster.cli.command.plan;
+
+import io.muster.cli.output.Json;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import io.muster.rpc.v1.ForecastReply;
+import io.muster.text.SavedText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** A plan that was saved as JSON. Stateless. */
+final class PlanFile {
+    /** A forecast of the largest cluster takes less. */
+    private static final int BYTES_MAX = 16 << 20;
+
+    private static final String STDIN = "-";
+
+    private PlanFile() {}
+
+    /**
+     * Reads a plan.
+     *
+     * @param name a file, or "-" for the standard input
+     * @throws MusterException INVALID_ARGUMENT if it cannot be read or holds something else
+     */
+    static ForecastReply read(String name) {
+        byte[] bytes = bytes(name);
+        String source = name.equals(STDIN) ? "The standard input" : name;
+        if (bytes.length == 0) {
+            throw refused(source + " is empty");
+        }
+        ForecastReply.Builder plan = ForecastReply.newBuilder();
+        try {
+            if (bytes.length > BYTES_MAX || !Json.read(SavedText.decode(bytes), plan)) {
+                throw refused(source + " holds no plan");
+            }
+        } catch (SavedText.Malformed e) {
+            throw refused(source + " holds no plan (" + e.getMessage() + ")");
+        }
+        return plan.build();
+    }
+
+    private static byte[] bytes(String name) {
+        try (InputStream in = name.equals(STDIN) ? System.in : Files.newInputStream(Path.of(name))) {
+            return in.readNBytes(BYTES_MAX + 1);
+        } catch (NoSuchFileException e) {
+            throw refused("There is no file " + name);
+        } catch (IOException | IllegalArgumentException e) {
+            throw refused("Cannot read " + name + " (" + e.getMessage() + ")");
+        }
+    }
+
+    private static MusterException refused(String what) {
+        return new MusterException(
+                ErrorCode.INVALID_ARGUMENT,
+                what + "; save what a change prints with '--dry-run -o json', and name that file.");
+    }
+}

@@ -1,0 +1,5 @@
+/** Commands for resources, partitions and routes. */
+@NullMarked
+package io.muster.cli.command.resource;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Commands that issue and revoke certificates. */
+@NullMarked
+package io.muster.cli.command.security;
+
+import org.jspecify.annotations.NullMarked;

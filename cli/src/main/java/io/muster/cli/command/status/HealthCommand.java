@@ -1,0 +1,75 @@
+package io.muster.cli.command.status;
+
+import io.muster.cli.command.ReadCommand;
+import io.muster.cli.command.WaitOption;
+import io.muster.cli.command.resource.ResourcesCommand;
+import io.muster.cli.output.ExitCodes;
+import io.muster.cli.output.Screen;
+import io.muster.client.MusterAdmin;
+import io.muster.client.status.StatusWatch;
+import io.muster.log.v1.BrokerState;
+import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.DescribeQuorumReply;
+import io.muster.rpc.v1.Finding;
+import io.muster.rpc.v1.StatusReport;
+import io.muster.text.OneLine;
+import java.io.PrintWriter;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code muster health}. */
+@Command(
+        description = {
+            "Say what is wrong with the cluster, and with which command to go on.",
+            "Exit code 0 if it is healthy, 4 if something needs attention, 3 if no node answers."
+        })
+public final class HealthCommand extends ReadCommand<StatusReport> {
+    @Mixin
+    private WaitOption wait = new WaitOption();
+
+    @Override
+    protected CompletionStage<StatusReport> ask(MusterAdmin admin) {
+        return CompletableFuture.completedStage(new StatusWatch(admin).whole());
+    }
+
+    @Override
+    protected StatusReport answer(MusterAdmin admin) throws InterruptedException {
+        return wait.until(() -> ask(admin), report -> exitCode(report) == ExitCodes.OK);
+    }
+
+    @Override
+    protected int exitCode(StatusReport report) {
+        return report.getHealth() == Finding.Severity.HEALTHY ? ExitCodes.OK : ExitCodes.UNHEALTHY;
+    }
+
+    @Override
+    protected void print(StatusReport report, PrintWriter out) {
+        printSummary(report, out);
+        for (Finding finding : report.getFindingsList()) {
+            out.println();
+            out.println(OneLine.of(finding.getSentence()));
+            out.println("    " + finding.getCommand() + options().repeated());
+            if (!finding.getRunbook().isEmpty()) {
+                out.println("    # docs/runbooks/" + finding.getRunbook() + ".md");
+            }
+        }
+    }
+
+    static void printSummary(StatusReport report, PrintWriter out) {
+        out.print(Screen.of(out).paint(report.getHealth().name()));
+        if (!report.getStale()) {
+            ClusterStatus cluster = report.getCluster();
+            DescribeQuorumReply quorum = cluster.getQuorum();
+            long up = cluster.getBrokersList().stream()
+                    .filter(broker -> broker.getState() == BrokerState.UNFENCED)
+                    .count();
+            out.print(": node " + quorum.getLeaderId() + " is the controller; " + quorum.getFailuresLeft() + " of "
+                    + ResourcesCommand.count(quorum.getCurrentVotersCount(), "voter") + " may fail; " + up + " of "
+                    + ResourcesCommand.count(cluster.getBrokersCount(), "broker") + " up; "
+                    + ResourcesCommand.count(cluster.getPartitions(), "partition"));
+        }
+        out.println();
+    }
+}

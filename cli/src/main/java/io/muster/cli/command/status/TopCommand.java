@@ -1,0 +1,97 @@
+package io.muster.cli.command.status;
+
+import io.muster.cli.command.ReadCommand;
+import io.muster.cli.command.broker.BrokersCommand;
+import io.muster.cli.command.operation.OperationTable;
+import io.muster.cli.output.Screen;
+import io.muster.cli.output.Table;
+import io.muster.cli.output.Times;
+import io.muster.client.MusterAdmin;
+import io.muster.client.status.StatusWatch;
+import io.muster.controller.decide.Causes;
+import io.muster.log.v1.BrokerState;
+import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.HistoryChange;
+import io.muster.rpc.v1.StatusReport;
+import io.muster.text.OneLine;
+import java.io.PrintWriter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+
+/** {@code muster top}. */
+@Command(
+        description =
+                "Show the cluster live, until Ctrl-C: what is wrong, what moves, the newest changes, and the brokers.")
+public final class TopCommand extends ReadCommand<StatusReport> {
+    private static final int CHANGES_SHOWN = 5;
+
+    private @Nullable StatusWatch status;
+
+    @Override
+    protected int run(MusterAdmin admin, Screen out) throws InterruptedException {
+        return watch(admin, out);
+    }
+
+    @Override
+    protected CompletionStage<StatusReport> ask(MusterAdmin admin) {
+        if (status == null) {
+            status = new StatusWatch(admin);
+            return CompletableFuture.completedStage(status.whole()); // fails if the address is wrong
+        }
+        return CompletableFuture.completedStage(status.next());
+    }
+
+    @Override
+    protected void print(StatusReport report, PrintWriter out) {
+        HealthCommand.printSummary(report, out);
+        report.getFindingsList().forEach(finding -> out.println("  " + OneLine.of(finding.getSentence())));
+        out.println();
+        if (report.getStale()) {
+            NodesCommand.table().print(out, report.getNodesList());
+            return;
+        }
+        ClusterStatus cluster = report.getCluster();
+        out.println("Partitions: "
+                + cluster.getTroublesList().stream()
+                        .map(trouble -> trouble.getCount() + " "
+                                + trouble.getKind()
+                                        .name()
+                                        .toLowerCase(Locale.ROOT)
+                                        .replace('_', ' '))
+                        .collect(Collectors.joining(", ")));
+        if (cluster.getOperationsCount() > 0) {
+            out.println();
+            OperationTable.print(cluster.getOperationsList(), out);
+        }
+        out.println();
+        List<HistoryChange> changes = cluster.getChangesList().stream()
+                .filter(change -> !Causes.isRoutine(change.getCause()))
+                .toList();
+        new Table<HistoryChange>()
+                .number("AGO", change -> Times.age(change.getTimestampMs(), cluster.getNowMs()))
+                .text("CHANGE", change -> change.getCause().getSentence())
+                .print(out, changes.subList(Math.max(0, changes.size() - CHANGES_SHOWN), changes.size()));
+        out.println();
+        // Those that are not up come first: the terminal may have no room for all.
+        new Table<BrokerInfo>()
+                .number("BROKER", BrokerInfo::getId)
+                .text("STATE", BrokersCommand::state)
+                .number("FOR", broker -> Times.age(broker.getStateSinceMs(), cluster.getNowMs()))
+                .number("LEADS", BrokerInfo::getLeaders)
+                .number("HOLDS", BrokerInfo::getReplicas)
+                .text("RACK", BrokerInfo::getRack)
+                .text("VERSION", BrokerInfo::getVersion)
+                .print(
+                        out,
+                        cluster.getBrokersList().stream()
+                                .sorted(Comparator.comparing(broker -> broker.getState() == BrokerState.UNFENCED))
+                                .toList());
+    }
+}

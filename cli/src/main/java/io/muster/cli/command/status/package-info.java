@@ -1,0 +1,5 @@
+/** Commands that report health, history and diagnostics. */
+@NullMarked
+package io.muster.cli.command.status;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,224 @@
+package io.muster.cli.command.storage;
+
+import com.google.gson.JsonObject;
+import io.muster.cli.command.ConfigFile;
+import io.muster.cli.output.ExitCodes;
+import io.muster.cli.output.Facts;
+import io.muster.cli.output.Json;
+import io.muster.cli.output.OutputFormat;
+import io.muster.client.Answers;
+import io.muster.client.Credentials;
+import io.muster.client.MusterAdmin;
+import io.muster.config.BrokerKeys;
+import io.muster.config.SecurityKeys;
+import io.muster.config.SecurityMode;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.storage.StorageDirectory;
+import io.muster.net.HostPort;
+import io.muster.node.config.NodeConfig;
+import io.muster.quorum.recovery.NewQuorum;
+import io.muster.quorum.recovery.SurvivingLog;
+import io.muster.rpc.v1.DescribeQuorumRequest;
+import io.muster.task.Waits;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** What is done on the disk of a voter when the majority of the quorum is lost. */
+public final class RecoverCommand {
+    private static final Duration ASK = Duration.ofSeconds(3);
+
+    private RecoverCommand() {}
+
+    @Command(
+            name = "inspect",
+            description = {
+                "Show what the disk of a stopped voter holds.",
+                "If the majority of the voters is lost for good, run this on each disk that is left. The one with the highest "
+                        + "LastTerm, and among equal ones the highest LastIndex, holds the most: run 'muster quorum recover' there."
+            })
+    public static final class Inspect implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Mixin
+        private ConfigFile file = new ConfigFile();
+
+        @Option(
+                names = {"-o", "--output"},
+                paramLabel = "table|json",
+                defaultValue = "table",
+                description = "Output format. Default: ${DEFAULT-VALUE}.")
+        private OutputFormat output = OutputFormat.table;
+
+        @Override
+        public Integer call() {
+            NodeConfig config = file.read();
+            PrintWriter out = spec.commandLine().getOut();
+            try (StorageDirectory storage = StorageDirectory.open(config.logDir(), config.nodeId())) {
+                SurvivingLog log = SurvivingLog.read(storage);
+                if (output == OutputFormat.json) {
+                    out.println(Json.of(json(storage, log)));
+                } else {
+                    new Facts()
+                            .add("Directory", storage.path())
+                            .add("ClusterId", storage.identity().clusterId())
+                            .add("NodeId", storage.identity().nodeId())
+                            .add("Generation", log.generation())
+                            .add("LastTerm", log.reached().lastTerm())
+                            .add("LastIndex", log.reached().lastIndex())
+                            .add("MetadataOffset", log.image().nextOffset())
+                            .add("LastChange", lastChange(log.image()))
+                            .add("Brokers", log.image().brokerCount())
+                            .add("Resources", log.image().resourceCount())
+                            .add("Voters", voters(log))
+                            .add("Damage", log.damage().orElse("none"))
+                            .print(out);
+                }
+                out.flush();
+            }
+            return ExitCodes.OK;
+        }
+
+        private static String voters(SurvivingLog log) {
+            return log.voters().stream()
+                    .map(seat -> seat.nodeId() + "@" + seat.endpoint())
+                    .collect(Collectors.joining(","));
+        }
+
+        private static JsonObject json(StorageDirectory storage, SurvivingLog log) {
+            JsonObject answer = new JsonObject();
+            answer.addProperty("directory", storage.path().toString());
+            answer.addProperty("clusterId", storage.identity().clusterId());
+            answer.addProperty("nodeId", storage.identity().nodeId());
+            answer.addProperty("generation", log.generation());
+            answer.addProperty("lastTerm", log.reached().lastTerm());
+            answer.addProperty("lastIndex", log.reached().lastIndex());
+            answer.addProperty("metadataOffset", log.image().nextOffset());
+            answer.addProperty("lastChangeMs", log.image().timestampMs());
+            answer.addProperty("brokers", log.image().brokerCount());
+            answer.addProperty("resources", log.image().resourceCount());
+            answer.addProperty("voters", voters(log));
+            answer.addProperty("damage", log.damage().orElse(""));
+            return answer;
+        }
+    }
+
+    static Object lastChange(MetadataImage image) {
+        return image.nextOffset() == 0 ? "" : Instant.ofEpochMilli(image.timestampMs());
+    }
+
+    @Command(
+            name = "recover",
+            description = {
+                "Let the disk of one stopped voter go on alone, because the majority of the voters is lost for good.",
+                "Changes that only the lost voters held are lost. The others must not run: stop those that still do. Then start "
+                        + "this node, and add voters with 'muster quorum add-voter'. The runbook is docs/lost-majority.md."
+            })
+    public static final class Recover implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Mixin
+        private ConfigFile file = new ConfigFile();
+
+        @Mixin
+        private NextGeneration next = new NextGeneration();
+
+        @Option(
+                names = "--i-accept-that-changes-may-be-lost",
+                required = true,
+                description = "Required, because it may be so.")
+        private boolean accepted;
+
+        @Override
+        public Integer call() {
+            NodeConfig config = file.read();
+            if (!config.isController()) {
+                throw new MusterException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "Node " + config.nodeId()
+                                + " is no voter: its process.roles lacks 'controller'. Run this on the"
+                                + " disk of a voter.");
+            }
+            PrintWriter out = spec.commandLine().getOut();
+            try (StorageDirectory storage = StorageDirectory.open(config.logDir(), config.nodeId())) {
+                SurvivingLog log = SurvivingLog.read(storage);
+                if (log.image().nextOffset() == 0) {
+                    throw new MusterException(
+                            ErrorCode.FAILED_PRECONDITION,
+                            "The log in " + storage.path() + " is empty: there is nothing to go on with. See"
+                                    + " 'muster quorum inspect' on the other disks, or 'muster storage restore'.");
+                }
+                log.damage().ifPresent(damage -> out.println("Another disk may hold more: " + damage));
+                awaitItsEnd(file, log.image(), out);
+                long generation = next.choose(
+                        config,
+                        log.image(),
+                        storage.newestGeneration(),
+                        spec.commandLine().getErr());
+                NewQuorum.begin(storage, config.quorumEndpoint().toString(), log.image(), log.reached(), generation);
+                out.println("Node " + config.nodeId() + " is the only voter of generation " + generation
+                        + " now. The last change that it holds is of " + lastChange(log.image()) + ".");
+                out.println("Start it, then add the others: 'muster quorum add-voter'.");
+                out.flush();
+            }
+            return ExitCodes.OK;
+        }
+    }
+
+    /**
+     * Returns once nobody can own anything under the old quorum any more.
+     *
+     * @param file the config file of this node
+     * @param image what is left of the old quorum
+     * @throws MusterException FAILED_PRECONDITION if it still works; another if that cannot be asked
+     */
+    static void awaitItsEnd(ConfigFile file, MetadataImage image, PrintWriter out) {
+        NodeConfig config = file.read();
+        out.println(refuseIfItWorks(file));
+        // The lost controller may have granted a lease that this disk knows nothing of.
+        long waitMs = Math.max(image.longestSessionTimeoutMs(), config.get(BrokerKeys.SESSION_TIMEOUT_MS));
+        out.println("Waiting for " + waitMs + " ms, until every lease that the lost quorum granted is over.");
+        out.flush();
+        Waits.uninterruptibly(new CountDownLatch(1), Waits.deadlineNs(Duration.ofMillis(waitMs)));
+        refuseIfItWorks(file); // somebody may have been starting
+    }
+
+    /** Returns why nobody leads it, a sentence. */
+    private static String refuseIfItWorks(ConfigFile file) {
+        NodeConfig config = file.read();
+        String others = config.otherServers().stream().map(HostPort::toString).collect(Collectors.joining(","));
+        if (others.isEmpty()) {
+            return "The config names no other node, so none was asked whether the quorum still works.";
+        }
+        int leader;
+        try (MusterAdmin admin = config.get(SecurityKeys.MODE) == SecurityMode.OFF
+                ? MusterAdmin.connect(others, ASK)
+                : MusterAdmin.connect(others, ASK, Credentials.read(file.path()))) {
+            DescribeQuorumRequest proved =
+                    DescribeQuorumRequest.newBuilder().setStrict(true).build();
+            leader = Answers.await(admin.describeQuorum(proved)).getLeaderId();
+        } catch (MusterException e) {
+            if (e.code() != ErrorCode.UNAVAILABLE && e.code() != ErrorCode.NOT_CONTROLLER) {
+                throw e;
+            }
+            return "Nobody leads the quorum: " + e.getMessage();
+        }
+        throw new MusterException(
+                ErrorCode.FAILED_PRECONDITION,
+                "The quorum works: node " + leader
+                        + " leads it. Nothing was changed. To replace the disk of one voter, see 'muster"
+                        + " quorum add-voter'.");
+    }
+}

@@ -1,0 +1,5 @@
+/** The simulator and witness commands. */
+@NullMarked
+package io.muster.cli.command.testing;
+
+import org.jspecify.annotations.NullMarked;

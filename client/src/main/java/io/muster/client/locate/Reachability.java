@@ -1,0 +1,38 @@
+package io.muster.client.locate;
+
+import io.muster.rpc.v1.AddressState;
+
+/** Describes whether a broker can be reached at its advertised address. Stateless. */
+public final class Reachability {
+    private Reachability() {}
+
+    /** True if the controller checked the address and did not find the broker there. */
+    public static boolean isBad(AddressState state) {
+        return switch (state) {
+            case ADDRESS_STATE_UNSPECIFIED, ADDRESS_VERIFIED, UNRECOGNIZED -> false;
+            case ADDRESS_REFUSED, ADDRESS_SILENT, ADDRESS_UNRESOLVED, ADDRESS_OF_ANOTHER -> true;
+        };
+    }
+
+    /**
+     * The problem and its solution, for an operator; empty if no problem is known.
+     *
+     * @param broker node id
+     * @param endpoint the advertised address, "host:port"
+     */
+    public static String problem(int broker, String endpoint, AddressState state) {
+        if (!isBad(state)) {
+            return "";
+        }
+        String met =
+                switch (state) {
+                    case ADDRESS_REFUSED -> "connections are refused";
+                    case ADDRESS_SILENT -> "there is no reply";
+                    case ADDRESS_UNRESOLVED -> "its host name cannot be resolved";
+                    default -> "another process answers, or one that does not identify itself";
+                };
+        return "The controller cannot reach broker " + broker + " at its advertised address " + endpoint + ": " + met
+                + ". If the broker dies, failover takes the session timeout. Correct its advertised.listener, or the "
+                + "network between the two hosts.";
+    }
+}

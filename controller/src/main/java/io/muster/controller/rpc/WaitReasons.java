@@ -1,0 +1,56 @@
+package io.muster.controller.rpc;
+
+import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.BrokerStanding;
+import io.muster.controller.placement.PlacementRules;
+import io.muster.controller.placement.Question;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.PartitionInfo;
+import io.muster.rpc.v1.WaitsFor;
+import java.util.Arrays;
+
+/** What a partition without a leader waits for, as the image shows it. Stateless. */
+final class WaitReasons {
+    private WaitReasons() {}
+
+    static void describe(MetadataImage image, PartitionState state, PartitionInfo.Builder info) {
+        if (state.leader() != PartitionState.NONE) {
+            return;
+        }
+        if (state.isHandingOver()) {
+            info.setWaitsFor(WaitsFor.RELEASE_OF_OWNER).addWaitsForBrokers(state.releasing());
+        } else if (state.resource().isPaused()) {
+            info.setWaitsFor(WaitsFor.RESUMPTION);
+        } else if (image.isParked(state.slot())) {
+            info.setWaitsFor(WaitsFor.RELEASE_BY_OPERATOR);
+        } else if (state.resource().stateKind() == StateKind.STATE_DURABLE) {
+            boolean isReady = state.readyCount() > 0;
+            WaitsFor withoutReady =
+                    Blocker.of(image, state) == Blocker.NONE ? WaitsFor.READY_REPORT : WaitsFor.UNCLEAN_ELECTION;
+            info.setWaitsFor(isReady ? WaitsFor.READY_REPLICA : withoutReady);
+            Arrays.stream(isReady ? state.readyBrokers() : state.replicas())
+                    .sorted()
+                    .forEach(info::addWaitsForBrokers);
+        } else if (!anyBrokerMayHost(image, state)) {
+            info.setWaitsFor(WaitsFor.NEW_HOST);
+        } else {
+            info.setWaitsFor(WaitsFor.PLACEMENT);
+            Arrays.stream(state.replicas()).sorted().forEach(info::addWaitsForBrokers);
+        }
+    }
+
+    private static boolean anyBrokerMayHost(MetadataImage image, PartitionState state) {
+        for (Broker broker : image.brokers()) {
+            BrokerStanding standing =
+                    BrokerStanding.of(image, broker, state.resource().requiredTags());
+            if (PlacementRules.STANDARD.allow(Question.GET_REPLICA, standing)
+                    && PlacementRules.STANDARD.allow(Question.LEAD, standing)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,83 @@
+package io.muster.controller.rpc.admin;
+
+import io.muster.config.QuorumKeys;
+import io.muster.config.Settings;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import io.muster.log.v1.OperationKind;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.log.ReplicationStatus.VoterStatus;
+import io.muster.rpc.v1.ChangeOperationRequest;
+import io.muster.rpc.v1.ChangeOptions;
+import io.muster.rpc.v1.ChangeVotersRequest;
+import io.muster.rpc.v1.SetBrokerCordonRequest;
+import io.muster.rpc.v1.StartOperationRequest;
+import io.muster.security.Caller;
+import io.muster.security.Principal;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** What the holder of a node's certificate may change about that node. Operators, and callers without TLS, pass. Stateless. */
+final class NodeRights {
+    private static final String OWN_DRAIN = "drain its own leaderships, and take that back.";
+
+    private NodeRights() {}
+
+    /** The options of the current call. A node cannot act as an operator. */
+    static ChangeOptions ofCaller(ChangeOptions options) {
+        return Caller.current()
+                .filter(caller -> caller.kind() == Principal.Kind.NODE)
+                .map(node -> options.toBuilder().setByBroker(true).build())
+                .orElse(options);
+    }
+
+    static void check(StartOperationRequest request) {
+        require(node -> isOwnDrain(node, request.getKind(), request.getBrokersList()), OWN_DRAIN);
+    }
+
+    static void check(ChangeOperationRequest request, MetadataImage image) {
+        require(
+                node -> image.operations()
+                        .find(request.getId())
+                        .filter(operation -> isOwnDrain(node, operation.getKind(), operation.getBrokersList()))
+                        .isPresent(),
+                OWN_DRAIN);
+    }
+
+    static void check(SetBrokerCordonRequest request) {
+        require(node -> node.isNode(request.getId()), OWN_DRAIN);
+    }
+
+    /**
+     * A voter can change the log. So a node that is none becomes one only with the consent of an operator, or of the controller's config.
+     *
+     * @param own the settings of the controller's node
+     */
+    static void check(ChangeVotersRequest request, List<VoterStatus> voters, Settings own) {
+        require(node -> !node.isShared(), "run brokers, not voters.");
+        boolean removesTheLiving = request.hasRemove()
+                && voters.stream().anyMatch(voter -> voter.nodeId() == request.getRemove() && voter.isRunning());
+        require(
+                node -> request.hasAdd() && node.isNode(request.getAdd()) && !removesTheLiving,
+                "let itself vote, or take the place of a voter that does not answer.");
+        require(
+                node -> own.get(QuorumKeys.AUTO_JOIN) || voters.stream().anyMatch(voter -> node.isNode(voter.nodeId())),
+                "become a voter if the voters have controller.quorum.auto.join.enable=true. Set that, or run 'muster quorum add-voter "
+                        + request.getAdd() + "'.");
+    }
+
+    private static boolean isOwnDrain(Principal node, OperationKind kind, List<Integer> brokers) {
+        return kind == OperationKind.DRAIN_LEADERS
+                && Set.copyOf(brokers).size() <= 1
+                && brokers.stream().allMatch(node::isNode);
+    }
+
+    private static void require(Predicate<Principal> isAllowed, String what) {
+        Caller.current()
+                .filter(caller -> caller.kind() != Principal.Kind.OPERATOR && !isAllowed.test(caller))
+                .ifPresent(caller -> {
+                    throw new MusterException(ErrorCode.PERMISSION_DENIED, caller + " may only " + what);
+                });
+    }
+}

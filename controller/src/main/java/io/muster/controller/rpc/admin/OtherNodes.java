@@ -1,0 +1,35 @@
+package io.muster.controller.rpc.admin;
+
+import io.muster.rpc.v1.DescribeNodeReply;
+import java.util.List;
+import java.util.Optional;
+
+/** What this node finds out about others beside the log. Thread-safe. */
+public interface OtherNodes {
+    /** Nothing is known. */
+    OtherNodes UNKNOWN = new OtherNodes() {
+        @Override
+        public List<String> differences() {
+            return List.of();
+        }
+
+        @Override
+        public List<DescribeNodeReply> voters() {
+            return List.of();
+        }
+
+        @Override
+        public Optional<DescribeNodeReply> ask(String listener) {
+            return Optional.empty();
+        }
+    };
+
+    /** Facts that stand in two places and differ, one sentence each. Does not block. */
+    List<String> differences();
+
+    /** How the voters that answer now describe themselves, this one included. Blocks, for a second at most. */
+    List<DescribeNodeReply> voters();
+
+    /** How the node at that gRPC listener, "host:port", describes itself; empty if none answers. Blocks, for a second at most. */
+    Optional<DescribeNodeReply> ask(String listener);
+}

@@ -1,0 +1,78 @@
+package io.muster.controller.rpc.admin;
+
+import io.muster.controller.rpc.View;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.Suspect;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.PartitionInfo;
+import io.muster.rpc.v1.PartitionTrouble.Kind;
+import java.util.Iterator;
+import java.util.List;
+import java.util.PrimitiveIterator;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/** Finds the partitions that need attention, at a cost that does not depend on the number of all. Stateless. */
+final class PartitionProblems {
+    static final List<Kind> KINDS = List.of(
+            Kind.LEADERLESS, Kind.PARKED, Kind.UNSETTLED, Kind.NOT_READY, Kind.UNDER_REPLICATED, Kind.BELOW_MIN_READY);
+
+    /** Sent only if a partition has them: the status page of an earlier version does not know them. */
+    static final Set<Kind> OF_REPLICATED = Set.of(Kind.UNDER_REPLICATED, Kind.BELOW_MIN_READY);
+
+    private static final int EXAMPLES = 3;
+    /** A paused resource may have a million partitions without a leader, and none of them is an example. */
+    private static final int SEARCHED = 50_000;
+
+    private PartitionProblems() {}
+
+    static int count(MetadataImage image, Kind kind) {
+        return switch (kind) {
+            case LEADERLESS -> leaderless(image);
+            case PARKED -> image.parkedCount();
+            case UNSETTLED -> image.sets().unsettledCount();
+            case UNDER_REPLICATED -> image.sets().underReplicatedCount();
+            case BELOW_MIN_READY -> image.sets().belowMinReadyCount();
+            default -> image.sets().notReadyCount();
+        };
+    }
+
+    private static int leaderless(MetadataImage image) {
+        int count = image.sets().leaderlessCount() - image.resourceIndex().pausedPartitions();
+        for (Suspect suspect : image.suspects()) {
+            count -= suspect.parked()
+                            && !image.partitionAt(suspect.slot()).resource().isPaused()
+                    ? 1
+                    : 0;
+        }
+        for (Iterator<Broker> brokers = image.brokers().iterator(); count > 0 && brokers.hasNext(); ) {
+            count -= image.work(brokers.next().id()).releasingCount();
+        }
+        return Math.max(0, count);
+    }
+
+    static List<PartitionInfo> examples(MetadataImage image, Kind kind) {
+        Stream<PartitionState> found =
+                switch (kind) {
+                    case LEADERLESS ->
+                        at(image, image.sets().leaderless())
+                                .filter(state -> image.mayBeLed(state) && !state.isHandingOver());
+                    case PARKED -> at(image, image.sets().leaderless()).filter(state -> image.isParked(state.slot()));
+                    case UNSETTLED -> at(image, image.sets().unsettled());
+                    case UNDER_REPLICATED -> at(image, image.sets().underReplicated());
+                    case BELOW_MIN_READY -> at(image, image.sets().belowMinReady());
+                    default -> at(image, image.sets().notReady());
+                };
+        return found.limit(EXAMPLES).map(state -> View.partition(image, state)).toList();
+    }
+
+    private static Stream<PartitionState> at(MetadataImage image, PrimitiveIterator.OfInt slots) {
+        return StreamSupport.intStream(Spliterators.spliteratorUnknownSize(slots, Spliterator.ORDERED), false)
+                .limit(SEARCHED)
+                .mapToObj(image::partitionAt);
+    }
+}

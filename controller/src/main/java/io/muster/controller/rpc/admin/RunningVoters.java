@@ -1,0 +1,49 @@
+package io.muster.controller.rpc.admin;
+
+import io.muster.controller.decide.Voters;
+import io.muster.controller.runtime.ControllerRuntime;
+import io.muster.metadata.log.ReplicationStatus.VoterStatus;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds out which voters are running before nodes are taken away. Only an answer after the request counts: a voter that crashed a moment
+ * ago still has a recent one. Thread-safe.
+ */
+final class RunningVoters {
+    /** How long a voter may take to answer before it counts as down. */
+    static final long ANSWER_MS = 2_000;
+
+    static final long POLL_MS = 20;
+
+    private final ControllerRuntime controller;
+
+    RunningVoters(ControllerRuntime controller) {
+        this.controller = controller;
+    }
+
+    /** Completes as soon as it is known whether the quorum can do without {@code nodes}; at once if none of them is a voter. */
+    CompletableFuture<Voters> before(Collection<Integer> nodes) {
+        return poll(nodes, System.nanoTime(), true);
+    }
+
+    private CompletableFuture<Voters> poll(Collection<Integer> nodes, long askedNs, boolean isFirst) {
+        List<VoterStatus> statuses = controller.log().replication().voters();
+        Voters recent = Voters.of(statuses, Long.MAX_VALUE);
+        if (recent.objectionToLosing(nodes).isPresent()) {
+            return CompletableFuture.completedFuture(recent);
+        }
+        long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNs);
+        Voters answered = Voters.of(statuses, waitedMs);
+        if (answered.objectionToLosing(nodes).isEmpty() || waitedMs > ANSWER_MS) {
+            return CompletableFuture.completedFuture(answered);
+        }
+        if (isFirst) {
+            var unused = controller.confirm(); // an append, which every running voter answers
+        }
+        return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS))
+                .thenCompose(nothing -> poll(nodes, askedNs, false));
+    }
+}

@@ -1,0 +1,168 @@
+package io.muster.controller.rpc.feed;
+
+import io.muster.log.v1.Batch;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.excerpt.ExcerptTracker;
+import io.muster.metadata.log.LogListener;
+import io.muster.metadata.log.MetadataLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The newest committed batches of this voter, shared by all watchers and bounded in bytes: a watcher that fell behind them
+ * gets a snapshot. A listener of the log. Thread-safe.
+ */
+public final class FeedRing implements LogListener {
+    /** The documented bound, of batches as they are counted here: their bytes and something for the objects. */
+    public static final long DEFAULT_MAX_BYTES = 32L * 1024 * 1024;
+
+    private static final int FEWEST_SLOTS = 1024;
+
+    /** What a batch takes in memory beyond its bytes on the wire: objects for it, its cause and its first record. */
+    private static final int OVERHEAD_BYTES = 512;
+
+    private final MetadataLog log;
+    private final long maxBytes;
+    private final ExcerptTracker excerpts;
+    private @Nullable Batch[] slots = new @Nullable Batch[FEWEST_SLOTS];
+    /** Batches of [first, next) are held, each at offset modulo length. */
+    private long first;
+
+    private long next;
+    private boolean started;
+    private long logId;
+    private long bytes;
+    private volatile Runnable onNews = () -> {};
+
+    /** @param log whose image is read; this ring must be among its listeners */
+    public FeedRing(MetadataLog log, long maxBytes) {
+        this.log = log;
+        this.maxBytes = maxBytes;
+        this.excerpts = new ExcerptTracker(log::image);
+    }
+
+    void onNews(Runnable news) {
+        onNews = news;
+    }
+
+    @Override
+    public void onApplied(Applied applied, long term) {
+        synchronized (this) {
+            if (!started || applied.offset() != next) {
+                clear(applied.offset());
+            }
+            if (next - first == slots.length) {
+                grow();
+            }
+            logId = applied.after().logId();
+            slots[slot(next)] = applied.batch();
+            next++;
+            bytes += cost(applied.batch());
+            while (bytes > maxBytes && first < next) {
+                bytes -= cost(held(first));
+                // whoever is not served from it any more must not keep it alive
+                slots[slot(first)] = null;
+                first++;
+            }
+        }
+        excerpts.applied(applied);
+        onNews.run();
+    }
+
+    @Override
+    public void onImageReplaced(MetadataImage image) {
+        synchronized (this) {
+            clear(image.nextOffset());
+            logId = image.logId();
+        }
+        excerpts.replaced(image);
+        onNews.run();
+    }
+
+    private void clear(long offset) {
+        slots = new @Nullable Batch[FEWEST_SLOTS];
+        first = offset;
+        next = offset;
+        bytes = 0;
+        started = true;
+    }
+
+    private void grow() {
+        @Nullable Batch[] larger = new @Nullable Batch[slots.length * 2];
+        for (long offset = first; offset < next; offset++) {
+            larger[(int) (offset % larger.length)] = slots[slot(offset)];
+        }
+        slots = larger;
+    }
+
+    private Batch held(long offset) {
+        return Objects.requireNonNull(slots[slot(offset)]);
+    }
+
+    private static long cost(Batch batch) {
+        return OVERHEAD_BYTES + (long) batch.getSerializedSize();
+    }
+
+    private int slot(long offset) {
+        return (int) (offset % slots.length);
+    }
+
+    /** The offset after the newest batch that watchers may see. */
+    long nextOffset() {
+        synchronized (this) {
+            if (started) {
+                return next;
+            }
+        }
+        return log.image().nextOffset();
+    }
+
+    /** The id of the log; empty while it has no batch. */
+    OptionalLong logId() {
+        synchronized (this) {
+            if (next > 0) {
+                return OptionalLong.of(logId);
+            }
+        }
+        MetadataImage image = log.image();
+        return image.nextOffset() == 0 ? OptionalLong.empty() : OptionalLong.of(image.logId());
+    }
+
+    /** True if every batch from {@code offset} on is here, or still to come. */
+    boolean reaches(long offset) {
+        synchronized (this) {
+            if (started) {
+                return offset >= first;
+            }
+        }
+        return offset >= log.image().nextOffset();
+    }
+
+    /** Batches from {@code offset} on, up to {@code limitBytes} but at least one if there is one. */
+    synchronized List<Batch> read(long offset, int limitBytes) {
+        List<Batch> batches = new ArrayList<>();
+        long size = 0;
+        for (long o = offset; o >= first && o < next; o++) {
+            Batch batch = held(o);
+            size += batch.getSerializedSize();
+            if (size > limitBytes && !batches.isEmpty()) {
+                break;
+            }
+            batches.add(batch);
+        }
+        return batches;
+    }
+
+    MetadataImage image() {
+        return log.image();
+    }
+
+    /** For watchers that need only what concerns one broker. */
+    ExcerptTracker excerpts() {
+        return excerpts;
+    }
+}

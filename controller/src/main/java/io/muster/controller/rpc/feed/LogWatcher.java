@@ -1,0 +1,117 @@
+package io.muster.controller.rpc.feed;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.muster.log.v1.Batch;
+import io.muster.logging.SafeLogger;
+import io.muster.rpc.v1.Batches;
+import io.muster.rpc.v1.SnapshotPiece;
+import io.muster.rpc.v1.WatchReply;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** A watcher that gets every batch, after a snapshot if the ring no longer has what it needs. */
+final class LogWatcher extends Watcher {
+    private static final SafeLogger LOG = SafeLogger.of(LogWatcher.class);
+    private static final int BATCHES_BYTES = 256 * 1024;
+
+    private final FeedRing ring;
+    private final SnapshotCache snapshots;
+    private long next;
+    private boolean asksForSnapshot;
+    private SnapshotCache.@Nullable Rendering snapshot;
+    private int piece;
+
+    LogWatcher(
+            String name,
+            long from,
+            FeedRing ring,
+            ServerCallStreamObserver<WatchReply> call,
+            SnapshotCache snapshots,
+            Backlog backlog,
+            LongSupplier nanoClock) {
+        super(name, call, backlog, nanoClock);
+        this.next = from;
+        this.ring = ring;
+        this.snapshots = snapshots;
+    }
+
+    /** Sends something at once, so that the watcher knows how far this voter is. */
+    @Override
+    void start() {
+        if (next >= ring.nextOffset() && !isEnded()) {
+            send(List.of());
+        }
+        drain();
+    }
+
+    @Override
+    boolean hasMore() {
+        return snapshot != null || (!asksForSnapshot && next < ring.nextOffset());
+    }
+
+    @Override
+    boolean sendNext() {
+        if (snapshot != null) {
+            sendPiece(snapshot);
+            return true;
+        }
+        if (asksForSnapshot || next > ring.nextOffset()) {
+            return false; // If it knows more than this voter does, this voter will catch up.
+        }
+        if (!ring.reaches(next)) {
+            asksForSnapshot = true;
+            snapshots.ask(this);
+            return true;
+        }
+        List<Batch> batches = ring.read(next, BATCHES_BYTES);
+        if (batches.isEmpty()) {
+            return false;
+        }
+        next += batches.size();
+        send(batches);
+        return true;
+    }
+
+    /** Here is the snapshot that was asked for. */
+    void give(SnapshotCache.Rendering rendering) {
+        LOG.info("{} gets a snapshot of offset {}.", name, rendering.nextOffset);
+        asksForSnapshot = false;
+        snapshot = rendering;
+        piece = 0;
+        drain();
+    }
+
+    private void sendPiece(SnapshotCache.Rendering rendering) {
+        var data = rendering.pieces.get(piece);
+        piece++;
+        boolean last = piece == rendering.pieces.size();
+        if (last) {
+            snapshot = null;
+            next = rendering.nextOffset;
+            snapshots.done(this);
+        }
+        SnapshotPiece.Builder step =
+                SnapshotPiece.newBuilder().setData(data).setLast(last).setNextOffset(rendering.nextOffset);
+        ring.logId().ifPresent(step::setLogId);
+        hand(WatchReply.newBuilder().setSnapshot(step).build(), data.size());
+    }
+
+    private void send(List<Batch> batches) {
+        Batches.Builder step = Batches.newBuilder().addAllBatches(batches).setCommittedOffset(ring.nextOffset());
+        ring.logId().ifPresent(step::setLogId);
+        WatchReply reply = WatchReply.newBuilder().setBatches(step).build();
+        hand(reply, reply.getSerializedSize());
+    }
+
+    @Override
+    long offset() {
+        return next;
+    }
+
+    @Override
+    void release() {
+        snapshot = null;
+        snapshots.done(this);
+    }
+}

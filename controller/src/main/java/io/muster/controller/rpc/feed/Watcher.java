@@ -1,0 +1,132 @@
+package io.muster.controller.rpc.feed;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.muster.controller.rpc.ErrorMapper;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import io.muster.logging.SafeLogger;
+import io.muster.rpc.v1.WatchReply;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One watcher of the feed. It is given a message when it has taken the one before, so it never has more than one to take; one
+ * that takes nothing for too long, though there is something for it, is ended. On the feed's thread only.
+ */
+public abstract class Watcher {
+    private static final SafeLogger LOG = SafeLogger.of(Watcher.class);
+    /** A watcher that takes nothing for so long is ended. */
+    static final long STUCK_MS = 30_000;
+
+    final String name;
+    final LongSupplier nanoClock;
+    private final ServerCallStreamObserver<WatchReply> call;
+    private final Backlog backlog;
+    private boolean ended;
+    private @Nullable Long busySinceNs;
+
+    /** @param name as its client says it, for the log */
+    Watcher(String name, ServerCallStreamObserver<WatchReply> call, Backlog backlog, LongSupplier nanoClock) {
+        this.name = name;
+        this.call = call;
+        this.backlog = backlog;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Sends the first messages. */
+    void start() {
+        drain();
+    }
+
+    /** Sends one message; false if there is nothing to send now. */
+    abstract boolean sendNext();
+
+    /** There is something for it to take. */
+    abstract boolean hasMore();
+
+    /** Where it is, for the log. */
+    abstract long offset();
+
+    /** Gives back what is kept for it. */
+    abstract void release();
+
+    /** True if there is something for it that may wait a little, for more to go with it. */
+    boolean waitsForMore() {
+        return false;
+    }
+
+    /**
+     * Sends what there is, as far as the watcher can take it. After a failure the watcher is ended: it might otherwise go on without what
+     * was to be sent.
+     */
+    final void drain() {
+        try {
+            sendAll();
+        } catch (RuntimeException | Error e) {
+            LOG.warn("The feed of {} failed at offset {}", name, offset(), e);
+            end(new MusterException(ErrorCode.INTERNAL, "This voter's feed failed; watch again, or another voter.", e));
+        }
+    }
+
+    private void sendAll() {
+        while (!ended && call.isReady()) {
+            if (busySinceNs != null) {
+                busySinceNs = null;
+                backlog.taken(this);
+            }
+            if (!sendNext()) {
+                return;
+            }
+        }
+        if (!ended && busySinceNs == null && hasMore()) {
+            busySinceNs = nanoClock.getAsLong();
+        }
+    }
+
+    final void hand(WatchReply reply, int bytes) {
+        call.onNext(reply);
+        if (!call.isReady()) {
+            if (busySinceNs == null) {
+                busySinceNs = nanoClock.getAsLong();
+            }
+            backlog.grows(this, bytes);
+            backlog.tooMuch()
+                    .ifPresent(slowest -> slowest.end(new MusterException(
+                            ErrorCode.OVERLOADED,
+                            "The watchers of this voter leave too much unread, and this one has taken nothing for"
+                                    + " longest; watch again.")));
+        }
+    }
+
+    /** Ends it if it has taken nothing for too long. */
+    final void endIfStuck() {
+        if (busySinceNs != null && !call.isReady()) {
+            long stuckMs = TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - busySinceNs);
+            if (stuckMs >= STUCK_MS) {
+                end(new MusterException(
+                        ErrorCode.TIMED_OUT, "The watcher took nothing for " + stuckMs + " ms; watch again."));
+            }
+        }
+    }
+
+    /** Tells the watcher that it is ended, and why. */
+    final void end(MusterException because) {
+        if (!ended) {
+            LOG.info("{} is ended at offset {}: {}", name, offset(), because.getMessage());
+            gone();
+            call.onError(ErrorMapper.toStatus(because, ""));
+        }
+    }
+
+    /** The watcher is gone. */
+    final void gone() {
+        ended = true;
+        backlog.taken(this);
+        release();
+    }
+
+    final boolean isEnded() {
+        return ended;
+    }
+}

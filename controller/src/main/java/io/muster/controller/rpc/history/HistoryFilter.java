@@ -1,0 +1,263 @@
+package io.muster.controller.rpc.history;
+
+import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.resource.SetPolicy;
+import io.muster.log.v1.BrokerState;
+import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.OperationRecord;
+import io.muster.log.v1.Record;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta.BrokerChange;
+import io.muster.metadata.image.ImageDelta.PartitionChange;
+import io.muster.metadata.image.Operations;
+import io.muster.metadata.image.PartitionLoads;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.HistoryChange;
+import io.muster.rpc.v1.ReadHistoryRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Tells which batches a request asks for, and in words what each did to the broker, partition or resource asked for. Stateless. */
+final class HistoryFilter {
+    private final ReadHistoryRequest wanted;
+    private final Predicate<String> isActor;
+
+    HistoryFilter(ReadHistoryRequest wanted) {
+        this.wanted = wanted;
+        this.isActor = wanted.getActor().isEmpty() ? actor -> true : wanted.getActor()::equals;
+    }
+
+    /** The batch as a reply; empty if it is not asked for. */
+    Optional<HistoryChange> match(Applied applied) {
+        if (!accepts(change(applied, List.of()))) {
+            return Optional.empty();
+        }
+        List<String> effects = new ArrayList<>();
+        boolean concerns = (!wanted.hasBroker() || broker(applied, wanted.getBroker(), effects))
+                && (wanted.getResource().isEmpty() || resource(applied, wanted.getResource(), effects));
+        return concerns ? Optional.of(change(applied, effects)) : Optional.empty();
+    }
+
+    /** Whether its offset, its time and its cause are asked for. */
+    boolean accepts(HistoryChange change) {
+        CauseKind kind = change.getCause().getKind();
+        return kind != CauseKind.CLOCK
+                && (wanted.getKindsCount() == 0 || wanted.getKindsList().contains(kind))
+                && isActor.test(change.getCause().getActor())
+                && change.getOffset() >= wanted.getFromOffset()
+                && change.getTimestampMs() >= wanted.getSinceMs();
+    }
+
+    static HistoryChange change(Applied applied, List<String> effects) {
+        return HistoryChange.newBuilder()
+                .setOffset(applied.offset())
+                .setTimestampMs(applied.batch().getTimestampMs())
+                .setControllerEpoch(applied.batch().getControllerEpoch())
+                .setCause(applied.batch().getCause())
+                .setPartitionsChanged(applied.delta().partitions().size())
+                .addAllEffects(effects)
+                .build();
+    }
+
+    // ---- a broker
+
+    private static boolean broker(Applied applied, int id, List<String> effects) {
+        int before = effects.size();
+        for (BrokerChange change : applied.delta().brokers()) {
+            Broker old = change.before();
+            Broker now = change.after();
+            if (now != null && now.id() == id) {
+                effects.add(registration(old, now));
+            } else if (old != null && now == null && old.id() == id) {
+                effects.add("broker " + id + " is removed");
+            }
+        }
+        for (Record record : applied.batch().getRecordsList()) {
+            OperationRecord operation = record.getOperation();
+            if (record.hasOperation() && Operations.concerns(operation, id)) {
+                effects.add(operation.getKind() + " is " + operation.getState());
+            }
+        }
+        int led = 0;
+        int lost = 0;
+        int held = 0;
+        int dropped = 0;
+        int ready = 0;
+        int unready = 0;
+        for (PartitionChange change : applied.delta().partitions()) {
+            PartitionState old = change.before();
+            PartitionState now = change.after();
+            led += leads(now, id) && !leads(old, id) ? 1 : 0;
+            lost += leads(old, id) && !leads(now, id) ? 1 : 0;
+            held += holds(now, id) && !holds(old, id) ? 1 : 0;
+            dropped += holds(old, id) && !holds(now, id) ? 1 : 0;
+            ready += isReady(now, id) && !isReady(old, id) ? 1 : 0;
+            unready += isReady(old, id) && !isReady(now, id) ? 1 : 0;
+        }
+        count(effects, "leads", led, "more");
+        count(effects, "leads", lost, "fewer");
+        count(effects, "holds replicas of", held, "more");
+        count(effects, "holds replicas of", dropped, "fewer");
+        count(effects, "is ready for", ready, "more");
+        count(effects, "is ready for", unready, "fewer");
+        return effects.size() > before;
+    }
+
+    private static String registration(@Nullable Broker old, Broker now) {
+        if (old == null || old.epoch() != now.epoch()) {
+            return "registered with broker epoch " + now.epoch() + ", " + state(now.state());
+        }
+        if (old.isCordoned() != now.isCordoned()) {
+            return now.isCordoned() ? "is cordoned" : "is no longer cordoned";
+        }
+        if (!old.orderedTraits().equals(now.orderedTraits())) {
+            return "counts with capacity " + now.capacity() + (now.rack().isEmpty() ? "" : " in rack " + now.rack());
+        }
+        return old.state() == now.state()
+                ? state(now.state()) + ": " + now.reason()
+                : state(old.state()) + " -> " + state(now.state());
+    }
+
+    private static String state(BrokerState state) {
+        return state.name();
+    }
+
+    private static boolean leads(@Nullable PartitionState state, int id) {
+        return state != null && state.leader() == id;
+    }
+
+    private static boolean holds(@Nullable PartitionState state, int id) {
+        return state != null && state.hasReplica(id);
+    }
+
+    private static boolean isReady(@Nullable PartitionState state, int id) {
+        return state != null && state.isReady(id);
+    }
+
+    private static void count(List<String> effects, String does, int n, String how) {
+        if (n > 0) {
+            effects.add(does + " " + n + " " + (n == 1 ? "partition " : "partitions ") + how);
+        }
+    }
+
+    // ---- a resource, or a partition of it
+
+    private boolean resource(Applied applied, String name, List<String> effects) {
+        return wanted.hasPartition()
+                ? partition(applied, name, wanted.getPartition(), effects)
+                : wholeResource(applied, name, effects);
+    }
+
+    private static boolean wholeResource(Applied applied, String name, List<String> effects) {
+        boolean concerns = false;
+        for (Resource resource : applied.delta().removed()) {
+            if (resource.name().equals(name)) {
+                effects.add(
+                        resource.isComplete() ? "deleted with " + resource.partitions() + " partitions" : "deleted");
+                concerns = true;
+            }
+        }
+        for (Resource resource : applied.delta().created()) {
+            if (resource.name().equals(name)) {
+                effects.add("created with " + resource.planned() + " partitions of "
+                        + Sentences.count(resource.replicationFactor(), "replica"));
+                concerns = true;
+            }
+        }
+        if (concerns) {
+            return true;
+        }
+        for (Resource resource : applied.delta().altered()) {
+            if (resource.name().equals(name)) {
+                applied.before()
+                        .resource(name)
+                        .ifPresent(
+                                old -> effects.add(SetPolicy.words(applied.before(), old.policy(), resource.policy())));
+                concerns = true;
+            }
+        }
+        long loads = loads(applied)
+                .filter(state -> state.resource().name().equals(name))
+                .count();
+        if (loads > 0) {
+            effects.add(Sentences.count((int) loads, "partition") + " became heavier or lighter");
+        }
+        int changed = 0;
+        int leaders = 0;
+        int created = 0;
+        int deleted = 0;
+        for (PartitionChange change : applied.delta().partitions()) {
+            PartitionState old = change.before();
+            PartitionState now = change.after();
+            PartitionState any = now == null ? old : now;
+            if (any == null || !any.resource().name().equals(name)) {
+                continue;
+            }
+            if (old == null) {
+                created++;
+            } else if (now == null) {
+                deleted++;
+            } else {
+                changed++;
+                leaders += old.leader() != now.leader() ? 1 : 0;
+            }
+        }
+        if (created > 0) {
+            effects.add("got " + Sentences.count(created, "more partition"));
+        }
+        if (deleted > 0) {
+            effects.add("lost its last " + Sentences.count(deleted, "partition"));
+        }
+        if (changed > 0) {
+            effects.add(Sentences.count(changed, "partition") + " changed, " + leaders + " of them the leader");
+        }
+        return concerns || loads + changed + created + deleted > 0;
+    }
+
+    /** The partitions whose load was reported. */
+    private static Stream<PartitionState> loads(Applied applied) {
+        return applied.batch().getRecordsList().stream()
+                .filter(Record::hasPartitionLoad)
+                .flatMapToInt(record -> PartitionLoads.slots(record.getPartitionLoad()))
+                .mapToObj(applied.after()::partitionAt);
+    }
+
+    private static boolean partition(Applied applied, String name, int number, List<String> effects) {
+        boolean concerns = false;
+        int slot = applied.after()
+                .resource(name)
+                .filter(resource -> number < resource.partitions())
+                .map(resource -> resource.slotOf(number))
+                .orElse(-1);
+        for (Record record : applied.batch().getRecordsList()) {
+            if (record.hasPin() && record.getPin().getSlot() == slot) {
+                effects.add(
+                        record.getPin().getReplicasCount() == 0
+                                ? "no longer pinned"
+                                : "pinned to " + record.getPin().getReplicasList());
+                concerns = true;
+            }
+        }
+        if (loads(applied).anyMatch(state -> state.slot() == slot)) {
+            effects.add("load " + applied.before().sets().loads().of(slot) + " -> "
+                    + applied.after().sets().loads().of(slot));
+            concerns = true;
+        }
+        for (PartitionChange change : applied.delta().partitions()) {
+            PartitionState any = change.after() == null ? change.before() : change.after();
+            if (any != null
+                    && any.partition() == number
+                    && any.resource().name().equals(name)) {
+                effects.addAll(PartitionEffects.of(change));
+                concerns = true;
+            }
+        }
+        return concerns;
+    }
+}

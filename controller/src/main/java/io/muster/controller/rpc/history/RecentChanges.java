@@ -1,0 +1,89 @@
+package io.muster.controller.rpc.history;
+
+import io.muster.controller.decide.Causes;
+import io.muster.log.v1.CauseKind;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta.BrokerChange;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.HistoryChange;
+import io.muster.rpc.v1.ReadHistoryReply;
+import io.muster.rpc.v1.ReadHistoryRequest;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The newest changes, in memory: the history on the disk costs a replay of the log for each reading. Not thread-safe. */
+public final class RecentChanges {
+    /** A sentence has a few hundred characters, so these take about a megabyte. */
+    static final int KEPT = 2_000;
+
+    private static final int NOTABLE_SHOWN = 100;
+    private static final int ROUTINE_SHOWN = 20;
+
+    private final Deque<HistoryChange> all = new ArrayDeque<>();
+    private final Deque<HistoryChange> notable = new ArrayDeque<>();
+    private final Deque<HistoryChange> routine = new ArrayDeque<>();
+    private final Map<Integer, HistoryChange> ofBrokers = new HashMap<>();
+
+    public void add(Applied applied) {
+        HistoryChange change = HistoryFilter.change(applied, List.of());
+        keep(all, change, KEPT);
+        if (!Causes.isRoutine(change.getCause())) {
+            if (!isPieceInBetween(applied)) {
+                keep(notable, change, NOTABLE_SHOWN);
+            }
+        } else if (change.getCause().getKind() != CauseKind.CLOCK) {
+            keep(routine, change, ROUTINE_SHOWN);
+        }
+        for (BrokerChange broker : applied.delta().brokers()) {
+            Broker before = broker.before();
+            Broker after = broker.after();
+            if (after != null && (!after.isUnfenced() || after.isCordoned())) {
+                ofBrokers.put(after.id(), change);
+            } else if (before != null) {
+                ofBrokers.remove(before.id());
+            }
+        }
+    }
+
+    /** A large resource is created or deleted in hundreds of pieces. The request and the last piece say enough. */
+    private static boolean isPieceInBetween(Applied applied) {
+        return applied.batch().getCause().getRequestId().isEmpty()
+                && applied.batch().getRecordsList().stream()
+                        .filter(record -> record.hasResourceSize())
+                        .flatMap(record -> applied
+                                .after()
+                                .resource(record.getResourceSize().getResourceId())
+                                .stream())
+                        .anyMatch(resource -> !resource.isComplete());
+    }
+
+    private static void keep(Deque<HistoryChange> changes, HistoryChange change, int most) {
+        changes.add(change);
+        if (changes.size() > most) {
+            changes.remove();
+        }
+    }
+
+    public void describe(ClusterStatus.Builder status) {
+        status.putAllBrokerChanges(ofBrokers);
+        Stream.concat(notable.stream(), routine.stream())
+                .sorted(Comparator.comparingLong(HistoryChange::getOffset))
+                .forEach(status::addChanges);
+    }
+
+    /** @param nextOffset of the log; counts while nothing is kept */
+    public ReadHistoryReply read(ReadHistoryRequest request, long nextOffset) {
+        return ReadHistoryReply.newBuilder()
+                .setFirstOffset(all.isEmpty() ? nextOffset : all.getFirst().getOffset())
+                .setOffset(all.isEmpty() ? nextOffset : all.getLast().getOffset() + 1)
+                .addAllChanges(
+                        all.stream().filter(new HistoryFilter(request)::accepts).toList())
+                .build();
+    }
+}

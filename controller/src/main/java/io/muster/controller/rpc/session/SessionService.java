@@ -1,0 +1,150 @@
+package io.muster.controller.rpc.session;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.muster.client.transport.ErrorStatus;
+import io.muster.controller.liveness.SessionEnd;
+import io.muster.controller.runtime.ControllerRuntime;
+import io.muster.controller.session.BrokerSession;
+import io.muster.controller.session.ControllerWatchers;
+import io.muster.controller.session.SessionPeer;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import io.muster.rpc.v1.ControllerNotice;
+import io.muster.rpc.v1.SessionDown;
+import io.muster.rpc.v1.SessionServiceGrpc;
+import io.muster.rpc.v1.SessionUp;
+import io.muster.rpc.v1.WatchControllerRequest;
+import io.muster.security.Caller;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Carries broker sessions over gRPC; the rules are {@link BrokerSession}'s. */
+public final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
+    /** Enough for a cluster id and an incarnation, which are kept while the watch is open. */
+    private static final int WATCH_BYTES_MAX = 1_000;
+
+    private final ControllerRuntime controller;
+    private final LongSupplier nanoClock;
+
+    /** @param nanoClock the clock that the controller was given */
+    public SessionService(ControllerRuntime controller, LongSupplier nanoClock) {
+        this.controller = controller;
+        this.nanoClock = nanoClock;
+    }
+
+    @Override
+    public StreamObserver<SessionUp> session(StreamObserver<SessionDown> down) {
+        Peer peer = new Peer(down);
+        BrokerSession session = controller.newSession(peer);
+        SessionStream stream = SessionStream.CURRENT.get();
+        if (down instanceof ServerCallStreamObserver<SessionDown> call) {
+            call.setOnCancelHandler(() -> {});
+        }
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(SessionUp message) {
+                int broker = message.getRegister().getBroker().getBrokerId();
+                if (message.hasRegister() && !Caller.maySpeakFor(broker)) {
+                    peer.fail(notOwn(broker));
+                    return;
+                }
+                session.onMessage(message, nanoClock.getAsLong());
+            }
+
+            @Override
+            public void onError(Throwable cause) {
+                session.onClosed(stream.end(), nanoClock.getAsLong());
+            }
+
+            @Override
+            public void onCompleted() {
+                session.onClosed(SessionEnd.GOODBYE, nanoClock.getAsLong());
+                peer.end();
+            }
+        };
+    }
+
+    @Override
+    public void watchController(WatchControllerRequest request, StreamObserver<ControllerNotice> notices) {
+        if (!Caller.maySpeakFor(request.getBrokerId())) {
+            notices.onError(notOwn(request.getBrokerId()));
+            return;
+        }
+        if (!request.getClusterId().equals(controller.clusterId()) || request.getSerializedSize() > WATCH_BYTES_MAX) {
+            String problem = "This voter accepts watches only from brokers of cluster " + controller.clusterId() + ".";
+            notices.onError(ErrorStatus.of(new MusterException(ErrorCode.FAILED_PRECONDITION, problem), ""));
+            return;
+        }
+        SessionStream stream = SessionStream.CURRENT.get();
+        ServerCallStreamObserver<ControllerNotice> call = (ServerCallStreamObserver<ControllerNotice>) notices;
+        AtomicReference<ControllerWatchers.@Nullable Watcher> watcher = new AtomicReference<>();
+        // Set first: without a handler, sending on a cancelled call throws. It runs only after this method has
+        // returned.
+        call.setOnCancelHandler(
+                () -> Objects.requireNonNull(watcher.get()).closed(stream.end(), nanoClock.getAsLong()));
+        watcher.set(controller.watchers().open(request, call::onNext));
+    }
+
+    /** A certificate is good for the session of its own node only; otherwise any node could take the place of another. */
+    private static StatusRuntimeException notOwn(int broker) {
+        return ErrorStatus.of(
+                new MusterException(
+                        ErrorCode.PERMISSION_DENIED,
+                        "Broker " + broker + " can register only with the certificate of node/" + broker + "."),
+                "");
+    }
+
+    /** Answers come from several threads; a gRPC stream takes one at a time. */
+    private static final class Peer implements SessionPeer {
+        private final StreamObserver<SessionDown> down;
+        private boolean ended;
+
+        Peer(StreamObserver<SessionDown> down) {
+            this.down = down;
+        }
+
+        @Override
+        public void send(SessionDown message) {
+            synchronized (down) {
+                boolean mayWait = message.getMessageCase() != SessionDown.MessageCase.RENEWAL;
+                if (!ended && !isCancelled() && (mayWait || isReady())) {
+                    down.onNext(message);
+                }
+            }
+        }
+
+        void fail(StatusRuntimeException why) {
+            synchronized (down) {
+                if (!ended) {
+                    ended = true;
+                    down.onError(why);
+                }
+            }
+        }
+
+        @Override
+        public void end() {
+            synchronized (down) {
+                if (!ended) {
+                    ended = true;
+                    if (!isCancelled()) {
+                        down.onCompleted();
+                    }
+                }
+            }
+        }
+
+        /** A renewal that its broker does not read grants nothing, so it is dropped and not kept. */
+        private boolean isReady() {
+            return !(down instanceof ServerCallStreamObserver<SessionDown> call) || call.isReady();
+        }
+
+        private boolean isCancelled() {
+            return down instanceof ServerCallStreamObserver<SessionDown> call && call.isCancelled();
+        }
+    }
+}

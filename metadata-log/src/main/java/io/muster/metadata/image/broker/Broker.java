@@ -1,0 +1,258 @@
+package io.muster.metadata.image.broker;
+
+import io.muster.log.v1.BrokerRecord;
+import io.muster.log.v1.BrokerState;
+import io.muster.log.v1.BrokerTraitsRecord;
+import io.muster.log.v1.Duty;
+import io.muster.net.HostPort;
+import java.util.Map;
+
+/**
+ * A registered broker.
+ *
+ * @param id node id
+ * @param epoch the offset at which this incarnation was registered; every message of the broker carries it
+ * @param incarnation random UUID of the process start
+ * @param directoryId random UUID of the storage directory
+ * @param dataId identifies the application's data; empty if the application names none
+ * @param startNumber rises with every process start on that directory
+ * @param host host name or address for other nodes
+ * @param port port of the gRPC listener; also the port that is probed for proof of death
+ * @param configuredRack failure domain in its config; empty for none
+ * @param configuredTags labels in its config
+ * @param configuredCapacity relative capacity in its config
+ * @param replicaLimit how many replicas its memory is enough for; 0 if it did not say
+ * @param minFormatLevel lowest log level it reads
+ * @param maxFormatLevel highest log level it reads
+ * @param endpoints addresses of the application, passed to routers unchanged
+ * @param state fenced, unfenced or stopping
+ * @param stateSinceMs wall time of the batch that set the state, milliseconds since 1970; for people
+ * @param reason why it is in this state, one sentence
+ * @param duty what an operator has ordered; survives restarts of the broker
+ * @param orders what operators have ordered for it; survives restarts
+ * @param losses how often it was lost recently; survives restarts
+ * @param absence since when it has not been working; survives restarts
+ */
+public record Broker(
+        int id,
+        long epoch,
+        String incarnation,
+        String directoryId,
+        String dataId,
+        long startNumber,
+        String host,
+        int port,
+        String configuredRack,
+        Map<String, String> configuredTags,
+        int configuredCapacity,
+        int replicaLimit,
+        int minFormatLevel,
+        int maxFormatLevel,
+        Map<String, String> endpoints,
+        BrokerState state,
+        long stateSinceMs,
+        String reason,
+        Duty duty,
+        BrokerOrders orders,
+        Losses losses,
+        Absence absence) {
+    public Broker {
+        configuredTags = Map.copyOf(configuredTags);
+        endpoints = Map.copyOf(endpoints);
+    }
+
+    /** Its failure domain; empty for none. */
+    public String rack() {
+        return orders.traits().hasRack() ? orders.traits().getRack() : configuredRack;
+    }
+
+    /** Labels that a resource may require. */
+    public Map<String, String> tags() {
+        return orders.traits().hasTags() ? orders.traits().getTags().getTagsMap() : configuredTags;
+    }
+
+    /** True if it has all of {@code wanted}, with the same values. */
+    public boolean carries(Map<String, String> wanted) {
+        return tags().entrySet().containsAll(wanted.entrySet());
+    }
+
+    /** Its relative capacity in hundredths of a share. */
+    public int capacity() {
+        return orders.traits().hasCapacity() ? orders.traits().getCapacity() : configuredCapacity;
+    }
+
+    /** What operators have set instead of its config; fields that are not set are as configured. */
+    public BrokerTraitsRecord orderedTraits() {
+        return orders.traits();
+    }
+
+    /** True if it keeps what it has and gets nothing new. */
+    public boolean isCordoned() {
+        return orders.isCordoned();
+    }
+
+    /** True if its own process asked for its cordon, which then ends when it restarts. */
+    public boolean isCordonedByItself() {
+        return orders.isCordonedByItself();
+    }
+
+    /** True if it has a cordon that is not known to be its own. */
+    public boolean isCordonedByOperator() {
+        return isCordoned() && !isCordonedByItself();
+    }
+
+    /** The broker that {@code record} registers at {@code epoch}: fenced until it is caught up and ready. */
+    public static Broker registered(
+            BrokerRecord record,
+            long epoch,
+            long nowMs,
+            String reason,
+            Duty duty,
+            BrokerOrders orders,
+            Absence absence) {
+        return of(record, epoch, BrokerState.FENCED, nowMs, reason, duty, orders, absence);
+    }
+
+    public static Broker restored(BrokerRecord record) {
+        return of(
+                record,
+                record.getBrokerEpoch(),
+                record.getState(),
+                record.getStateSinceMs(),
+                record.getReason(),
+                record.getDuty() == Duty.DUTY_UNSPECIFIED ? Duty.ACTIVE : record.getDuty(),
+                new BrokerOrders(record.getCordoned(), record.getCordonedByBroker(), record.getTraits()),
+                Absence.of(record));
+    }
+
+    private static Broker of(
+            BrokerRecord r,
+            long epoch,
+            BrokerState state,
+            long sinceMs,
+            String reason,
+            Duty duty,
+            BrokerOrders orders,
+            Absence absence) {
+        return new Broker(
+                r.getBrokerId(),
+                epoch,
+                r.getIncarnation(),
+                r.getDirectoryId(),
+                r.getDataId(),
+                r.getStartNumber(),
+                r.getHost(),
+                r.getPort(),
+                r.getRack(),
+                r.getTagsMap(),
+                r.getCapacity(),
+                r.getReplicaLimit(),
+                r.getMinFormatLevel(),
+                r.getMaxFormatLevel(),
+                r.getEndpointsMap(),
+                state,
+                sinceMs,
+                reason,
+                duty,
+                orders,
+                Losses.of(r.getLosses()),
+                absence);
+    }
+
+    /** This broker as a record, including the fields that only snapshots contain. */
+    public BrokerRecord toRecord() {
+        return BrokerRecord.newBuilder()
+                .setBrokerId(id)
+                .setIncarnation(incarnation)
+                .setDirectoryId(directoryId)
+                .setDataId(dataId)
+                .setStartNumber(startNumber)
+                .setHost(host)
+                .setPort(port)
+                .setRack(configuredRack)
+                .putAllTags(new java.util.TreeMap<>(configuredTags))
+                .setCapacity(configuredCapacity)
+                .setReplicaLimit(replicaLimit)
+                .setMinFormatLevel(minFormatLevel)
+                .setMaxFormatLevel(maxFormatLevel)
+                .putAllEndpoints(new java.util.TreeMap<>(endpoints))
+                .setBrokerEpoch(epoch)
+                .setState(state)
+                .setStateSinceMs(stateSinceMs)
+                .setReason(reason)
+                .setDuty(duty)
+                .setCordoned(isCordoned())
+                .setCordonedByBroker(isCordonedByItself())
+                .setTraits(orders.traits())
+                .setLosses(losses.toRecord())
+                .setAwaySinceClockMs(absence.awaySinceMs())
+                .setSeenClockMs(absence.seenMs())
+                .setStateSinceClockMs(absence.stateSinceMs())
+                .build();
+    }
+
+    public Broker withState(
+            BrokerState newState, long nowMs, long clockMs, String newReason, Duty newDuty, Losses newLosses) {
+        return with(newState, nowMs, newReason, newDuty, orders, newLosses, absence.changed(state, newState, clockMs));
+    }
+
+    public Broker withOrders(BrokerOrders newOrders) {
+        return with(state, stateSinceMs, reason, duty, newOrders, losses, absence);
+    }
+
+    private Broker with(
+            BrokerState newState,
+            long newSinceMs,
+            String newReason,
+            Duty newDuty,
+            BrokerOrders newOrders,
+            Losses newLosses,
+            Absence newAbsence) {
+        return new Broker(
+                id,
+                epoch,
+                incarnation,
+                directoryId,
+                dataId,
+                startNumber,
+                host,
+                port,
+                configuredRack,
+                configuredTags,
+                configuredCapacity,
+                replicaLimit,
+                minFormatLevel,
+                maxFormatLevel,
+                endpoints,
+                newState,
+                newSinceMs,
+                newReason,
+                newDuty,
+                newOrders,
+                newLosses,
+                newAbsence);
+    }
+
+    public boolean isFenced() {
+        return state == BrokerState.FENCED;
+    }
+
+    /** True while its partitions are taken away in several batches, the last of which fences it. */
+    public boolean isFencing() {
+        return state == BrokerState.FENCING;
+    }
+
+    /** True if an operator fenced it or is fencing it. It stays fenced until an operator unfences it. */
+    public boolean isHeld() {
+        return duty == Duty.HELD;
+    }
+
+    public boolean isUnfenced() {
+        return state == BrokerState.UNFENCED;
+    }
+
+    /** "host:port" of the gRPC listener, an IPv6 address in brackets. */
+    public String endpoint() {
+        return HostPort.format(host, port);
+    }
+}

@@ -1,0 +1,5 @@
+/** Immutable broker state in the metadata image. */
+@NullMarked
+package io.muster.metadata.image.broker;
+
+import org.jspecify.annotations.NullMarked;
