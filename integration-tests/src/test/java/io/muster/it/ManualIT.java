@@ -10,8 +10,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
-/** What the build generates for people: completion, man pages, the site, checksums and the SBOM. */
+/** The generated parts of the distribution: completion, man pages, the site, checksums and the SBOM. */
 class ManualIT {
     @TempDir
     Path dir;
@@ -80,15 +81,57 @@ class ManualIT {
     @Test
     void theSiteIsSearchedWithoutAServer() throws IOException {
         try (Browser browser = new Browser()) {
-            browser.open(Distribution.home()
-                    .resolve("site/docs/runbooks/index.html")
-                    .toUri()
-                    .toString());
+            browser.open(page("runbooks/index"));
+            browser.type("input", "quorum lost");
+            browser.sees("#results a", "Quorum lost");
+            assertThat(browser.evaluate("document.querySelector('#results a').href"))
+                    .endsWith("/lost-majority.html#quorum-lost-recover-from-one-voter");
+            browser.type("input", "enable TLS");
+            browser.sees("#results a", "Security: Enable TLS");
             browser.type("input", "replace voter");
             browser.sees("#results", "Replace a voter");
             browser.press("Replace a voter");
             browser.sees("article", "muster quorum add-voter 2");
             browser.inspect("site");
         }
+    }
+
+    @Test
+    void theNavigationMarksTheCurrentPage() {
+        try (Browser browser = new Browser()) {
+            browser.open(page("security"));
+            browser.sees("nav [aria-current=page]", "Security");
+            assertThat(browser.evaluate("document.querySelectorAll('[aria-current]').length"))
+                    .isEqualTo("1");
+            browser.open(page("runbooks/MusterDiskFull"));
+            browser.sees("nav [aria-current=true]", "Respond to an alert");
+        }
+    }
+
+    @Test
+    void aButtonCopiesItsCodeBlockOrSelectsItWithoutAClipboard() throws IOException {
+        String command = "muster backup create muster.backup";
+        try (Browser browser = new Browser()) {
+            browser.screen(390, 844, "dark");
+            browser.open(page("backup"));
+            browser.inspect("site-phone");
+            browser.press("Copy");
+            browser.sees(".code button", "Copied");
+            browser.type("input", Keys.chord(Keys.SHIFT, Keys.INSERT));
+            assertThat(browser.evaluate("document.querySelector('input').value"))
+                    .isEqualTo(command);
+
+            browser.open(page("backup"));
+            browser.evaluate("delete Navigator.prototype.clipboard");
+            browser.press("Copy");
+            assertThat(browser.evaluate("getSelection().toString().trim()")).isEqualTo(command);
+        }
+    }
+
+    private static String page(String name) {
+        return Distribution.home()
+                .resolve("site/docs/" + name + ".html")
+                .toUri()
+                .toString();
     }
 }

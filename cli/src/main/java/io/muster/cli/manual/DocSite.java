@@ -28,7 +28,7 @@ final class DocSite {
     private final Path site;
     /** Relative to the root. */
     private final Set<Path> pages = new TreeSet<>();
-    /** What is searched: address, title and text of each section, the last two with HTML entities. */
+    /** The search index: address, title and text of each section, the last two with HTML entities. */
     private final List<List<String>> sections = new ArrayList<>();
 
     /** @param site a directory at the top of the distribution, so that links to other files than pages lead there */
@@ -50,18 +50,27 @@ final class DocSite {
         for (Path page : pages) {
             String up = "../".repeat(page.getNameCount() - 1);
             String body = render(page, up);
-            String navigation = render(CONTENTS, up).replaceAll("<h1.*</h1>| id=\"[^\"]*\"", "");
             Manual.write(
                     site.resolve(address(page)),
                     frame.replace("{{up}}", up)
                             .replace("{{title}}", index(page, body))
-                            .replace("{{navigation}}", navigation)
+                            .replace("{{navigation}}", navigation(page, up))
                             .replace("{{body}}", body));
         }
-        for (String file : List.of("site.css", "search.js")) {
+        for (String file : List.of("site.css", "search.js", "page.js")) {
             Manual.write(site.resolve(file), Files.readString(design.resolve(file)));
         }
         Manual.write(site.resolve("sections.js"), "const sections = " + new Gson().toJson(sections) + ";\n");
+    }
+
+    /** Marks the link to the page or, if it is not listed, the link to the index of its directory. */
+    private String navigation(Path page, String up) throws IOException {
+        String html = render(CONTENTS, up).replaceAll("<h1.*</h1>| id=\"[^\"]*\"", "");
+        String link = "href=\"" + up + address(page) + "\"";
+        String index = "href=\"" + up + address(page.resolveSibling("README.md")) + "\"";
+        return html.contains(link)
+                ? html.replace(link, link + " aria-current=\"page\"")
+                : html.replace(index, index + " aria-current=\"true\"");
     }
 
     private String render(Path page, String up) throws IOException {

@@ -1,0 +1,26 @@
+// Adds a copy button to each code block, and scrolls the navigation to the current page.
+const FEEDBACK_MS = 2000;
+
+async function copy(block, button) {
+  try {
+    // without the final newline, a shell does not run the last command on paste
+    await navigator.clipboard.writeText(block.textContent.trimEnd());
+    button.textContent = 'Copied';
+  } catch { // plain HTTP has no clipboard API, and the user may deny access
+    getSelection().selectAllChildren(block);
+    button.textContent = 'Selected';
+  }
+  setTimeout(() => { button.textContent = 'Copy'; }, FEEDBACK_MS);
+}
+
+for (const block of document.querySelectorAll('article pre')) {
+  const frame = Object.assign(document.createElement('div'), {className: 'code'});
+  const button = Object.assign(document.createElement('button'), {textContent: 'Copy', ariaLive: 'polite'});
+  button.addEventListener('click', () => copy(block, button));
+  block.tabIndex = 0; // long lines scroll by keyboard
+  block.replaceWith(frame);
+  frame.append(block, button);
+}
+
+const contents = document.querySelector('nav');
+contents.scrollTop = (contents.querySelector('[aria-current]')?.offsetTop ?? 0) - contents.clientHeight / 2;
