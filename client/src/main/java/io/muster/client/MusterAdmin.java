@@ -1,7 +1,5 @@
 package io.muster.client;
 
-import io.grpc.stub.StreamObserver;
-import io.muster.client.locate.ControllerCall;
 import io.muster.client.locate.KnownCluster;
 import io.muster.client.locate.NodeSurvey;
 import io.muster.client.transport.Channels;
@@ -9,7 +7,6 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceBlockingStub;
-import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceStub;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.AppliedPlan;
 import io.muster.rpc.v1.CanStopReply;
@@ -78,19 +75,10 @@ import io.muster.rpc.v1.SetSettingsRequest;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.rpc.v1.StatusServiceGrpc;
 import io.muster.rpc.v1.TransferControllerRequest;
-import io.muster.task.Threads;
-import io.muster.text.OneLine;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
-import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,12 +90,12 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Connect it to any nodes. It finds the controller, follows it through elections, and repeats a call if that is
- * safe. Each change has a request id, so it is applied only once, however often it is sent. To repeat a change after a
+ * <p>Connect it to any nodes. It finds the controller, follows it through elections, and retries a call if that is
+ * safe. Each change has a request id, so it is applied only once, however often it is sent. To retry a change after a
  * restart of your program, set your own id in {@link ChangeOptions}.
  *
  * <p>If a call fails, its stage completes with a {@link MusterException}. The {@link ErrorCode} says whether the call
- * was refused, may be repeated, or may have been applied. No call takes longer than the timeout; where a reply arrives in
+ * was refused, may be retried, or may have been applied. No call takes longer than the timeout; where a reply arrives in
  * pieces, that holds for each piece.
  *
  * <p>Thread-safe. Calls run on the client's own daemon threads. Functions that you add to a stage run there too, and
@@ -117,25 +105,12 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     /** The default timeout of a call, including elections. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final int ACTOR_CHARS_MAX = 100;
-
-    private final KnownCluster cluster;
     private final NodeSurvey survey;
-    private final Duration timeout;
-    private final String actor;
-    private final ExecutorService threads;
+    private final AdminCalls calls;
 
-    /**
-     * @param cluster the cluster to ask
-     * @param timeout how long each call may take, including elections
-     * @param actor who asks, for the cluster's history; used if a request does not name an actor
-     */
-    private MusterAdmin(KnownCluster cluster, Channels channels, Duration timeout, String actor) {
+    private MusterAdmin(KnownCluster cluster, Channels channels, Duration timeout) {
         this.survey = new NodeSurvey(cluster, channels, timeout);
-        this.cluster = cluster;
-        this.timeout = timeout;
-        this.actor = actor;
-        this.threads = Threads.elastic(Threads.numberedDaemons("muster-admin-"));
+        this.calls = new AdminCalls(cluster, timeout);
     }
 
     /**
@@ -164,8 +139,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
 
     /** A node calls this too, by its name and parameter types ({@code NodeAdmin}). */
     private static MusterAdmin connect(String nodes, Duration timeout, Channels channels) {
-        String user = OneLine.of(System.getProperty("user.name", "unknown"), ACTOR_CHARS_MAX);
-        return new MusterAdmin(KnownCluster.of(nodes, channels), channels, timeout, user);
+        return new MusterAdmin(KnownCluster.of(nodes, channels), channels, timeout);
     }
 
     // ---- resources and partitions
@@ -181,7 +155,8 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * refusals, such as an invalid name or an exceeded limit, do not wait.
      */
     public CompletionStage<ResourceInfo> ensureResource(String name, ResourceSpec spec) {
-        return run(() -> new EnsureResourceCall(name, spec, by(ChangeOptions.getDefaultInstance()), call()).run());
+        return calls.run(() ->
+                new EnsureResourceCall(name, spec, calls.by(ChangeOptions.getDefaultInstance()), calls.call()).run());
     }
 
     /**
@@ -197,40 +172,35 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * resource of that name.
      */
     public CompletionStage<CreateResourceReply> createResource(CreateResourceRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> PolicyLevel.checked(stub, request.getFailures())
-                        .createResource(request.toBuilder().setOptions(options).build()));
+        return calls.change(
+                request,
+                (stub, sent) -> PolicyLevel.checked(stub, request.getFailures()).createResource(sent));
     }
 
-    /** Gives a resource more partitions. Those that exist stay as they are. */
+    /** Changes a resource's partition count, replica count or policy. */
     @Override
     public CompletionStage<CreateResourceReply> alterResource(AlterResourceRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> PolicyLevel.checked(stub, request.getFailures())
-                        .alterResource(request.toBuilder().setOptions(options).build()));
+        return calls.change(
+                request,
+                (stub, sent) -> PolicyLevel.checked(stub, request.getFailures()).alterResource(sent));
     }
 
     /** Deletes a resource and its partitions. */
     @Override
     public CompletionStage<ChangeReply> deleteResource(DeleteResourceRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.deleteResource(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::deleteResource);
     }
 
     /** All resources. */
     @Override
     public CompletionStage<ListResourcesReply> listResources(ListResourcesRequest request) {
-        return read(stub -> stub.listResources(request));
+        return calls.read(stub -> stub.listResources(request));
     }
 
     /** One resource and its partitions. */
     @Override
     public CompletionStage<DescribeResourceReply> describeResource(DescribeResourceRequest request) {
-        return read(stub -> stub.describeResource(request));
+        return calls.read(stub -> stub.describeResource(request));
     }
 
     /** Partitions, all or filtered, in one reply. If there may be very many, take them piece by piece instead. */
@@ -243,35 +213,32 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * Partitions, all or filtered, in pieces. All pieces show the same offset. The controller sends no faster than {@code
      * out} takes them, so a million partitions need little memory.
      *
-     * @param out receives each piece as it arrives, on one thread; what it throws ends the call
+     * @param out receives each piece as it arrives, on one thread; an exception cancels the call
      * @return completes after the last piece; fails if the reply was interrupted
      */
     public CompletionStage<@Nullable Void> listPartitions(
             ListPartitionsRequest request, Consumer<ListPartitionsReply> out) {
-        return stream((stub, pieces) -> stub.listPartitions(request, pieces), out);
+        return calls.stream((stub, pieces) -> stub.listPartitions(request, pieces), out);
     }
 
     /** One partition: its leader and replicas, its ownership mode, and its last changes. */
     @Override
     public CompletionStage<DescribePartitionReply> describePartition(DescribePartitionRequest request) {
-        return read(stub -> stub.describePartition(request));
+        return calls.read(stub -> stub.describePartition(request));
     }
 
     /** Why a partition is where it is, why not on another broker, and why it does not move. */
     public CompletionStage<ExplainPartitionReply> explainPartition(ExplainPartitionRequest request) {
-        return read(stub -> stub.explainPartition(request));
+        return calls.read(stub -> stub.explainPartition(request));
     }
 
     /** Moves the leadership of a partition to another of its replicas. */
     @Override
     public CompletionStage<ChangeReply> movePartition(MovePartitionRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.movePartition(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::movePartition);
     }
 
-    /** Lets the preferred replica of a partition lead, or one without its data, which is then given up. */
+    /** Elects the preferred replica of a partition, or runs an unclean election, which discards data. */
     @Override
     public CompletionStage<ChangeReply> electLeader(ElectLeaderRequest request) {
         ElectLeaderRequest.Builder sent = request.toBuilder();
@@ -283,27 +250,18 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
         // for.
         ElectLeaderRequest safe =
                 request.hasTo() || namesSeveral ? sent.setPartition(-1).build() : request;
-        return change(
-                request.getOptions(),
-                (stub, options) ->
-                        stub.electLeader(safe.toBuilder().setOptions(options).build()));
+        return calls.change(safe, AdminServiceBlockingStub::electLeader);
     }
 
-    /** Places a partition on given brokers and pins it there, or lets it move again. */
+    /** Places a partition on given brokers and pins it there, or unpins it. */
     @Override
     public CompletionStage<ChangeReply> reassignPartition(ReassignPartitionRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.reassignPartition(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::reassignPartition);
     }
 
     /** Lets a parked partition be led again. */
     public CompletionStage<ChangeReply> releasePartition(ReleasePartitionRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.releasePartition(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::releasePartition);
     }
 
     // ---- brokers
@@ -311,237 +269,201 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     /** All brokers, including fenced ones. */
     @Override
     public CompletionStage<ListBrokersReply> listBrokers(ListBrokersRequest request) {
-        return read(stub -> stub.listBrokers(request));
+        return calls.read(stub -> stub.listBrokers(request));
     }
 
     /** One broker and its partitions. */
     @Override
     public CompletionStage<DescribeBrokerReply> describeBroker(DescribeBrokerRequest request) {
-        return read(stub -> stub.describeBroker(request));
+        return calls.read(stub -> stub.describeBroker(request));
     }
 
     /** Fences a broker until an operator unfences it, or removes such a fence. */
     @Override
     public CompletionStage<ChangeReply> setBrokerFence(SetBrokerFenceRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.setBrokerFence(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::setBrokerFence);
     }
 
     /** For a limited time, lets the controller fence all brokers that look dead, however many they are. */
     public CompletionStage<ChangeReply> liftFencingHold(LiftFencingHoldRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.liftFencingHold(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::liftFencingHold);
     }
 
-    /** Cordons a broker, so that it keeps what it has and gets nothing new, or removes the cordon. */
+    /** Cordons a broker, so that it keeps its replicas and gets no new ones, or removes the cordon. */
     @Override
     public CompletionStage<ChangeReply> setBrokerCordon(SetBrokerCordonRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.setBrokerCordon(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::setBrokerCordon);
     }
 
-    /** Sets the rack, the tags or the capacity that placement counts with instead of a broker's config. */
+    /** Overrides a broker's configured rack, tags or capacity for placement. */
     public CompletionStage<ChangeReply> setBrokerTraits(SetBrokerTraitsRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.setBrokerTraits(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::setBrokerTraits);
     }
 
-    /** Lets another storage directory use the id of a broker that was removed for good. */
+    /** Lets another storage directory use the id of a broker that was permanently removed. */
     public CompletionStage<ChangeReply> freeBrokerId(FreeBrokerIdRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.freeBrokerId(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::freeBrokerId);
     }
 
     /** Whether brokers can be stopped now, all together, without harm; if not, why. */
     @Override
     public CompletionStage<CanStopReply> canStop(CanStopRequest request) {
-        return read(stub -> stub.canStop(request));
+        return calls.read(stub -> stub.canStop(request));
     }
 
-    /** Why a broker has the work that it has. */
+    /** Explains a broker's assignments. */
     public CompletionStage<ExplainBrokerReply> explainBroker(ExplainBrokerRequest request) {
-        return read(stub -> stub.explainBroker(request));
+        return calls.read(stub -> stub.explainBroker(request));
     }
 
     // ---- operations
 
-    /** Begins an operation, such as a drain. Completes when it has begun; follow it with {@link #listOperations}. */
+    /** Starts an operation, such as a drain. Completes when it has started; follow it with {@link #listOperations}. */
     @Override
     public CompletionStage<OperationReply> startOperation(StartOperationRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.startOperation(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::startOperation);
     }
 
     /** Pauses, resumes or cancels an operation. */
     public CompletionStage<OperationReply> changeOperation(ChangeOperationRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.changeOperation(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::changeOperation);
     }
 
-    /** Operations that go on, with their progress, and the last ones that have ended. */
+    /** Operations in progress, and the most recently finished ones. */
     @Override
     public CompletionStage<ListOperationsReply> listOperations(ListOperationsRequest request) {
-        return read(stub -> stub.listOperations(request));
+        return calls.read(stub -> stub.listOperations(request));
     }
 
     /**
-     * What would come of changes and losses: replicas that move, and the load of each broker before and after. Nothing is changed.
-     * Fails as the changes themselves would be refused.
+     * Predicts the result of changes and failures: replicas that move, and the load of each broker before and after. Nothing is changed.
+     * Fails if the changes would be rejected.
      */
     public CompletionStage<ForecastReply> forecast(ForecastRequest request) {
-        return read(stub -> stub.forecast(request));
+        return calls.read(stub -> stub.forecast(request));
     }
 
     /**
-     * Carries out a plan: a forecast of one change, however old, if the same would still come of it. Otherwise it fails with
+     * Applies a plan (a forecast of one change, of any age) if the predicted result is unchanged. Otherwise it fails with
      * FAILED_PRECONDITION and the difference, and nothing is changed.
      *
-     * @param plan what {@link #forecast} answered; INVALID_ARGUMENT if that supposed a loss, a new broker or several changes
-     * @param options of the change; those that it was forecast with do not count
+     * @param plan a reply of {@link #forecast}; INVALID_ARGUMENT if it assumed a loss, a new broker or several changes
+     * @param options of the change; the forecast's options are ignored
      */
     public CompletionStage<AppliedPlan> applyPlan(ForecastReply plan, ChangeOptions options) {
-        return run(() -> new PlanRun(plan, cluster, timeout).apply(by(options)));
+        return calls.run(() -> calls.plan(plan).apply(calls.by(options)));
     }
 
     /** Fails as {@link #applyPlan} would, and changes nothing. Returns the plan as of now. */
     public CompletionStage<ForecastReply> checkPlan(ForecastReply plan) {
-        return run(() -> new PlanRun(plan, cluster, timeout).check());
+        return calls.run(() -> calls.plan(plan).check());
     }
 
     /**
-     * What would have been different in the past with other settings: outages of brokers, moves of replicas, and time without a leader. The
-     * controller replays its log. Nothing is changed. The reply says what the log cannot tell.
+     * Estimates the past effect of other settings on outages of brokers, moves of replicas, and time without a leader. The
+     * controller replays its log. Nothing is changed. The reply lists the limits of the estimate.
      */
     public CompletionStage<ReplayHistoryReply> replayHistory(ReplayHistoryRequest request) {
-        return read(stub -> stub.replayHistory(request));
+        return calls.read(stub -> stub.replayHistory(request));
     }
 
-    /** Pauses the moves that only even out the load, or lets them go on. Lost replicas are replaced all the same. */
+    /** Pauses or resumes balancing. Lost replicas are still replaced. */
     public CompletionStage<ChangeReply> pauseBalance(PauseBalanceRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.pauseBalance(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::pauseBalance);
     }
 
-    /** What balance is doing, and whether anything is left to even out. */
+    /** The state of balancing, and the remaining imbalance. */
     public CompletionStage<DescribeBalanceReply> describeBalance(DescribeBalanceRequest request) {
-        return read(stub -> stub.describeBalance(request));
+        return calls.read(stub -> stub.describeBalance(request));
     }
 
-    /** The settings of the cluster: the values in force, where they come from, and who set them. */
+    /** The settings of the cluster: their effective values, their sources, and who set them. */
     public CompletionStage<ListSettingsReply> listSettings(ListSettingsRequest request) {
-        return read(stub -> stub.listSettings(request));
+        return calls.read(stub -> stub.listSettings(request));
     }
 
-    /** Changes settings of the cluster, all or none. They are in force at once, without a restart. */
+    /** Changes settings of the cluster, atomically. They take effect immediately, without a restart. */
     public CompletionStage<ChangeReply> setSettings(SetSettingsRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) ->
-                        stub.setSettings(request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::setSettings);
     }
 
-    /** The format level of the metadata log, what each level brings, and the versions of all nodes. */
+    /** The format level of the metadata log, the features of each level, and the versions of all nodes. */
     public CompletionStage<DescribeFeaturesReply> describeFeatures(DescribeFeaturesRequest request) {
-        return read(stub -> stub.describeFeatures(request));
+        return calls.read(stub -> stub.describeFeatures(request));
     }
 
-    /** Puts a format level in force. Fails with FAILED_PRECONDITION while a node cannot read it. There is no way back. */
+    /** Finalizes a format level. Fails with FAILED_PRECONDITION while a node cannot read it. This cannot be undone. */
     public CompletionStage<ChangeReply> finalizeFeatures(FinalizeFeaturesRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.finalizeFeatures(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::finalizeFeatures);
     }
 
     /** Certificates that are refused although they are still valid. */
     public CompletionStage<ListRevocationsReply> listRevocations(ListRevocationsRequest request) {
-        return read(stub -> stub.listRevocations(request));
+        return calls.read(stub -> stub.listRevocations(request));
     }
 
-    /** Revokes certificates on all nodes, or lets them count again. */
+    /** Revokes certificates on all nodes, or removes a revocation. */
     public CompletionStage<ChangeReply> setRevocation(SetRevocationRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.setRevocation(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::setRevocation);
     }
 
     // ---- the cluster
 
-    /** The cluster at a glance. Cheap enough to be asked every second, however many partitions there are. */
+    /** A summary of the cluster. Cheap enough to poll every second, however many partitions there are. */
     public CompletionStage<ClusterStatus> describeStatus() {
-        return read(stub -> status(stub).describeStatus(DescribeStatusRequest.getDefaultInstance()));
+        return calls.read(stub -> status(stub).describeStatus(DescribeStatusRequest.getDefaultInstance()));
     }
 
     /** The newest changes from an offset on, from the controller's memory. If the reply begins later, {@link #readHistory} has the rest. */
     public CompletionStage<ReadHistoryReply> readRecentHistory(ReadHistoryRequest request) {
-        return read(stub -> status(stub).readRecentHistory(request));
+        return calls.read(stub -> status(stub).readRecentHistory(request));
     }
 
     /**
-     * Asks each node how it is. Needs no controller. A node that gives no answer within three seconds is listed with the reason; many such
+     * Queries the status of each node. Needs no controller. A node that does not respond within three seconds is listed with the reason; many such
      * nodes make this take longer than the timeout.
      */
     public CompletionStage<NodeList> listNodes() {
-        return run(survey::inspectAll);
+        return calls.run(survey::inspectAll);
     }
 
     /** The settings, metrics and threads of the node with this gRPC listener, "host:port". With TLS, for operators only. */
     public CompletionStage<NodeDump> dumpNode(String listener) {
-        return run(() -> survey.dump(listener));
+        return calls.run(() -> survey.dump(listener));
     }
 
     /** The voters and the metadata log. */
     @Override
     public CompletionStage<DescribeQuorumReply> describeQuorum(DescribeQuorumRequest request) {
-        return read(stub -> stub.describeQuorum(request));
+        return calls.read(stub -> stub.describeQuorum(request));
     }
 
     /**
      * Adds a voter to the quorum, removes one, or replaces one by another. Completes when that is committed; a new voter first catches up.
-     * Only one change goes on at a time.
+     * Only one change can be in progress.
      */
     public CompletionStage<ChangeReply> changeVoters(ChangeVotersRequest request) {
-        return change(
-                request.getOptions(),
-                (stub, options) -> stub.changeVoters(
-                        request.toBuilder().setOptions(options).build()));
+        return calls.change(request, AdminServiceBlockingStub::changeVoters);
     }
 
-    /** Ends a change of the voters that does not get on, for example because the new voter does not catch up. */
+    /** Cancels a stalled voter change, for example because the new voter does not catch up. */
     public CompletionStage<ChangeReply> cancelVoterChange(CancelVoterChangeRequest request) {
-        return read(stub -> stub.cancelVoterChange(request));
+        return calls.read(stub -> stub.cancelVoterChange(request));
     }
 
-    /** Hands the leadership of the quorum, and with it the role of the controller, to another voter. */
+    /** Transfers leadership of the quorum, and with it the role of the controller, to another voter. */
     public CompletionStage<ChangeReply> transferController(TransferControllerRequest request) {
-        return read(stub -> stub.transferController(request));
+        return calls.read(stub -> stub.transferController(request));
     }
 
     /**
      * The controller's decisions with their causes, oldest first. The history may be long, so it arrives in pieces.
      *
-     * @param out receives each piece as it arrives, on one thread; what it throws ends the call
+     * @param out receives each piece as it arrives, on one thread; an exception cancels the call
      * @return completes after the last piece; fails if the reply was interrupted
      */
     public CompletionStage<@Nullable Void> readHistory(ReadHistoryRequest request, Consumer<ReadHistoryReply> out) {
-        return stream((stub, pieces) -> stub.readHistory(request, pieces), out);
+        return calls.stream((stub, pieces) -> stub.readHistory(request, pieces), out);
     }
 
     /**
@@ -551,7 +473,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * @return the number of batches that it holds
      */
     public CompletionStage<Long> backup(Path file) {
-        return run(() -> new BackupCall(this::call).save(file));
+        return calls.run(() -> new BackupCall(calls::call).save(file));
     }
 
     // ---- internals
@@ -561,38 +483,9 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
                 .withDeadline(controller.getCallOptions().getDeadline());
     }
 
-    private <T> CompletionStage<T> read(Function<AdminServiceBlockingStub, T> question) {
-        return run(() -> call().ask(question));
-    }
-
-    private <T> CompletionStage<@Nullable Void> stream(
-            BiConsumer<AdminServiceStub, StreamObserver<T>> question, Consumer<T> out) {
-        return CompletableFuture.runAsync(() -> call().stream(question, out), threads);
-    }
-
-    private <T> CompletionStage<T> change(
-            ChangeOptions options, BiFunction<AdminServiceBlockingStub, ChangeOptions, T> change) {
-        return run(() -> call().change(by(options), change));
-    }
-
-    private <T> CompletionStage<T> run(Supplier<T> work) {
-        return CompletableFuture.supplyAsync(() -> Objects.requireNonNull(work.get()), threads);
-    }
-
-    private ControllerCall call() {
-        return new ControllerCall(cluster, timeout);
-    }
-
-    private ChangeOptions by(ChangeOptions options) {
-        return options.getActor().isEmpty()
-                ? options.toBuilder().setActor(actor).build()
-                : options;
-    }
-
     /** Cancels all running calls. */
     @Override
     public void close() {
-        cluster.close();
-        threads.shutdownNow();
+        calls.close();
     }
 }
