@@ -1,0 +1,66 @@
+package io.muster.node;
+
+import io.muster.agent.Workload;
+import io.muster.agent.core.AgentListener;
+import io.muster.agent.core.AgentListeners;
+import io.muster.agent.metrics.AgentMetrics;
+import io.muster.agent.shell.Agent;
+import io.muster.agent.shell.FeedChoice;
+import io.muster.agent.work.LeadMarks;
+import io.muster.client.feed.Feed;
+import io.muster.client.feed.FeedClient;
+import io.muster.client.feed.FeedListener;
+import io.muster.client.transport.SeverableChannels;
+import io.muster.metadata.storage.StorageDirectory;
+import io.muster.net.HostPort;
+import io.muster.node.config.NodeConfig;
+import io.muster.node.metrics.NodeMeters;
+import io.muster.node.voter.VoterRole;
+import io.muster.rpc.v1.WatchRequest;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the components of a node that are clients of the voters. */
+record NodeClients(NodeConfig config, StorageDirectory storage, SeverableChannels channels, NodeResources resources) {
+    Agent agent(Workload workload, String incarnation, Host host, NodeMeters meters, @Nullable VoterRole voter) {
+        AgentMetrics agentMetrics = new AgentMetrics(meters.registry());
+        LeadMarks marks = resources.add(LeadMarks.in(storage.leadMarks()));
+        AgentListener memory = new AgentListener() {
+            @Override
+            public void quorumRecovered(long generation) {
+                storage.noteGeneration(generation);
+            }
+        };
+        Agent made = new Agent(
+                NodeSettings.agent(
+                        config,
+                        storage,
+                        incarnation,
+                        marks.found(),
+                        host.data().apply(storage.identity().directoryId())),
+                workload,
+                new AgentListeners(agentMetrics, new AgentListeners(memory, host.listener())),
+                agentMetrics,
+                marks,
+                channels,
+                voter == null ? FeedChoice.OTHERS : voter::feed);
+        agentMetrics.bind(made::status);
+        return made;
+    }
+
+    /** Follows the whole log from the other voters, or from this node itself if there is no other. */
+    Feed remoteFeed(FeedListener listener) {
+        return new FeedClient(
+                WatchRequest.newBuilder()
+                        .setClusterId(storage.identity().clusterId())
+                        .setWatcher("node " + config.nodeId() + " for its routes")
+                        .build(),
+                config.nodeId(),
+                FeedClient.othersThan(
+                        config.advertisedListener().toString(),
+                        config.controllerServers().stream()
+                                .map(HostPort::toString)
+                                .toList()),
+                channels,
+                listener);
+    }
+}

@@ -1,0 +1,94 @@
+package io.muster.node;
+
+import io.muster.agent.shell.Agent;
+import io.muster.config.BrokerKeys;
+import io.muster.logging.SafeLogger;
+import io.muster.node.config.NodeConfig;
+import io.muster.node.voter.VoterRole;
+import io.muster.task.Threads;
+import io.muster.task.Waits;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+
+/** The order in which a node stops: first its ownerships, then its voter, then its ports and storage. */
+record StopSequence(
+        NodeConfig config,
+        NodeResources resources,
+        @Nullable VoterRole voter,
+        @Nullable Agent agent) {
+    private static final SafeLogger LOG = SafeLogger.of(StopSequence.class);
+
+    /** How long the components may take to close once the node owns nothing. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    void graceful() {
+        LOG.info("Node {} is stopping", config.nodeId());
+        if (voter != null) {
+            // Not on this thread: it reads the disk, which may hang.
+            Threads.startOrRun("muster-exit-notice", true, voter::announceExit);
+        }
+        leaveCluster(true, shutdownTimeout());
+        closeWithTimeout(() -> {
+            if (voter != null) {
+                voter.awaitOwnBrokerFenced(config.nodeId());
+                voter.resign();
+            }
+            resources.closeAll();
+        });
+        LOG.info("Node {} has stopped", config.nodeId());
+    }
+
+    /** Stops without handing over, like a crash, but closes every guard before the port. */
+    void abort() {
+        leaveCluster(false, Duration.ZERO);
+        closeWithTimeout(() -> {
+            if (voter != null) {
+                voter.abort();
+            }
+            resources.closeAll();
+        });
+    }
+
+    void abandonStart() {
+        leaveCluster(false, Duration.ZERO);
+        resources.closeAll();
+    }
+
+    Duration maxDuration() {
+        Duration lease = agent == null ? Duration.ofMillis(config.get(BrokerKeys.LEASE_MS)) : agent.leaseLength();
+        return shutdownTimeout().plus(lease.multipliedBy(2)).plus(CLOSE_TIMEOUT).plus(CLOSE_TIMEOUT);
+    }
+
+    Duration shutdownTimeout() {
+        return Duration.ofMillis(config.get(BrokerKeys.SHUTDOWN_TIMEOUT_MS));
+    }
+
+    /**
+     * Returns when nothing runs under any ownership, or no ownership can be valid any more. Before that, the port must stay open and
+     * the directory locked: a closed port or a free lock proves to others that this broker owns nothing.
+     */
+    private void leaveCluster(boolean graceful, Duration timeout) {
+        if (agent != null) {
+            agent.close(graceful, timeout);
+        }
+    }
+
+    /** Waits for {@code closing}, with a timeout: a disk may hang. This node owns nothing by now. */
+    private void closeWithTimeout(Runnable closing) {
+        CountDownLatch done = new CountDownLatch(1);
+        Threads.startOrRun("muster-parts-closing", true, () -> {
+            try {
+                closing.run();
+            } catch (RuntimeException | Error e) {
+                LOG.warn("Closing node {} failed, closing its remaining parts: {}", config.nodeId(), e.toString());
+                resources.closeAll();
+            } finally {
+                done.countDown();
+            }
+        });
+        if (!Waits.uninterruptibly(done, Waits.deadlineNs(CLOSE_TIMEOUT))) {
+            LOG.warn("Some parts of node {} are still closing; it owns nothing any more", config.nodeId());
+        }
+    }
+}
