@@ -1,9 +1,12 @@
 package io.muster.controller;
 
 import io.muster.controller.decide.Command;
+import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.liveness.SessionEnd;
+import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.runtime.ControllerEvents;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.controller.runtime.ControllerSettings;
@@ -14,6 +17,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.memory.InMemoryMetadataLog;
@@ -51,6 +55,8 @@ public final class Rig implements AutoCloseable {
     /** True while the decision loop is stuck. */
     public boolean loopStalled;
 
+    public DecisionMaker maker = DecisionMaker.HONEST;
+
     /** Also hears the log. */
     public @Nullable LogListener extra;
 
@@ -69,12 +75,21 @@ public final class Rig implements AutoCloseable {
         this.quorum = quorum;
         log = quorum.open(voter);
         Environment environment = new Environment(
-                () -> nowNs, () -> 1_700_000_000_000L + nowNs / MS + wallOffMs, loopTasks::add, () -> {}, () -> {});
+                () -> nowNs,
+                () -> 1_700_000_000_000L + nowNs / MS + wallOffMs,
+                loopTasks::add,
+                () -> {},
+                () -> {},
+                this::decide);
         controller = new ControllerRuntime(
                 settings, CLUSTER, log, addresses.signs(), environment, events, (reason, cause) -> {
                     throw new AssertionError(reason, cause);
                 });
         log.start(both());
+    }
+
+    private <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+        return maker.decide(command, image, context);
     }
 
     private LogListener both() {

@@ -45,7 +45,7 @@ public final class DecisionLoop implements Submitter, DutyQueue {
     private final LongSupplier nanoClock;
     private final LoopEvents events;
     private final CommandQueue queue;
-    private DecisionMaker maker = DecisionMaker.HONEST;
+    private final DecisionMaker maker;
     private MetadataImage committed = MetadataImage.EMPTY;
     private @Nullable Leadership leadership;
 
@@ -77,7 +77,9 @@ public final class DecisionLoop implements Submitter, DutyQueue {
             DutiesFactory dutiesFactory,
             Executor loop,
             LongSupplier nanoClock,
+            DecisionMaker maker,
             LoopEvents events) {
+        this.maker = maker;
         this.settings = settings;
         this.appends = appends;
         this.dutiesFactory = dutiesFactory;
@@ -109,11 +111,6 @@ public final class DecisionLoop implements Submitter, DutyQueue {
     /** True while decisions pause, because the outcome of appends is unknown. */
     public boolean isRecovering() {
         return leadership != null && leadership.barrier().isAwaited();
-    }
-
-    /** For tests that break decisions on purpose. */
-    public void decideWith(DecisionMaker other) {
-        maker = other;
     }
 
     // ---- commands

@@ -10,7 +10,6 @@ import io.muster.controller.liveness.DeathSigns;
 import io.muster.controller.liveness.FailingPrepares;
 import io.muster.controller.liveness.Liveness;
 import io.muster.controller.loop.DecisionLoop;
-import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.session.BrokerSession;
 import io.muster.controller.session.ControllerStatus;
@@ -111,6 +110,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                         nowNs),
                 environment.loop(),
                 environment.nanoClock(),
+                environment.maker(),
                 events);
         this.sessions = new SessionContext(
                 () -> inForce.now().sessions(),
@@ -124,11 +124,6 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 positions);
         this.watchers = new ControllerWatchers(
                 () -> voters.get().setControllerEpoch(epoch).build(), liveness.fins());
-    }
-
-    /** For tests that break decisions on purpose. */
-    public void decideWith(DecisionMaker maker) {
-        loop.decideWith(maker);
     }
 
     // ---- commands

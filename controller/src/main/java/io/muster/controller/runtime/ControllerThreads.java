@@ -2,6 +2,7 @@ package io.muster.controller.runtime;
 
 import io.muster.controller.decide.Command;
 import io.muster.controller.liveness.DeathSigns;
+import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.submit.Submitter;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
@@ -43,8 +44,13 @@ public final class ControllerThreads implements LogListener, Submitter, AutoClos
         this.log = log;
         this.loop = new LoopThread("muster-controller");
         this.livenessLoop = new LoopThread("muster-liveness");
-        Environment environment =
-                new Environment(System::nanoTime, System::currentTimeMillis, loop, loop::wake, livenessLoop::wake);
+        Environment environment = new Environment(
+                System::nanoTime,
+                System::currentTimeMillis,
+                loop,
+                loop::wake,
+                livenessLoop::wake,
+                DecisionMaker.HONEST);
         this.runtime = new ControllerRuntime(settings, clusterId, log, signs, environment, events, onFailure);
     }
 

@@ -1,5 +1,6 @@
 package io.muster.controller.runtime;
 
+import io.muster.controller.loop.DecisionMaker;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
@@ -11,6 +12,12 @@ import java.util.function.LongSupplier;
  * @param loop runs what belongs to the decision loop, in order, never inside the caller's call
  * @param wakeLoop asks for {@link ControllerRuntime#poll} soon; from any thread
  * @param wakeLiveness asks for {@link ControllerRuntime#tick} soon; from any thread
+ * @param maker evaluates commands
  */
 public record Environment(
-        LongSupplier nanoClock, LongSupplier wallClock, Executor loop, Runnable wakeLoop, Runnable wakeLiveness) {}
+        LongSupplier nanoClock,
+        LongSupplier wallClock,
+        Executor loop,
+        Runnable wakeLoop,
+        Runnable wakeLiveness,
+        DecisionMaker maker) {}

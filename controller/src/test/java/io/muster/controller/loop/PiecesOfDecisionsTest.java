@@ -97,14 +97,14 @@ class PiecesOfDecisionsTest {
     @Test
     void aControllerThatDiedBetweenTwoPiecesIsFollowedByOneThatGoesOn() {
         create();
-        rig.controller.decideWith(afterOnePiece());
+        rig.maker = afterOnePiece();
         rig.submit(fence());
         rig.loop();
         rig.quorum.settle();
         assertThat(rig.brokerState(1).isFencing()).isTrue();
         assertThat(rig.log.image().work(1).leaders()).isPositive();
 
-        rig.controller.decideWith(DecisionMaker.HONEST);
+        rig.maker = DecisionMaker.HONEST;
         rig.quorum.lead(1);
         rig.settle();
         assertThat(rig.brokerState(1).isFenced()).isTrue();
@@ -124,7 +124,7 @@ class PiecesOfDecisionsTest {
         rig.settle();
         long before = client.renewals();
         assertThat(before).isPositive();
-        rig.controller.decideWith(afterOnePiece());
+        rig.maker = afterOnePiece();
         rig.submit(fence());
         rig.loop();
         rig.quorum.settle();
@@ -140,7 +140,7 @@ class PiecesOfDecisionsTest {
     void aDutyThatIsRefusedIsTriedEverMoreRarely() {
         create();
         int[] tries = {0};
-        rig.controller.decideWith(new DecisionMaker() {
+        rig.maker = new DecisionMaker() {
             @Override
             public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
                 if (command instanceof FenceBroker) {
@@ -149,7 +149,7 @@ class PiecesOfDecisionsTest {
                 }
                 return command.decide(image, context);
             }
-        });
+        };
         rig.pass(60_000);
         assertThat(tries[0]).as("for two silent brokers in a minute").isBetween(2, 100);
     }

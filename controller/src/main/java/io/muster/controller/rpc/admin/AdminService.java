@@ -92,29 +92,37 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * What operators ask. Served by the controller only: other voters refuse with NOT_CONTROLLER and say where it is. Reads come
+ * The admin API. Served by the controller only: other voters refuse with NOT_CONTROLLER and say where it is. Reads come
  * from the committed image. Thread-safe.
  */
 public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final ControllerRuntime controller;
     private final AdminChanges changes;
     private final AdminReads reads;
+    private final BrokerQueries brokers;
+    private final ResourceQueries resources;
+    private final HistoryQueries history;
+    private final ClusterQueries cluster;
     private final VoterChangeHandler voters;
 
-    /** Without a word of other nodes. */
+    /** For a node that cannot query other nodes. */
     public AdminService(ControllerRuntime controller, LongSupplier nanoClock) {
         this(controller, nanoClock, OtherNodes.UNKNOWN);
     }
 
     /**
      * @param nanoClock the clock that the controller was given
-     * @param others what this node finds out about others
+     * @param others queries other nodes
      */
     public AdminService(ControllerRuntime controller, LongSupplier nanoClock, OtherNodes others) {
         Replies replies = new Replies(controller);
         this.controller = controller;
         this.changes = new AdminChanges(controller, replies);
-        this.reads = new AdminReads(controller, nanoClock, others, replies);
+        this.reads = new AdminReads(controller, nanoClock, replies);
+        this.brokers = new BrokerQueries(controller, reads);
+        this.resources = new ResourceQueries(controller, reads);
+        this.history = new HistoryQueries(controller, reads, replies);
+        this.cluster = new ClusterQueries(controller, reads, others, nanoClock);
         this.voters = new VoterChangeHandler(controller, others, changes, replies);
     }
 
@@ -246,28 +254,29 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void finalizeFeatures(FinalizeFeaturesRequest request, StreamObserver<ChangeReply> reply) {
-        reads.slowly(
-                false,
+        reads.blockingChange(
                 reply,
                 image -> changes.change(
                         new AdminChange<>(
-                                new FinalizeLevel(request, reads.software()), request.getOptions(), ChangeReply.class),
+                                new FinalizeLevel(request, cluster.software()),
+                                request.getOptions(),
+                                ChangeReply.class),
                         reply));
     }
 
     @Override
     public void changeVoters(ChangeVotersRequest request, StreamObserver<ChangeReply> reply) {
-        reads.slowly(false, reply, image -> voters.change(request, image, reply));
+        reads.blockingChange(reply, image -> voters.change(request, image, reply));
     }
 
     @Override
     public void cancelVoterChange(CancelVoterChangeRequest request, StreamObserver<ChangeReply> reply) {
-        reads.slowly(false, reply, image -> voters.cancel(request, reply));
+        reads.blockingChange(reply, image -> voters.cancel(request, reply));
     }
 
     @Override
     public void transferController(TransferControllerRequest request, StreamObserver<ChangeReply> reply) {
-        reads.slowly(false, reply, image -> voters.transfer(request, reply));
+        reads.blockingChange(reply, image -> voters.transfer(request, reply));
     }
 
     @Override
@@ -288,91 +297,91 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void describeFeatures(DescribeFeaturesRequest request, StreamObserver<DescribeFeaturesReply> reply) {
-        reads.describeFeatures(request, reply);
+        cluster.describeFeatures(request, reply);
     }
 
     @Override
     public void listRevocations(ListRevocationsRequest request, StreamObserver<ListRevocationsReply> reply) {
-        reads.listRevocations(request, reply);
+        cluster.listRevocations(request, reply);
     }
 
     @Override
     public void listSettings(ListSettingsRequest request, StreamObserver<ListSettingsReply> reply) {
-        reads.listSettings(request, reply);
+        cluster.listSettings(request, reply);
     }
 
     @Override
     public void describeBalance(DescribeBalanceRequest request, StreamObserver<DescribeBalanceReply> reply) {
-        reads.describeBalance(request, reply);
+        cluster.describeBalance(request, reply);
     }
 
     @Override
     public void listOperations(ListOperationsRequest request, StreamObserver<ListOperationsReply> reply) {
-        reads.listOperations(request, reply);
+        cluster.listOperations(request, reply);
     }
 
     @Override
     public void canStop(CanStopRequest request, StreamObserver<CanStopReply> reply) {
-        reads.canStop(request, reply);
+        brokers.canStop(request, reply);
     }
 
     @Override
     public void forecast(ForecastRequest request, StreamObserver<ForecastReply> reply) {
-        reads.forecast(request, reply);
+        cluster.forecast(request, reply);
     }
 
     @Override
     public void replayHistory(ReplayHistoryRequest request, StreamObserver<ReplayHistoryReply> reply) {
-        reads.replayHistory(request, reply);
+        history.replayHistory(request, reply);
     }
 
     @Override
     public void explainPartition(ExplainPartitionRequest request, StreamObserver<ExplainPartitionReply> reply) {
-        reads.explainPartition(request, reply);
+        resources.explainPartition(request, reply);
     }
 
     @Override
     public void explainBroker(ExplainBrokerRequest request, StreamObserver<ExplainBrokerReply> reply) {
-        reads.explainBroker(request, reply);
+        brokers.explainBroker(request, reply);
     }
 
     @Override
     public void describeQuorum(DescribeQuorumRequest request, StreamObserver<DescribeQuorumReply> reply) {
-        reads.describeQuorum(request, reply);
+        cluster.describeQuorum(request, reply);
     }
 
     @Override
     public void listBrokers(ListBrokersRequest request, StreamObserver<ListBrokersReply> reply) {
-        reads.listBrokers(request, reply);
+        brokers.listBrokers(request, reply);
     }
 
     @Override
     public void describeBroker(DescribeBrokerRequest request, StreamObserver<DescribeBrokerReply> reply) {
-        reads.describeBroker(request, reply);
+        brokers.describeBroker(request, reply);
     }
 
     @Override
     public void listResources(ListResourcesRequest request, StreamObserver<ListResourcesReply> reply) {
-        reads.listResources(request, reply);
+        resources.listResources(request, reply);
     }
 
     @Override
     public void describeResource(DescribeResourceRequest request, StreamObserver<DescribeResourceReply> reply) {
-        reads.describeResource(request, reply);
+        resources.describeResource(request, reply);
     }
 
     @Override
     public void listPartitions(ListPartitionsRequest request, StreamObserver<ListPartitionsReply> reply) {
-        reads.listPartitions(request, reply);
+        resources.listPartitions(request, reply);
     }
 
     @Override
     public void describePartition(DescribePartitionRequest request, StreamObserver<DescribePartitionReply> reply) {
-        reads.describePartition(request, reply);
+        history.describePartition(request, reply);
     }
 
     @Override
     public void readHistory(ReadHistoryRequest request, StreamObserver<ReadHistoryReply> reply) {
-        reads.readHistory(request, reply);
+        history.readHistory(request, reply);
     }
 }

@@ -1,6 +1,7 @@
 package io.muster.controller.rpc.admin;
 
 import io.muster.controller.decide.Voters;
+import io.muster.controller.decide.cluster.Reconfiguration;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
 import java.util.Collection;
@@ -13,9 +14,6 @@ import java.util.concurrent.TimeUnit;
  * ago still has a recent one. Thread-safe.
  */
 final class RunningVoters {
-    /** How long a voter may take to answer before it counts as down. */
-    static final long ANSWER_MS = 2_000;
-
     static final long POLL_MS = 20;
 
     private final ControllerRuntime controller;
@@ -37,7 +35,7 @@ final class RunningVoters {
         }
         long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNs);
         Voters answered = Voters.of(statuses, waitedMs);
-        if (answered.objectionToLosing(nodes).isEmpty() || waitedMs > ANSWER_MS) {
+        if (answered.objectionToLosing(nodes).isEmpty() || waitedMs > Reconfiguration.RESPONSE_TIMEOUT_MS) {
             return CompletableFuture.completedFuture(answered);
         }
         if (isFirst) {

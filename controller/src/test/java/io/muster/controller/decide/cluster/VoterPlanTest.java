@@ -19,7 +19,7 @@ class VoterPlanTest {
         return "host" + node + ":9093";
     }
 
-    private static List<VoterSeat> initial(int voters) {
+    static List<VoterSeat> initial(int voters) {
         return IntStream.rangeClosed(1, voters)
                 .mapToObj(id -> new VoterSeat(Integer.toString(id), id, endpoint(id)))
                 .toList();

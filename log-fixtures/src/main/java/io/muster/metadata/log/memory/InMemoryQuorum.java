@@ -63,7 +63,7 @@ public final class InMemoryQuorum {
     private final List<Slot> committed = new ArrayList<>();
     private final List<Slot> tail = new ArrayList<>();
     private final List<Slot> held = new ArrayList<>();
-    private Tampering tampering = new Tampering() {};
+    private final Tampering tampering;
     /** What an empty disk starts from. */
     private MetadataImage first = MetadataImage.EMPTY;
 
@@ -75,6 +75,11 @@ public final class InMemoryQuorum {
     private int committedAtElection;
 
     public InMemoryQuorum(SortedSet<Integer> voters, QuorumDriver driver) {
+        this(voters, driver, new Tampering() {});
+    }
+
+    public InMemoryQuorum(SortedSet<Integer> voters, QuorumDriver driver, Tampering tampering) {
+        this.tampering = tampering;
         this.driver = driver;
         voters.forEach(v -> disks.put(v, new Disk()));
     }
@@ -107,11 +112,6 @@ public final class InMemoryQuorum {
                 }
             }
         }
-    }
-
-    /** Plants bugs. */
-    public void tamper(Tampering with) {
-        tampering = with;
     }
 
     // ---- processes

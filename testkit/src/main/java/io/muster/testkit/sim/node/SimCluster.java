@@ -5,7 +5,6 @@ import io.muster.agent.core.AgentSettingsBuilder;
 import io.muster.agent.core.UnfinishedLead;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
-import io.muster.controller.decide.cluster.VoterPlan;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
@@ -91,9 +90,7 @@ public final class SimCluster {
                 world,
                 settings.clusterId(),
                 nodes.ids(),
-                (request, now, statuses, newcomer) -> VoterPlan.of(
-                                request, settings.clusterId(), now, statuses, 0, newcomer)
-                        .next(),
+                new SimReconfiguration(settings.clusterId(), () -> quorum().leader()),
                 settings.common().get(BrokerKeys.LEASE_MS),
                 bugs,
                 checks,

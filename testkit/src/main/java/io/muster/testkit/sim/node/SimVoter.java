@@ -75,12 +75,12 @@ public final class SimVoter implements LogListener {
                 shared.settings().clusterId(),
                 log,
                 new DeathSigns(signs, signs),
-                new Environment(nanoClock, machine::wallMs, this::inLoop, this::wakeLoop, this::wakeLiveness),
+                new Environment(
+                        nanoClock, machine::wallMs, this::inLoop, this::wakeLoop, this::wakeLiveness, bugs.maker()),
                 ControllerEvents.NONE,
                 (reason, cause) -> {
                     throw new InvariantBroken(2, "voter " + id() + " ends itself, " + reason);
                 });
-        unit.decideWith(bugs.maker());
     }
 
     void start() {

@@ -80,13 +80,12 @@ public final class SimQuorum implements QuorumDriver {
         this.listener = listener;
         this.ids = ids;
         this.random = random;
-        this.quorum = new InMemoryQuorum(new TreeSet<>(ids), this);
+        this.quorum = new InMemoryQuorum(new TreeSet<>(ids), this, bugs.tampering());
         this.members = new SimMembers(clusterId, ids, rules);
         this.bugs = bugs;
         this.reach = new VoterReach(world, quorum, ids, members);
         this.admission = new SimAdmission(world, clusterId, ids, members, bugs);
         this.diskWatch = new DiskWatch(QuorumSettings.slowDiskMs(leaseMs) * MS, 2 * LOOK_EVERY_NS);
-        quorum.tamper(bugs.tampering());
         queue.after(0, this::look);
     }
 

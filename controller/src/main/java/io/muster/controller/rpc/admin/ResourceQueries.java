@@ -1,0 +1,99 @@
+package io.muster.controller.rpc.admin;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.muster.controller.decide.KnownBrokers;
+import io.muster.controller.decide.resource.ResourceChecks;
+import io.muster.controller.explain.PartitionExplanation;
+import io.muster.controller.rpc.RpcLimits;
+import io.muster.controller.rpc.View;
+import io.muster.controller.runtime.ControllerRuntime;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.DescribeResourceReply;
+import io.muster.rpc.v1.DescribeResourceRequest;
+import io.muster.rpc.v1.ExplainPartitionReply;
+import io.muster.rpc.v1.ExplainPartitionRequest;
+import io.muster.rpc.v1.ListPartitionsReply;
+import io.muster.rpc.v1.ListPartitionsRequest;
+import io.muster.rpc.v1.ListResourcesReply;
+import io.muster.rpc.v1.ListResourcesRequest;
+import java.util.concurrent.CompletableFuture;
+
+/** Answers queries about resources and partitions. Thread-safe. */
+final class ResourceQueries {
+    private final ControllerRuntime controller;
+    private final AdminReads reads;
+    private final SlowReaders slowReaders = new SlowReaders(RpcLimits.SLOW_READERS_MAX);
+
+    ResourceQueries(ControllerRuntime controller, AdminReads reads) {
+        this.controller = controller;
+        this.reads = reads;
+    }
+
+    void listResources(ListResourcesRequest request, StreamObserver<ListResourcesReply> reply) {
+        reads.read(request.getStrict(), reply, image -> {
+            ListResourcesReply.Builder list = ListResourcesReply.newBuilder().setOffset(image.nextOffset());
+
+            Iterable<Resource> wanted = request.getName().isEmpty()
+                    ? image.resources()
+                    : image.resource(request.getName()).stream().toList();
+            wanted.forEach(resource -> list.addResources(View.resource(image, resource)));
+            return list.build();
+        });
+    }
+
+    void describeResource(DescribeResourceRequest request, StreamObserver<DescribeResourceReply> reply) {
+        reads.read(request.getStrict(), reply, image -> {
+            Resource resource = ResourceChecks.resource(image, request.getName());
+            AdminReads.checkSize("Resource " + resource.name(), resource.partitions());
+            DescribeResourceReply.Builder described =
+                    DescribeResourceReply.newBuilder().setResource(View.resource(image, resource));
+            for (int p = 0; p < resource.partitions(); p++) {
+                described.addPartitions(View.partition(image, image.partitionAt(resource.slotOf(p))));
+            }
+            return described.build();
+        });
+    }
+
+    void listPartitions(ListPartitionsRequest request, StreamObserver<ListPartitionsReply> reply) {
+        CompletableFuture<PartitionListing> begun = new CompletableFuture<>();
+        if (reply instanceof ServerCallStreamObserver<ListPartitionsReply> call) {
+            call.setOnReadyHandler(() -> begun.thenAccept(PartitionListing::run));
+            call.setOnCancelHandler(() -> begun.thenAccept(PartitionListing::run));
+        }
+        reads.withImage(request.getStrict(), reply, image -> {
+            if (!request.getResource().isEmpty()) {
+                ResourceChecks.resource(image, request.getResource());
+            }
+            PartitionListing listing = new PartitionListing(image, request, reply, slowReaders);
+            begun.complete(listing);
+            listing.run();
+        });
+    }
+
+    void explainPartition(ExplainPartitionRequest request, StreamObserver<ExplainPartitionReply> reply) {
+        reads.read(request.getStrict(), reply, image -> {
+            Resource resource = ResourceChecks.resource(image, request.getResource());
+            View.checkPartition(resource, request.getPartition());
+            PartitionState state = image.partitionAt(resource.slotOf(request.getPartition()));
+            PartitionExplanation explanation = new PartitionExplanation(
+                    image,
+                    state,
+                    AdminReads.clockMs(image),
+                    controller.settings().duties().movesInFlightMax(),
+                    controller.failingReplicas());
+            ExplainPartitionReply.Builder explained = explanation.reply().setPartition(View.partition(image, state));
+            if (request.hasBroker()) {
+                KnownBrokers.named(image, request.getBroker());
+            }
+            for (Broker broker : image.brokers()) {
+                if (!request.hasBroker() || request.getBroker() == broker.id()) {
+                    explained.addBrokers(explanation.answer(broker.id()));
+                }
+            }
+            return explained.build();
+        });
+    }
+}
