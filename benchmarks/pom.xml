@@ -42,22 +42,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- persistent vectors that the partition table could have been: measured, not used -->
-    <dependency>
-      <groupId>org.pcollections</groupId>
-      <artifactId>pcollections</artifactId>
-      <version>5.0.0</version>
-    </dependency>
-    <dependency>
-      <groupId>io.vavr</groupId>
-      <artifactId>vavr</artifactId>
-      <version>1.0.1</version>
-    </dependency>
-    <dependency>
-      <groupId>io.lacuna</groupId>
-      <artifactId>bifurcan</artifactId>
-      <version>0.2.0-rc1</version>
-    </dependency>
   </dependencies>
 
   <build>

@@ -11,14 +11,14 @@
 #   benchmarks/run.sh processes        Muster's column of that table alone (about two minutes)
 #   benchmarks/run.sh start            starts of commands and of three nodes (about two minutes)
 #
-# Parts: collections image routes acknowledge decision liveness snapshot heap commit controller heartbeat spectators headline failover large start
+# Parts: image routes acknowledge decision liveness snapshot heap commit controller heartbeat spectators headline failover large start
 # kafka processes.
 # MUSTER_SKIP_BUILD=1 measures what was built before.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 parts=("$@")
-((${#parts[@]})) || parts=(collections image routes acknowledge decision liveness snapshot heap commit controller heartbeat)
+((${#parts[@]})) || parts=(image routes acknowledge decision liveness snapshot heap commit controller heartbeat)
 
 if [[ -z ${MUSTER_SKIP_BUILD:-} ]]; then
     mvn -B -q -DskipTests -Dspotless.check.skip=true package -pl benchmarks -am
@@ -42,7 +42,6 @@ printf '# load before: %s\n' "$(cut -d' ' -f1-3 /proc/loadavg 2>/dev/null || upt
 for part in "${parts[@]}"; do
     printf '\n## %s\n' "$part"
     case $part in
-        collections) bench 512m JmhFigures CollectionsBenchmark ;;
         image) bench 512m JmhFigures ImageBenchmark ;;
         routes) bench 512m JmhFigures RoutesBenchmark ;;
         acknowledge) bench 512m JmhFigures AcknowledgeBenchmark ;;

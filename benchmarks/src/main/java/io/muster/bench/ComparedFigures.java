@@ -1,5 +1,6 @@
 package io.muster.bench;
 
+import io.muster.metadata.storage.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ final class ComparedFigures {
             start(cluster);
             killBrokers(cluster);
         }
-        TemporaryDirectory.delete(directory);
+        FileTree.delete(directory);
     }
 
     private void start(ComparedCluster cluster) {

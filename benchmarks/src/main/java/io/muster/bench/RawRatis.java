@@ -1,14 +1,17 @@
 package io.muster.bench;
 
+import io.muster.config.ports.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.ClientId;
@@ -44,7 +47,8 @@ final class RawRatis implements Committer {
     RawRatis(Path directory, int payloadBytes, BiFunction<Integer, Path, RaftProperties> properties) {
         payload = Message.valueOf(ByteString.copyFrom(new byte[payloadBytes]));
         List<RaftPeer> peers = new ArrayList<>();
-        List<Integer> ports = Ports.free(3);
+        List<Integer> ports =
+                Stream.generate(new FreePorts(new Random())::next).limit(3).toList();
         for (int port : ports) {
             peers.add(RaftPeer.newBuilder()
                     .setId("peer-" + port)

@@ -2,6 +2,7 @@ package io.muster.bench;
 
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.snapshot.SnapshotFile;
+import io.muster.metadata.storage.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ public class SnapshotBenchmark {
 
     @TearDown(Level.Trial)
     public void clean() throws IOException {
-        TemporaryDirectory.delete(directory);
+        FileTree.delete(directory);
     }
 
     /** Encoded, written, forced to disk and renamed. */

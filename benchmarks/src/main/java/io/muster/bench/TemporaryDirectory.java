@@ -1,13 +1,12 @@
 package io.muster.bench;
 
+import io.muster.metadata.storage.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
-/** A directory that goes away with all that is in it. */
+/** A directory that is deleted with its contents on close. */
 record TemporaryDirectory(Path path) implements AutoCloseable {
     static TemporaryDirectory create(String prefix) {
         try {
@@ -17,18 +16,10 @@ record TemporaryDirectory(Path path) implements AutoCloseable {
         }
     }
 
-    static void delete(Path directory) throws IOException {
-        try (Stream<Path> paths = Files.walk(directory)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path);
-            }
-        }
-    }
-
     @Override
     public void close() {
         try {
-            delete(path);
+            FileTree.delete(path);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -3,6 +3,7 @@ package io.muster.bench;
 import io.muster.cli.cert.CertificateAuthority;
 import io.muster.config.SecurityMode;
 import io.muster.config.Voter;
+import io.muster.config.ports.FreePorts;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.MetadataLog;
 import io.muster.metadata.storage.StorageDirectory;
@@ -18,8 +19,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /** Three voters of one quorum in this JVM, on loopback, each with its own formatted storage. */
 final class Voters implements AutoCloseable {
@@ -39,7 +42,8 @@ final class Voters implements AutoCloseable {
     Voters(Path directory, boolean isSecured) {
         CertificateAuthority authority =
                 isSecured ? CertificateAuthority.create(directory.resolve("ca"), "bench", Duration.ofDays(1)) : null;
-        List<Integer> ports = Ports.free(COUNT);
+        List<Integer> ports =
+                Stream.generate(new FreePorts(new Random())::next).limit(COUNT).toList();
         List<Voter> voters = new ArrayList<>();
         for (int id = 1; id <= COUNT; id++) {
             voters.add(new Voter(id, new HostPort("127.0.0.1", ports.get(id - 1))));

@@ -27,7 +27,6 @@ class BenchmarksRunTest {
                         .include("io\\.muster\\.bench\\..*")
                         .param("partitions", "50000")
                         .param("led", "10000")
-                        .param("library", "PAGURO")
                         .forks(0)
                         .warmupIterations(0)
                         .measurementIterations(1)

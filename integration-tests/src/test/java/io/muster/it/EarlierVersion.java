@@ -1,5 +1,6 @@
 package io.muster.it;
 
+import io.muster.metadata.storage.FileTree;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

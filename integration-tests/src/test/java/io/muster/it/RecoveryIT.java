@@ -6,6 +6,7 @@ import io.muster.it.store.StoreFiles;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
+import io.muster.metadata.storage.FileTree;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.SetBrokerCordonRequest;

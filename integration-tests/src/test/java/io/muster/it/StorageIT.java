@@ -3,6 +3,7 @@ package io.muster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.it.lab.Skip;
+import io.muster.metadata.storage.FileTree;
 import io.muster.rpc.v1.BrokerInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.client.transport.Channels;
 import io.muster.it.lab.Places;
+import io.muster.metadata.storage.FileTree;
 import io.muster.security.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
