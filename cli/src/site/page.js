@@ -1,7 +1,7 @@
 // Adds a copy button to each code block, and scrolls the navigation to the current page.
-const FEEDBACK_MS = 2000;
 
 async function copy(block, button) {
+  button.focus(); // Safari does not focus a clicked button, and blur resets the label
   try {
     // without the final newline, a shell does not run the last command on paste
     await navigator.clipboard.writeText(block.textContent.trimEnd());
@@ -10,13 +10,13 @@ async function copy(block, button) {
     getSelection().selectAllChildren(block);
     button.textContent = 'Selected';
   }
-  setTimeout(() => { button.textContent = 'Copy'; }, FEEDBACK_MS);
 }
 
 for (const block of document.querySelectorAll('article pre')) {
   const frame = Object.assign(document.createElement('div'), {className: 'code'});
   const button = Object.assign(document.createElement('button'), {textContent: 'Copy', ariaLive: 'polite'});
   button.addEventListener('click', () => copy(block, button));
+  button.addEventListener('blur', () => { button.textContent = 'Copy'; });
   block.tabIndex = 0; // long lines scroll by keyboard
   block.replaceWith(frame);
   frame.append(block, button);

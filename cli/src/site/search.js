@@ -1,5 +1,6 @@
 // Finds the sections that contain all words, ranked by words in the title, then by the exact phrase, then by the shortest title.
 // The build generates `sections`.
+/* global sections */
 const RESULTS_MAX = 30;
 const field = document.querySelector('input');
 const results = document.getElementById('results');
