@@ -1,8 +1,7 @@
 # Alert rules for Muster. Load with rule_files in prometheus.yml; check a changed copy with `promtool check rules`.
 #
-# They assume that every node's http.listener is scraped, and that each cluster has a job of its own. Metrics that only
-# the controller knows are read from the controller only (muster_controller_active == 1). Every alert has a page in
-# docs/runbooks/ that says what it means, what to look at, and what to do.
+# They assume that every node's http.listener is scraped, and that each cluster has its own job. Controller metrics are
+# read only from the active controller (muster_controller_active == 1). Every alert has a runbook in docs/runbooks/.
 groups:
   - name: muster-safety
     rules:
@@ -27,15 +26,14 @@ groups:
   - name: muster-quorum
     rules:
       - alert: MusterNoController
-        # When every node is down, there is no series to sum. Then each cluster that was seen in the last hour counts as
-        # 0.
+        # When every node is down, there is no series to sum. Each cluster seen in the last hour then counts as 0.
         expr: (sum by (job) (muster_controller_active) or 0 * sum by (job) (last_over_time(muster_controller_active[1h]))) < 1
         for: 15s
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} has no controller"
-          description: "Leases are not renewed, so brokers stop owning partitions when their leases end. There is no failover."
+          description: "Leases are not renewed, so brokers stop owning partitions when their leases expire. There is no failover."
           runbook: docs/runbooks/MusterNoController.md
       - alert: MusterVoterBehind
         expr: max by (job) (muster_raft_high_watermark) - on (job) group_right muster_raft_high_watermark > 1000
@@ -81,8 +79,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The controller {{ $labels.instance }} holds fencing, because too many brokers look dead at once"
-          description: "Nobody does their work until they come back or an operator fences them. The likely cause is the network between them and the controller."
+          summary: "Controller {{ $labels.instance }} is holding fencing, because too many brokers appear dead at the same time"
+          description: "Their partitions are not served until the brokers return or an operator fences them. The likely cause is the network between them and the controller."
           runbook: docs/runbooks/MusterFencingHeld.md
       - alert: MusterBrokersUnreachable
         expr: muster_brokers_unreachable > 0 and on (instance) muster_controller_active == 1
@@ -91,7 +89,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} brokers of {{ $labels.job }} are not reachable at their advertised address"
-          description: "They work, but if one dies, failover takes the session timeout. 'muster brokers list' names them."
+          description: "They are running, but if one dies, failover takes the session timeout. 'muster brokers list' shows them."
           runbook: docs/runbooks/MusterBrokersUnreachable.md
       - alert: MusterBrokersFenced
         expr: muster_brokers{state="fenced"} > 0 and on (instance) muster_controller_active == 1
@@ -100,7 +98,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} brokers of {{ $labels.job }} are fenced"
-          description: "They may not own partitions. They are dead, cut off, unhealthy, or fenced by an operator."
+          description: "Fenced brokers cannot own partitions. They are down, unreachable, unhealthy, or fenced by an operator."
           runbook: docs/runbooks/MusterBrokersFenced.md
       - alert: MusterFencingsOften
         expr: sum by (job) (increase(muster_fencings_total[15m])) > 5
@@ -108,15 +106,15 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.job }} fenced brokers {{ $value | humanize }} times in 15 minutes"
-          description: "Brokers keep losing their sessions and coming back, and their partitions move each time."
+          description: "Brokers are flapping: they repeatedly lose their sessions and rejoin, and their partitions move each time."
           runbook: docs/runbooks/MusterFencingsOften.md
       - alert: MusterLeasesLapse
         expr: increase(muster_agent_lease_lapses_total[10m]) > 0 or increase(muster_agent_lease_suspensions_total[10m]) > 0
         labels:
           severity: warning
         annotations:
-          summary: "The lease of broker {{ $labels.instance }} ended while it owned partitions"
-          description: "The broker stopped acting as their owner by itself. Typical causes are a pause of its process, a network failure, or no controller."
+          summary: "The lease of broker {{ $labels.instance }} expired while it owned partitions"
+          description: "The broker stopped acting as their owner. Typical causes are a process pause, a network failure, or no controller."
           runbook: docs/runbooks/MusterLeasesLapse.md
       - alert: MusterLeaseRenewalsSlow
         expr: rate(muster_agent_heartbeat_confirmation_seconds_sum[5m]) / rate(muster_agent_heartbeat_confirmation_seconds_count[5m]) > 0.5
@@ -124,8 +122,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Heartbeats of {{ $labels.instance }} are confirmed after {{ $value | humanizeDuration }}"
-          description: "A late confirmation leaves less of the lease, so the broker can tolerate only shorter faults."
+          summary: "Lease renewals on {{ $labels.instance }} take {{ $value | humanizeDuration }}"
+          description: "Renewal latency shortens the remaining lease, so the broker tolerates only shorter outages."
           runbook: docs/runbooks/MusterLeaseRenewalsSlow.md
       - alert: MusterFeedBehind
         expr: muster_agent_feed_lag > 100
@@ -146,7 +144,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.job }} have no leader"
-          description: "Nobody does their work."
+          description: "These partitions are not served."
           runbook: docs/runbooks/MusterPartitionsLeaderless.md
       - alert: MusterPartitionsParked
         expr: muster_partitions{state="parked"} > 0 and on (instance) muster_controller_active == 1
@@ -154,7 +152,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.job }} are parked"
-          description: "Several owners in a row failed to lead them, or died while taking them over. An operator must release them."
+          description: "Several consecutive owners failed to lead them, or died while taking them over. An operator must release them."
           runbook: docs/runbooks/MusterPartitionsParked.md
       - alert: MusterPartitionsUnsettled
         expr: muster_partitions{state="unsettled"} > 0 and on (instance) muster_controller_active == 1
@@ -198,8 +196,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} calls into the application on {{ $labels.instance }} do not return"
-          description: "Those partitions are not served, and their hand-overs wait until the lease ends."
+          summary: "{{ $value }} application callbacks on {{ $labels.instance }} are hung"
+          description: "Their partitions are not served, and hand-overs wait until the lease expires."
           runbook: docs/runbooks/MusterCallbacksHung.md
       - alert: MusterPartitionsWaiting
         expr: muster_agent_partitions_waiting > 0
@@ -207,7 +205,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The application on {{ $labels.instance }} answers \"not yet\" for {{ $value }} partitions"
+          summary: "The application on {{ $labels.instance }} responds \"not yet\" for {{ $value }} partitions"
           description: "The partitions that it should lead are not served. After five minutes, another broker is tried."
           runbook: docs/runbooks/MusterPartitionsWaiting.md
       - alert: MusterCallbacksFail
@@ -217,7 +215,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} partitions on {{ $labels.instance }} fail to prepare or to lead"
-          description: "The application throws exceptions. It is called again with growing pauses."
+          description: "Application callbacks throw exceptions. They are retried with backoff."
           runbook: docs/runbooks/MusterCallbacksFail.md
 
   - name: muster-certificates
@@ -228,8 +226,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The certificate of {{ $labels.instance }}, or its authority, expires soon"
-          description: "When it has ended, the other nodes refuse this one."
+          summary: "The certificate of {{ $labels.instance }}, or its CA certificate, expires soon"
+          description: "After it expires, the other nodes reject this node."
           runbook: docs/runbooks/MusterCertificateExpires.md
       - alert: MusterCertificateReloadFailed
         expr: muster_certificate_reload_failed > 0
@@ -237,8 +235,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} cannot use its new certificates"
-          description: "It keeps the old ones; with the new ones it would not start, or others would refuse it. Its log says what is wrong."
+          summary: "{{ $labels.instance }} failed to reload its certificates"
+          description: "The old certificates stay in use. With the new ones, the node would fail to start or be rejected by its peers. See its log for the cause."
           runbook: docs/runbooks/MusterCertificateReloadFailed.md
 
   - name: muster-nodes
@@ -249,8 +247,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} voters of {{ $labels.job }} do not answer"
-          description: "The quorum works, but it survives fewer failures than it was built for."
+          summary: "{{ $value }} voters of {{ $labels.job }} are not responding"
+          description: "The quorum is available, but tolerates fewer failures than intended."
           runbook: docs/runbooks/MusterVotersDown.md
       - alert: MusterQuorumAtRisk
         expr: muster_raft_voters_down > 0 and 2 * (muster_raft_voters - muster_raft_voters_down - 1) <= muster_raft_voters
@@ -259,7 +257,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} loses its quorum if one more voter fails"
-          description: "Without a majority no lease is renewed, and all work that needs one stops."
+          description: "Without a majority, no lease is renewed and all work that requires a lease stops."
           runbook: docs/runbooks/MusterQuorumAtRisk.md
       - alert: MusterNodeDown
         expr: up == 0 and on (job) last_over_time(muster_info[1h])
@@ -268,7 +266,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.job }} cannot be scraped"
-          description: "The node is down or cut off, and none of its own alerts can fire."
+          description: "The node is down or unreachable, and none of its own alerts can fire."
           runbook: docs/runbooks/MusterNodeDown.md
       - alert: MusterDiskFull
         expr: muster_disk_free_bytes / muster_disk_size_bytes < 0.1 and muster_disk_free_bytes < 5000000000
@@ -277,5 +275,5 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has less than 10 % free disk space"
-          description: "A voter that cannot write its log ends."
+          description: "A voter exits if it cannot write its log."
           runbook: docs/runbooks/MusterDiskFull.md

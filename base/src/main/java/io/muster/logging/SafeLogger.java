@@ -101,8 +101,7 @@ public final class SafeLogger {
         long nowMs = System.currentTimeMillis();
         long lastMs = SAID_MS.get();
         if (nowMs - lastMs >= SAY_EVERY_MS && SAID_MS.compareAndSet(lastMs, nowMs)) {
-            System.err.println(
-                    "muster: the logger of this program failed, so log lines of Muster are lost: " + failure);
+            System.err.println("muster: the application's logger failed, so Muster's log lines are lost: " + failure);
         }
     }
 }

@@ -7,20 +7,20 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 
 /**
- * One attempt to connect. The result is derived from the type of the exception, never from its text, which depends on
+ * The result of a TCP connection attempt. It is derived from the type of the exception, never from its text, which depends on
  * the locale.
  */
 public enum ConnectProbe {
-    /** Somebody listens. */
+    /** The connection was accepted. */
     ACCEPTED,
-    /** The host, or a device in its name, replied that nobody listens. */
+    /** The connection was refused by the host or by a device on the path. */
     REFUSED,
     /** Anything else: a timeout, a missing route, or another error. */
     FAILED;
 
     /**
-     * The longest time for an attempt. When the kernel itself gives up, the exception is the same as for a refusal. It
-     * gives up after one second at the earliest (at the first SYN retransmission), so an attempt must end before that.
+     * The maximum probe timeout. A kernel timeout throws the same exception as a refused connection. It occurs
+     * after one second at the earliest (at the first SYN retransmission), so a probe must time out first.
      */
     public static final int TIMEOUT_MS_MAX = 900;
 
@@ -31,7 +31,7 @@ public enum ConnectProbe {
      */
     public static ConnectProbe at(InetAddress address, int port, int timeoutMs) {
         if (timeoutMs < 1 || timeoutMs > TIMEOUT_MS_MAX) {
-            throw new IllegalArgumentException("a knock of " + timeoutMs + " ms");
+            throw new IllegalArgumentException("invalid probe timeout: " + timeoutMs + " ms");
         }
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, port), timeoutMs);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks whether connections are refused, that is, whether the host is up and replies that nobody listens. This is one
+ * Checks whether connections are refused, that is, whether the host is up and the port is closed. This is one
  * sign of a dead process, but never proof by itself, because a firewall can send the same reply. A timeout, an
  * unreachable host and a name that cannot be resolved are not refusals. Blocks. Stateless.
  */
@@ -25,11 +25,10 @@ public final class ConnectionRefused {
     }
 
     /**
-     * Whether connections to the port are refused at every address: at all to which the name resolves now, and at those
-     * where the process in question has answered.
+     * Whether connections to the port are refused at every address: the currently resolved ones and the verified ones.
      *
-     * @param verified addresses where it has answered; may be empty if unknown
-     * @param timeoutMs how long each address may take; at most {@link ConnectProbe#TIMEOUT_MS_MAX}
+     * @param verified addresses at which the process has responded; may be empty if unknown
+     * @param timeoutMs the timeout per address; at most {@link ConnectProbe#TIMEOUT_MS_MAX}
      * @return false if the name cannot be resolved now
      */
     public static boolean isEverywhere(String host, int port, Collection<InetAddress> verified, int timeoutMs) {
@@ -41,7 +40,7 @@ public final class ConnectionRefused {
         return addresses.stream().allMatch(address -> isAt(address, port, timeoutMs));
     }
 
-    /** Whether a connection to this very address is refused. */
+    /** Whether a connection to this address is refused. */
     public static boolean isAt(InetAddress address, int port, int timeoutMs) {
         return ConnectProbe.at(address, port, timeoutMs) == ConnectProbe.REFUSED;
     }

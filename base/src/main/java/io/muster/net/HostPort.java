@@ -70,8 +70,8 @@ public record HostPort(String host, int port) {
         }
         if (!written.equals(read) || bracketed != host.contains(":")) {
             throw new IllegalArgumentException("'" + host + "' in '" + text
-                    + "' is not a valid host name or address: a name may contain only letters, digits, hyphens "
-                    + "and dots (no underscore), and its last part must begin with a letter");
+                    + "' is not a valid host name or address: a name may contain only letters, digits, hyphens and dots (no "
+                    + "underscore), and its last part must start with a letter");
         }
         if (!bracketed && tooLong(host)) {
             throw new IllegalArgumentException("the host name in '" + text + "' is too long: at most " + NAME_CHARS_MAX

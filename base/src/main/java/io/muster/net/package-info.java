@@ -1,4 +1,4 @@
-/** Addresses: how they are written, read and checked, everywhere. Depends on nothing but the generated messages. */
+/** Address parsing, host name resolution and TCP connection probes. */
 @NullMarked
 package io.muster.net;
 

@@ -43,13 +43,9 @@ public final class Surviving implements Runnable {
         long count = failures.incrementAndGet();
         try {
             if (count == 1) {
-                LOG.error("A task of this node failed and will run again: {}", name, failure);
+                LOG.error("Background task failed, will retry: {}", name, failure);
             } else if (Long.bitCount(count) == 1) {
-                LOG.error(
-                        "A task of this node has failed {} times and will run again: {}: {}",
-                        count,
-                        name,
-                        failure.toString());
+                LOG.error("Background task failed {} times, will retry: {}: {}", count, name, failure.toString());
             }
         } catch (Throwable e) {
             // A failing logger must not end the task either, and there is no other place to report it.

@@ -1,4 +1,4 @@
-/** Helpers for repeated tasks and for waiting threads. Depends on nothing. */
+/** Thread pools, periodic tasks and waits. Depends on {@code io.muster.logging}. */
 @NullMarked
 package io.muster.task;
 

@@ -89,7 +89,7 @@ public final class SavedText {
     public static Properties properties(Path file) throws IOException {
         String text = decode(bytes(file));
         if (text.indexOf('\0') >= 0) {
-            throw new IOException("it holds a NUL character; save it as UTF-8");
+            throw new IOException("it contains a NUL character; save it as UTF-8");
         }
         return properties(text);
     }
@@ -97,7 +97,7 @@ public final class SavedText {
     /** Why a file could not be read, as a clause. */
     public static String why(IOException failure) {
         return failure instanceof AccessDeniedException
-                ? "user " + System.getProperty("user.name") + " may not read it"
+                ? "user " + System.getProperty("user.name") + " has no permission to read it"
                 : String.valueOf(failure.getMessage());
     }
 }

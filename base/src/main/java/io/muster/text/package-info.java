@@ -1,7 +1,4 @@
-/**
- * Texts for people: makes those from other sources safe for log lines, tables and the metadata log, and finds what a misspelt name may have
- * meant. Depends on nothing.
- */
+/** Text utilities: escaping of untrusted text for logs, tables and the metadata log, text file decoding and spelling suggestions. Depends on nothing. */
 @NullMarked
 package io.muster.text;
 

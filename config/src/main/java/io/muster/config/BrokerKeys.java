@@ -36,42 +36,40 @@ public final class BrokerKeys {
             "broker.replicas.max",
             KeyTypes.integer(1, 100_000_000),
             Role.BROKERS,
-            "How many replicas this broker has memory for. A resource that would give it more, if "
-                    + "another broker failed, is refused. Without this "
-                    + "key, the broker works it out from its heap: 100 MB for itself and 1,100 bytes for each replica, "
-                    + "so about 390,000 with the default heap of 512 MB.");
+            "The maximum number of replicas that fit in this broker's memory. A resource is rejected if this broker "
+                    + "would exceed the limit after another broker's failure. The default is derived from the heap size: 100 MB "
+                    + "for the broker and 1,100 bytes per replica, or about 390,000 with the default heap of 512 MB.");
 
     public static final ConfigKey<Long> LOAD_INTERVAL_MS = withDefault(
             "broker.load.interval.ms",
             KeyTypes.millis(100, HOUR_MS),
             "60000",
             Role.BROKERS,
-            "How long the load is averaged that the application reports for a partition (`Ownership.reportLoad`), and "
-                    + "the shortest time between two changes of it.");
+            "The averaging window for the partition load that the application reports (`Ownership.reportLoad`), and "
+                    + "the minimum interval between two load updates.");
 
     public static final ConfigKey<Map<String, String>> ENDPOINTS = optional(
             "broker.endpoints",
             KeyTypes.labels(),
             Role.BROKERS,
-            "Addresses of the application itself, as `name=address`. Muster returns them unchanged to clients that "
-                    + "ask who leads a partition.");
+            "The application's own addresses, as `name=address`. Muster returns them unchanged to clients that look up"
+                    + " a partition's leader.");
 
     public static final ConfigKey<Long> HEARTBEAT_INTERVAL_MS = withDefault(
             "broker.heartbeat.interval.ms",
             KeyTypes.millis(10, 60_000),
             "500",
             Role.ALL,
-            "How often a broker sends a heartbeat. Once a broker has registered, it uses the controller's value. Change "
-                    + "this and the other timings of leases with `muster settings set`, without a restart.");
+            "The interval between a broker's heartbeats. A registered broker uses the controller's value. Change this "
+                    + "and the other lease timings with `muster settings set`, without a restart.");
 
     public static final ConfigKey<Long> RPC_TIMEOUT_MS = withDefault(
             "broker.rpc.timeout.ms",
             KeyTypes.millis(10, 60_000),
             "500",
             Role.ALL,
-            "How long a broker waits for a connection or a reply before it tries another voter. If replies take "
-                    + "longer than half this time, the broker waits for twice as long as they take, up to eight times "
-                    + "this value.");
+            "How long a broker waits for a connection or a response before it tries another voter. If responses take "
+                    + "more than half this time, the timeout grows to twice the response time, up to eight times this value.");
 
     public static final ConfigKey<Long> LEASE_MS = derived(
             "broker.lease.ms",
@@ -79,45 +77,45 @@ public final class BrokerKeys {
             "two thirds of `broker.session.timeout.ms`",
             settings -> settings.find(BrokerKeys.SESSION_TIMEOUT_MS).map(session -> session * 2 / 3),
             Role.ALL,
-            "The length of a lease. It starts when the broker sends a heartbeat, and counts once the controller has "
-                    + "confirmed that heartbeat. When the lease ends, the broker stops acting as owner by itself. The "
-                    + "lease must outlast one lost heartbeat (2 × `broker.heartbeat.interval.ms` + "
-                    + "`broker.rpc.timeout.ms` < `broker.lease.ms`) and end before the session (`broker.lease.ms` + "
-                    + "`broker.clock.drift.margin.ms` < `broker.session.timeout.ms`).");
+            "The lease duration. A lease starts when the broker sends a heartbeat, and is valid once the controller "
+                    + "has acknowledged that heartbeat. When it expires, the broker stops acting as owner without being told. "
+                    + "The lease must outlast one lost heartbeat (2 × `broker.heartbeat.interval.ms` + `broker.rpc.timeout.ms` <"
+                    + " `broker.lease.ms`) and expire before the session (`broker.lease.ms` + `broker.clock.drift.margin.ms` < "
+                    + "`broker.session.timeout.ms`).");
 
     public static final ConfigKey<Long> LEASE_GRACE_MS = withDefault(
             "broker.lease.grace.ms",
             KeyTypes.millis(0, HOUR_MS),
             "0",
             Role.BROKERS,
-            "How long this broker keeps its partitions after its lease has expired. During that time they are suspended: "
-                    + "guards refuse, but `release` is not called. If the lease returns, each partition that has no other "
-                    + "owner resumes without a new `lead`. `0` releases them at once.");
+            "How long this broker keeps its partitions after its lease has expired. During that time they are "
+                    + "suspended: guards reject work, but `release` is not called. If the lease is renewed, each partition that "
+                    + "has no other owner resumes without a new `lead`. `0` releases them immediately.");
 
     public static final ConfigKey<Long> SESSION_TIMEOUT_MS = withDefault(
             "broker.session.timeout.ms",
             KeyTypes.millis(50, HOUR_MS),
             "3000",
             Role.ALL,
-            "How long the controller waits for a heartbeat before it fences the broker and moves its partitions. The "
-                    + "value of the file should be the same on every voter; it applies while none is set for the cluster "
-                    + "with `muster settings set`.");
+            "How long the controller waits for a heartbeat before it fences the broker and moves its partitions. Use "
+                    + "the same value in every voter's config file. A cluster-wide value from `muster settings set` overrides "
+                    + "it.");
 
     public static final ConfigKey<Long> DRIFT_MARGIN_MS = withDefault(
             "broker.clock.drift.margin.ms",
             KeyTypes.millis(1, 60_000),
             "100",
             Role.ALL,
-            "How far two monotonic clocks may drift apart during one session. A lease ends at least this long before "
-                    + "its session.");
+            "The maximum drift between two monotonic clocks during one session. A lease expires at least this long "
+                    + "before its session.");
 
     public static final ConfigKey<Long> RELEASE_TIMEOUT_MS = withDefault(
             "broker.release.timeout.ms",
             KeyTypes.millis(1, HOUR_MS),
             "1000",
             Role.ALL,
-            "How long the application may take to release a partition in a planned hand-over. A resource "
-                    + "can have a timeout of its own (`muster resources create --release-timeout`).");
+            "How long the application may take to release a partition in a planned hand-over. A resource can override "
+                    + "this timeout (`muster resources create --release-timeout`).");
 
     public static final ConfigKey<Boolean> PREPARE_INTERRUPT = withDefault(
             "broker.prepare.interrupt.enabled",
@@ -132,19 +130,18 @@ public final class BrokerKeys {
             KeyTypes.millis(0, HOUR_MS),
             "10000",
             Role.ALL,
-            "How long a stopping node may hand over its partitions before it stops regardless. If the application is "
-                    + "still working under a lease at that point, the node waits until that lease has ended.");
+            "The maximum time that a node spends handing over its partitions at shutdown. If the application is still "
+                    + "working under a lease after this timeout, the node waits for that lease to expire.");
 
     public static final ConfigKey<Boolean> PROOF_OF_DEATH = withDefault(
             "broker.proof.of.death.enabled",
             KeyTypes.bool(),
             "true",
             Role.VOTERS,
-            "Whether the controller fences a broker at once when several signs together prove that its process is "
-                    + "gone: its host closed its connections, and new ones to its verified address are refused. Turn "
-                    + "this off if a proxy between the hosts terminates connections; then every "
-                    + "failover takes the session timeout. To turn it off for a single resource, use `muster "
-                    + "resources create --proof-of-death never`.");
+            "Whether the controller fences a broker immediately on proof that its process died: its host closed its "
+                    + "connections, and new connections to its verified address are refused. Disable this if a proxy between the"
+                    + " hosts terminates connections; every failover then takes the session timeout. To disable it for a single "
+                    + "resource, use `muster resources create --proof-of-death never`.");
 
     /** What leases and hand-overs rest on: the controller's values apply to all brokers. */
     static final List<ConfigKey<?>> TIMINGS =

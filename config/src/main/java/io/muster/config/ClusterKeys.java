@@ -49,9 +49,9 @@ public final class ClusterKeys {
             return "There is no setting '" + name + "'"
                     + Nearest.to(name, all().stream().map(ConfigKey::name).toList())
                             .map(nearest -> "; did you mean " + nearest + "?")
-                            .orElse("; 'muster settings list' shows all.");
+                            .orElse("; 'muster settings list' shows all settings.");
         }
-        return name + " belongs to a single node: set it in the config file of that node, and restart it.";
+        return name + " is a per-node setting: set it in the node's config file and restart the node.";
     }
 
     /**

@@ -74,9 +74,9 @@ public record Contradiction(ConfigKey<?> key, String sentence) {
                 lease + drift >= session,
                 settings.isGiven(BrokerKeys.LEASE_MS) ? BrokerKeys.LEASE_MS : BrokerKeys.SESSION_TIMEOUT_MS,
                 "a lease of " + lease + " ms and a drift margin of " + drift
-                        + " ms (broker.clock.drift.margin.ms) do not end before the session of " + session
-                        + " ms (broker.session.timeout.ms), so two brokers could own one partition; lower "
-                        + "broker.lease.ms below " + Math.max(0, session - drift)
+                        + " ms (broker.clock.drift.margin.ms) must total less than the session timeout of " + session
+                        + " ms (broker.session.timeout.ms), or two brokers could own one partition; lower broker.lease.ms below "
+                        + Math.max(0, session - drift)
                         + " or raise broker.session.timeout.ms above " + (lease + drift));
     }
 
@@ -88,9 +88,9 @@ public record Contradiction(ConfigKey<?> key, String sentence) {
         return when(
                 2 * heartbeat >= room,
                 BrokerKeys.HEARTBEAT_INTERVAL_MS,
-                "two heartbeats of " + heartbeat + " ms and an answer of " + rpc
+                "two heartbeat intervals of " + heartbeat + " ms and an RPC timeout of " + rpc
                         + " ms (broker.rpc.timeout.ms) do not fit into a lease of " + lease
-                        + " ms (broker.lease.ms), so one lost heartbeat ends every ownership; "
+                        + " ms (broker.lease.ms), so the lease would expire after one lost heartbeat; "
                         + (room > 2
                                 ? "set broker.heartbeat.interval.ms below " + (room + 1) / 2
                                 : "lower broker.rpc.timeout.ms")
@@ -103,7 +103,7 @@ public record Contradiction(ConfigKey<?> key, String sentence) {
         return when(
                 election >= session,
                 QuorumKeys.ELECTION_TIMEOUT_MS,
-                "an election that waits " + election + " ms is not over before a session of " + session
+                "the election timeout of " + election + " ms is not shorter than the session timeout of " + session
                         + " ms (broker.session.timeout.ms); set quorum.election.timeout.ms below it");
     }
 
@@ -113,7 +113,7 @@ public record Contradiction(ConfigKey<?> key, String sentence) {
         return when(
                 first > longest,
                 ControllerKeys.FLAP_WAIT_MAX_MS,
-                "the longest wait of " + longest + " ms is shorter than the first one of " + first
+                "the maximum backoff of " + longest + " ms is shorter than the initial backoff of " + first
                         + " ms (fencing.flap.wait.ms); raise fencing.flap.wait.max.ms or lower fencing.flap.wait.ms");
     }
 

@@ -13,37 +13,36 @@ public final class ControllerKeys {
             KeyTypes.share(),
             "0.5",
             Role.VOTERS,
-            "The controller holds fencing, that is, it fences nobody, when too many brokers look dead at once, "
-                    + "because the fault is then more likely its own. That is the case when more than this share of "
-                    + "four or more brokers look dead, or all of three or more. A broker looks dead when it is "
-                    + "silent, does not apply the log, or reports an unhealthy application. While fencing is held, an "
-                    + "error is logged and `muster_fencing_held` is 1. Fencing resumes when at most half this share "
-                    + "has looked dead for a session timeout. Brokers that are proved dead are always fenced. With "
-                    + "`1`, only the rule for all brokers applies. An operator can fence one broker with `muster "
-                    + "brokers fence`, or allow all with `muster brokers lift-hold`.");
+            "The controller holds (suspends) fencing when too many brokers appear dead at the same time, because the "
+                    + "fault is then more likely its own. The threshold is more than this fraction of four or more brokers, or "
+                    + "all of three or more. A broker appears dead when it sends no heartbeats, does not apply the log, or "
+                    + "reports an unhealthy application. While fencing is held, an error is logged and `muster_fencing_held` is "
+                    + "1. Fencing resumes when at most half this fraction has appeared dead for a session timeout. Brokers that "
+                    + "are proved dead are always fenced. With `1`, only the rule for all brokers applies. An operator can fence"
+                    + " one broker with `muster brokers fence`, or resume fencing with `muster brokers lift-hold`.");
 
     public static final ConfigKey<Double> MAX_LOST_SHARE_RACK = withDefault(
             "fencing.max.lost.share.rack",
             KeyTypes.share(),
             "1",
             Role.VOTERS,
-            "The same limit for the brokers of a single rack; fencing is then held for that rack only. `1`, the "
-                    + "default, turns it off: replicas in other racks exist for the case that a whole rack fails.");
+            "The same limit for the brokers of a single rack; fencing is then held for that rack only. The default, "
+                    + "`1`, disables it, so that replicas in other racks take over when a whole rack fails.");
 
     public static final ConfigKey<Long> LOST_WINDOW_MS = withDefault(
             "fencing.lost.window.ms",
             KeyTypes.millis(0, DAY_MS),
             "10000",
             Role.VOTERS,
-            "How long a fenced broker that has not come back still counts towards the two limits above.");
+            "How long a fenced broker that has not rejoined still counts towards the two limits above.");
 
     public static final ConfigKey<Integer> FLAP_FREE_LOSSES = withDefault(
             "fencing.flap.free.losses",
             KeyTypes.integer(0, 1000),
             "3",
             Role.VOTERS,
-            "How many times in a row a broker may be lost before it has to wait when it comes back. A broker is lost "
-                    + "when it dies, falls silent or is unhealthy without having asked to stop.");
+            "The number of consecutive times that a broker can be lost before a backoff delays its return. A broker is"
+                    + " lost when it dies, stops sending heartbeats or becomes unhealthy without having requested a shutdown.");
 
     public static final ConfigKey<Long> FLAP_WINDOW_MS = withDefault(
             "fencing.flap.window.ms",
@@ -57,25 +56,25 @@ public final class ControllerKeys {
             KeyTypes.millis(1, DAY_MS),
             "2000",
             Role.VOTERS,
-            "How long a broker stays fenced after the first loss beyond `fencing.flap.free.losses`. Each further "
-                    + "loss doubles the time. `muster brokers unfence` ends the wait.");
+            "The initial backoff: how long a broker stays fenced after the first loss beyond "
+                    + "`fencing.flap.free.losses`. Each further loss doubles it. `muster brokers unfence` cancels the backoff.");
 
     public static final ConfigKey<Long> FLAP_WAIT_MAX_MS = withDefault(
             "fencing.flap.wait.max.ms",
             KeyTypes.millis(1, DAY_MS),
             "300000",
             Role.VOTERS,
-            "The longest time that a broker has to wait after a loss.");
+            "The maximum backoff of a flapping broker.");
 
     public static final ConfigKey<Integer> PARKING_OWNERS = withDefault(
             "parking.owners",
             KeyTypes.integer(2, 1000),
             "3",
             Role.VOTERS,
-            "A partition is parked when this many owners in a row failed to lead it, and hardly any other partition "
-                    + "failed in the same way. An owner failed if `lead` threw three times, or if the broker died "
-                    + "while `lead` was running. Other broker deaths do not count. A parked partition has no owner "
-                    + "until `muster partitions release`.");
+            "A partition is parked when this many consecutive owners failed to lead it, and almost no other partition "
+                    + "failed in the same way. An owner failed if `lead` threw three times, or if the broker died while `lead` "
+                    + "was running. Other broker deaths do not count. A parked partition has no owner until `muster partitions "
+                    + "release`.");
 
     public static final ConfigKey<Long> PARKING_WINDOW_MS = withDefault(
             "parking.window.ms",
@@ -89,26 +88,26 @@ public final class ControllerKeys {
             KeyTypes.share(),
             "0.01",
             Role.VOTERS,
-            "The largest share of all partitions that may be parked; at least one partition may be, and never half "
-                    + "of them. If more partitions fail in the same way, the cause is elsewhere: nothing is parked, "
-                    + "and an error is logged.");
+            "The maximum fraction of all partitions that can be parked. The limit is at least one partition, and "
+                    + "always less than half of them. If more partitions fail in the same way, the cause is elsewhere: nothing "
+                    + "is parked, and an error is logged.");
 
     public static final ConfigKey<Long> REPLACEMENT_DELAY_MS = withDefault(
             "replacement.delay.ms",
             KeyTypes.millis(0, 30 * DAY_MS),
             "300000",
             Role.VOTERS,
-            "How long a broker must be away before its replicas are moved to other brokers. Leadership does not wait "
-                    + "for this: a ready replica takes over at once.");
+            "How long a broker must be down before its replicas are moved to other brokers. Leadership is not delayed:"
+                    + " a ready replica takes over immediately.");
 
     public static final ConfigKey<Long> FORGET_AFTER_MS = withDefault(
             "broker.forget.after.ms",
             KeyTypes.millis(0, 30 * DAY_MS),
             "0",
             Role.VOTERS,
-            "The controller forgets a broker that has been down for this long and has no replica left; `0` means never. "
-                    + "A forgotten broker may join again. A broker is kept while it has an operator's fence, cordon or "
-                    + "overrides, or an operation in progress. Needs format level 5.");
+            "The controller forgets a broker that has been down for this long and has no replicas left; `0` means "
+                    + "never. A forgotten broker can rejoin. A broker is kept while it has an operator's fence, cordon or "
+                    + "overrides, or an operation in progress. Requires format level 5.");
 
     public static final ConfigKey<Long> BALANCE_INTERVAL_MS = withDefault(
             "balance.interval.ms",
@@ -123,16 +122,16 @@ public final class ControllerKeys {
             KeyTypes.integer(1, 1_000_000),
             "100",
             Role.VOTERS,
-            "The largest number of partitions that may be moving at the same time to balance load. When half of "
-                    + "so many are done, the next follow, without a pause of `balance.interval.ms`.");
+            "The maximum number of concurrent partition moves for load balancing. When half that number have "
+                    + "completed, more start without waiting for `balance.interval.ms`.");
 
     public static final ConfigKey<Integer> MOVES_PER_BROKER_MAX = withDefault(
             "moves.per.broker.max",
             KeyTypes.integer(1, 1_000_000),
             "1000000",
             Role.VOTERS,
-            "The largest number of these moves that one broker may take part in at the same time, as the one that gets the "
-                    + "replica or the one that gives it up. Lower it when each move copies much data.");
+            "The maximum number of these concurrent moves per broker, as source or destination. Lower it if each move "
+                    + "copies a lot of data.");
 
     /** In the order of the reference page. */
     static final List<ConfigKey<?>> ALL = List.of(

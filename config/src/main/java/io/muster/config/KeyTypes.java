@@ -119,7 +119,7 @@ final class KeyTypes {
                 text -> Arrays.stream(values)
                         .filter(value -> wordOf.apply(value).equals(text))
                         .findFirst()
-                        .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is none of " + words)));
+                        .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not one of " + words)));
     }
 
     static KeyType<HostPort> endpoint() {
@@ -153,9 +153,9 @@ final class KeyTypes {
                         .filter(r -> r.word().equals(word))
                         .findFirst()
                         .orElseThrow(() -> new IllegalArgumentException(
-                                "'" + word + "' is no role; write controller, broker, or controller,broker"));
+                                "'" + word + "' is not a role; use controller, broker, or controller,broker"));
                 if (!roles.add(role)) {
-                    throw new IllegalArgumentException("'" + word + "' is named twice");
+                    throw new IllegalArgumentException("'" + word + "' is listed twice");
                 }
             }
             return new LinkedHashSet<>(roles);
@@ -176,7 +176,7 @@ final class KeyTypes {
                 }
                 String name = item.substring(0, equals).strip();
                 if (labels.put(name, item.substring(equals + 1).strip()) != null) {
-                    throw new IllegalArgumentException("'" + name + "' is named twice");
+                    throw new IllegalArgumentException("'" + name + "' is listed twice");
                 }
             }
             return Map.copyOf(labels);
@@ -188,7 +188,7 @@ final class KeyTypes {
         List<String> problems = new ArrayList<>();
         for (String item : text.split(",", -1)) {
             if (item.isBlank()) {
-                throw new IllegalArgumentException("'" + text + "' has an empty entry; look for a comma too many");
+                throw new IllegalArgumentException("'" + text + "' has an empty entry; check for an extra comma");
             }
             try {
                 items.add(reader.apply(item.strip()));

@@ -16,8 +16,8 @@ public final class NodeKeys {
             KeyTypes.nodeId(),
             Role.ALL,
             "The id of this node, unique in the cluster. It never changes: formatting writes it into the storage "
-                    + "directory. With `auto`, a node that is only a broker gets an id of 100000 or more from the "
-                    + "controller at its first start, and keeps it in that directory. `auto` needs format level 5.");
+                    + "directory. With `auto`, the controller assigns a broker-only node an id of 100000 or more at its first "
+                    + "start, and the node stores it in that directory. `auto` requires format level 5.");
 
     public static final ConfigKey<Set<Role>> PROCESS_ROLES = required(
             "process.roles",
@@ -49,8 +49,8 @@ public final class NodeKeys {
             "`listener`",
             settings -> settings.find(NodeKeys.LISTENER).filter(listener -> !listener.isWildcard()),
             Role.ALL,
-            "The address at which other nodes and tools reach `listener`. Required if `listener` is on all "
-                    + "interfaces, because nobody can connect to such an address.");
+            "The address at which other nodes and tools reach `listener`. Required if `listener` binds to all "
+                    + "interfaces, because clients cannot connect to a wildcard address.");
 
     public static final ConfigKey<HostPort> HTTP_LISTENER = optional(
             "http.listener",

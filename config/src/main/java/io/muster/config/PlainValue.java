@@ -27,14 +27,14 @@ final class PlainValue {
         if (control.isPresent()) {
             throw refuse(
                     text,
-                    "the control character " + OneLine.escape(control.getAsInt()) + " is in it",
-                    "a backslash begins an escape here; write / or \\\\ for a backslash");
+                    "it contains the control character " + OneLine.escape(control.getAsInt()),
+                    "a backslash starts an escape sequence; write / or \\\\ for a backslash");
         }
         if (isQuoted(text)) {
-            throw refuse(text, "the quotes are a part of it", "write it without quotes, blanks need none");
+            throw refuse(text, "the quotes are part of the value", "remove the quotes; spaces need no quoting");
         }
         if (COMMENT.matcher(text).find()) {
-            throw refuse(text, "a comment behind a value is a part of it", "put the comment on a line of its own");
+            throw refuse(text, "a trailing comment is part of the value", "put the comment on its own line");
         }
         return text;
     }
@@ -46,22 +46,23 @@ final class PlainValue {
     static Path path(String text) {
         text(text);
         if (text.startsWith("~")) {
-            throw refuse(text, "only a shell knows what ~ is", "write the whole path, or ${HOME}/...");
+            throw refuse(text, "~ is not expanded", "write the full path, or ${HOME}/...");
         }
         if (VARIABLE.matcher(text).matches()) {
-            throw refuse(text, "only a shell knows such a variable", "write ${NAME}");
+            throw refuse(text, "this variable syntax is not expanded", "write ${NAME}");
         }
         if (SECOND_PATH.matcher(text).find()) {
             throw refuse(text, "it is one path, not a list", "write one path");
         }
         if (SCHEME.matcher(text).matches()
                 || (File.separatorChar == '/' && DRIVE.matcher(text).matches())) {
-            throw refuse(text, "it is no path of this system", "write a path, as in /var/lib/muster");
+            throw refuse(text, "it is not a valid path on this system", "write a path, as in /var/lib/muster");
         }
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {
-            throw new IllegalArgumentException("'" + text + "' is not a path here: " + e.getReason() + locale(text), e);
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a valid path: " + e.getReason() + locale(text), e);
         }
     }
 
@@ -71,9 +72,8 @@ final class PlainValue {
         boolean ascii = StandardCharsets.US_ASCII.newEncoder().canEncode(text);
         return ascii || isUtf8(encoding)
                 ? ""
-                : ". File names are written in " + encoding
-                        + " here, because the locale of this process (LC_ALL, LANG) is"
-                        + " not UTF-8; set LC_ALL=C.UTF-8 for it";
+                : ". File names are encoded in " + encoding
+                        + ", because the locale of this process (LC_ALL, LANG) is not UTF-8; set LC_ALL=C.UTF-8";
     }
 
     private static boolean isUtf8(String encoding) {
@@ -85,6 +85,6 @@ final class PlainValue {
     }
 
     private static IllegalArgumentException refuse(String text, String what, String instead) {
-        return new IllegalArgumentException("'" + OneLine.of(text) + "' was read, and " + what + "; " + instead);
+        return new IllegalArgumentException("'" + OneLine.of(text) + "' is invalid: " + what + "; " + instead);
     }
 }

@@ -14,17 +14,16 @@ public final class QuorumKeys {
             KeyTypes.voters(),
             Role.VOTERS,
             "The initial voters as `id@host:port`, the same list on every voter. The port is that of the voter's Raft "
-                    + "listener (`quorum.listener`). "
-                    + "A node that is to vote in a cluster that runs already has no such list, and waits for "
-                    + "`muster quorum add-voter`. Once a voter has a log, the log says who votes.");
+                    + "listener (`quorum.listener`). Omit this key on a node that joins a running quorum; the node then waits "
+                    + "for `muster quorum add-voter`. Once a voter has a log, the log determines the voters.");
 
     public static final ConfigKey<List<HostPort>> BOOTSTRAP_SERVERS = optional(
             "controller.quorum.bootstrap.servers",
             KeyTypes.endpoints(),
             Role.ALL,
-            "The gRPC addresses (`listener`) of the voters. A broker that is not a voter finds the controller "
-                    + "through them: it must set this key, and some of the voters are enough. A voter in a quorum of "
-                    + "two or more must list all voters: it asks them who leads, and whether it may vote.");
+            "The gRPC addresses (`listener`) of the voters. Required on a broker that is not a voter, which uses them "
+                    + "to find the controller; a subset of the voters is enough. A voter in a quorum of two or more must list "
+                    + "all voters: it queries them for the leader and for its own admission.");
 
     public static final ConfigKey<HostPort> QUORUM_LISTENER = derived(
             "quorum.listener",
@@ -42,26 +41,27 @@ public final class QuorumKeys {
             KeyTypes.bool(),
             "false",
             Role.VOTERS,
-            "With `true`, a node that waits to vote asks for it by itself, and needs no `muster quorum add-voter`. So a voter "
-                    + "that lost its disk comes back with an empty one. With TLS, a node that is no voter yet "
-                    + "is accepted only if the voters have this setting too; then every node certificate can become a voter.");
+            "Whether a node that is waiting to become a voter joins the quorum automatically, without `muster quorum "
+                    + "add-voter`. This lets a voter that lost its disk rejoin with an empty one. With TLS, a node that is not "
+                    + "yet a voter is accepted only if the voters have this setting too; any node certificate is then enough to "
+                    + "become a voter.");
 
     public static final ConfigKey<Long> REPLACE_AFTER_MS = withDefault(
             "controller.quorum.replace.after.ms",
             KeyTypes.millis(0, 30L * 24 * 3_600_000),
             "0",
             Role.VOTERS,
-            "For a node that stands by: it has the role `controller` and waits to vote. If a voter has not answered for so long, "
-                    + "this node takes its place. `0` turns that off.");
+            "Applies to a standby: a node with the `controller` role that is waiting to become a voter. It replaces a "
+                    + "voter that has not responded for this long. `0` disables replacement.");
 
     public static final ConfigKey<Long> ELECTION_TIMEOUT_MS = withDefault(
             "quorum.election.timeout.ms",
             KeyTypes.millis(50, 600_000),
             "500",
             Role.VOTERS,
-            "How long a voter waits at least without hearing from the leader before it starts an election. The voters "
-                    + "take turns, so that only one starts at a time; the first usually starts after one and a half times "
-                    + "this value. It must be shorter than `broker.session.timeout.ms`.");
+            "The minimum time without contact from the leader before a voter starts an election. Elections are "
+                    + "staggered, so that only one voter starts at a time; the first usually starts after 1.5 times this value. "
+                    + "It must be shorter than `broker.session.timeout.ms`.");
 
     public static final ConfigKey<Long> SNAPSHOT_INTERVAL_BATCHES = withDefault(
             "snapshot.interval.batches",

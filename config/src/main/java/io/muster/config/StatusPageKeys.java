@@ -16,30 +16,31 @@ public final class StatusPageKeys {
                     .map(mode -> mode != SecurityMode.REQUIRED
                             || settings.find(SecurityKeys.HTTP_TLS).orElse(false)),
             Role.ALL,
-            "Whether `http.listener` serves the status page at `/`. Whoever reaches it can read the state and the history of "
-                    + "the cluster (docs/status-page.md).");
+            "Whether `http.listener` serves the status page at `/`. Anyone who can reach it can read the cluster's "
+                    + "state and history (docs/status-page.md).");
 
     public static final ConfigKey<Path> TOKEN_FILE = optional(
             "http.status.token.file",
             KeyTypes.file(),
             Role.ALL,
-            "A file with a secret of at least 16 characters. Whoever enters it on the status page may drain brokers, pause or cancel "
-                    + "operations and lift a hold. It is read for each action. Without it, the page changes nothing.");
+            "A file that contains a secret of at least 16 characters. Anyone who enters it on the status page can "
+                    + "drain brokers, pause or cancel operations and lift a hold. The file is read for each action. If this key "
+                    + "is not set, the page is read-only.");
 
     public static final ConfigKey<Path> OPERATOR_FILE = optional(
             "http.status.operator.file",
             KeyTypes.file(),
             Role.ALL,
-            "In a cluster with TLS: the `.properties` file of an operator, as `muster cert user` writes it. Actions on the "
-                    + "status page use this certificate, because that of a node does not allow them.");
+            "In a cluster with TLS: an operator's `.properties` file, as written by `muster cert user`. Actions on the"
+                    + " status page use its certificate, because a node certificate does not permit them.");
 
     public static final ConfigKey<List<String>> HOSTS = optional(
             "http.status.hosts",
             KeyTypes.hostNames(),
             Role.ALL,
-            "On a loopback `http.listener` without TLS, the status page answers only requests for `localhost`, for the listener's host "
-                    + "or for an IP address, so that a web site cannot read it by DNS rebinding. This lists further names, such as "
-                    + "the one that a reverse proxy passes on.");
+            "Additional host names that the status page accepts, such as one forwarded by a reverse proxy. To prevent "
+                    + "DNS rebinding, the page on a loopback `http.listener` without TLS otherwise responds only to requests for"
+                    + " `localhost`, the listener's host or an IP address.");
 
     /** In the order of the reference page. */
     static final List<ConfigKey<?>> ALL = List.of(ENABLED, TOKEN_FILE, OPERATOR_FILE, HOSTS);

@@ -26,7 +26,7 @@ public record Voter(int id, HostPort endpoint) {
         try {
             id = Integer.parseInt(text.substring(0, at));
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("'" + text + "' must begin with a node id, as in 1@host1:9093", e);
+            throw new IllegalArgumentException("'" + text + "' must start with a node id, as in 1@host1:9093", e);
         }
         if (id < 0 || id > NodeId.MAX) {
             throw new IllegalArgumentException("node id " + id + " of '" + text + "' is outside 0 to " + NodeId.MAX);

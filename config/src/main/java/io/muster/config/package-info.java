@@ -1,7 +1,4 @@
-/**
- * What can be configured: each key with its type, bounds, default and meaning, stated once for all modules. Knows no file
- * and no environment; {@code io.muster.node.config} reads those.
- */
+/** The config keys of all modules, with their types, bounds, defaults and descriptions. {@code io.muster.node.config} reads their values from files and the environment. */
 @NullMarked
 package io.muster.config;
 

@@ -16,7 +16,7 @@ final class AcceptedServers {
 
     /** Adds what replaces connections. Returns what takes it out again. */
     Runnable add(Runnable renewal) {
-        Runnable surviving = Surviving.failures("the replacement of connections", renewal);
+        Runnable surviving = Surviving.failures("connection rotation", renewal);
         renewals.add(surviving);
         return () -> renewals.remove(surviving);
     }

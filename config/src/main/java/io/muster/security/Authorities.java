@@ -42,7 +42,7 @@ record Authorities(List<X509Certificate> certificates, X509TrustManager manager)
             TrustManager made = factory.getTrustManagers()[0];
             return new Authorities(List.copyOf(certificates), (X509TrustManager) made);
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("every Java platform checks certificates by PKIX", e);
+            throw new IllegalStateException("every Java platform supports PKIX validation", e);
         }
     }
 
@@ -110,8 +110,8 @@ record Authorities(List<X509Certificate> certificates, X509TrustManager manager)
             manager.checkServerTrusted(chain.toArray(new X509Certificate[0]), "UNKNOWN");
         } catch (CertificateException e) {
             throw new CertificateException(
-                    "the certificate of " + chain.get(0).getSubjectX500Principal() + " is not for servers ("
-                            + e.getMessage() + ")",
+                    "the certificate of " + chain.get(0).getSubjectX500Principal()
+                            + " is not valid for server authentication (" + e.getMessage() + ")",
                     e);
         }
     }
@@ -122,11 +122,14 @@ record Authorities(List<X509Certificate> certificates, X509TrustManager manager)
             certificate.checkValidity();
         } catch (CertificateExpiredException e) {
             throw new CertificateException(
-                    holder + " has expired at " + certificate.getNotAfter().toInstant(), e);
+                    holder + " has expired; it was valid until "
+                            + certificate.getNotAfter().toInstant(),
+                    e);
         } catch (CertificateNotYetValidException e) {
             throw new CertificateException(
-                    holder + " is valid from " + certificate.getNotBefore().toInstant()
-                            + " on, and the clock of this machine is before that",
+                    holder + " is not valid before "
+                            + certificate.getNotBefore().toInstant()
+                            + ", which is in the future by this machine's clock",
                     e);
         }
     }

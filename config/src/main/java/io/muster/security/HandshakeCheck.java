@@ -36,7 +36,7 @@ final class HandshakeCheck implements SslSocketAndEnginePeerVerifier {
             throw new CertificateException(problem);
         }
         if (isServer && peer.kind() != Principal.Kind.NODE) {
-            throw new CertificateException("the certificate of the server is that of " + peer + ", not of a node");
+            throw new CertificateException("the server certificate belongs to " + peer + ", not to a node");
         }
         if (isServer) {
             self.accepted(List.of(chain));

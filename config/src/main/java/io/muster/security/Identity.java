@@ -61,10 +61,7 @@ public final class Identity implements AutoCloseable {
         // Not fatal: it may be a node that nobody connects to, or that others know by another name.
         hostProblem().ifPresent(why -> LOG.warn("{}", why));
         var unused = reloading.scheduleWithFixedDelay(
-                Surviving.failures("the check for new TLS certificates", this::reload),
-                RELOAD_S,
-                RELOAD_S,
-                TimeUnit.SECONDS);
+                Surviving.failures("TLS certificate reload", this::reload), RELOAD_S, RELOAD_S, TimeUnit.SECONDS);
         var also = reloading.scheduleWithFixedDelay(servers::check, CHECK_S, CHECK_S, TimeUnit.SECONDS);
     }
 
@@ -102,7 +99,7 @@ public final class Identity implements AutoCloseable {
         try {
             return new Identity(files, hosts);
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("The JVM does not take certificates that it has read: " + e, e);
+            throw new IllegalStateException("The JVM rejected the loaded certificates: " + e, e);
         }
     }
 
@@ -125,7 +122,7 @@ public final class Identity implements AutoCloseable {
                 material = next;
                 renewConnections();
                 LOG.info(
-                        "TLS uses new files: certificate {} of {} until {}, authorities {}",
+                        "Reloaded TLS files: certificate {} of {}, valid until {}, authorities {}",
                         next.chain().get(0).getSerialNumber().toString(16),
                         next.principal(),
                         next.chain().get(0).getNotAfter().toInstant(),
@@ -141,8 +138,8 @@ public final class Identity implements AutoCloseable {
     /** Why others would refuse the new certificate where they accept the old one; empty if they would not. */
     private String whyWorse(KeyMaterial old, KeyMaterial next) {
         if (!next.principal().equals(old.principal())) {
-            return "The certificate in " + files.certificate() + " is that of "
-                    + next.principal().uri() + ", and this process is "
+            return "The certificate in " + files.certificate() + " belongs to "
+                    + next.principal().uri() + ", but this process is "
                     + old.principal().uri() + ".";
         }
         if (next.isOwnRevoked() && !old.isOwnRevoked()) {
@@ -154,8 +151,8 @@ public final class Identity implements AutoCloseable {
 
     private String notValidFor(List<String> missing) {
         return "The certificate in " + files.certificate() + " is not valid for " + String.join(" and ", missing)
-                + ", where others connect to this node, so they would refuse it. Issue one that names every advertised host"
-                + " ('muster cert node --host').";
+                + ", where clients connect to this node, so they would reject it. Issue one that includes every advertised "
+                + "host ('muster cert node --host').";
     }
 
     /**
@@ -180,7 +177,7 @@ public final class Identity implements AutoCloseable {
     private String refuse(String why) {
         if (!why.equals(problem)) {
             LOG.error(
-                    "{} The old certificates stay in use; they end at {}.",
+                    "{} The old certificates stay in use; they expire at {}.",
                     why,
                     java.time.Instant.ofEpochMilli(endMs()));
         }

@@ -148,7 +148,7 @@ public final class KeyFile {
             }
             return found.stream().map(X509Certificate.class::cast).toList();
         } catch (CertificateException | IllegalArgumentException e) {
-            throw unusable(file, "it is no list of certificates in PEM format", e);
+            throw unusable(file, "it is not a list of certificates in PEM format", e);
         }
     }
 
@@ -206,7 +206,7 @@ public final class KeyFile {
             }
             throw unusable(file, "the store contains no private key", null);
         } catch (GeneralSecurityException e) {
-            throw unusable(file, "its key does not have the password of the store", e);
+            throw unusable(file, "its key password differs from the store password", e);
         }
     }
 

@@ -50,7 +50,7 @@ record KeyMaterial(
             return new KeyMaterial(key, chain, authorities, Set.of(), principal);
         } catch (CertificateException e) {
             throw KeyFile.unusable(
-                    files.certificate(), e.getMessage() + "; the authorities are those in " + files.authorities(), e);
+                    files.certificate(), e.getMessage() + "; the trusted authorities are in " + files.authorities(), e);
         }
     }
 

@@ -59,7 +59,7 @@ public final class Peer {
 
     static String problemOf(KeyMaterial own, X509Certificate certificate, Principal peer) {
         if (!peer.trustDomain().equals(own.principal().trustDomain())) {
-            return "the certificate of " + peer.uri() + " is for another trust domain than "
+            return "the certificate of " + peer.uri() + " is not in the trust domain "
                     + own.principal().trustDomain();
         }
         return own.isRevoked(certificate, peer) ? "the certificate of " + peer + " is revoked" : "";

@@ -72,7 +72,7 @@ public record Principal(String trustDomain, Kind kind, String name) {
         boolean plain = uri.getRawQuery() == null && uri.getRawFragment() == null;
         if (!"spiffe".equals(uri.getScheme()) || domain.isEmpty() || !plain || !path.matches()) {
             throw new IllegalArgumentException("'" + text
-                    + "' names nobody; write spiffe://DOMAIN/node/ID, spiffe://DOMAIN/operator/NAME or "
+                    + "' is not a valid identity; use spiffe://DOMAIN/node/ID, spiffe://DOMAIN/operator/NAME or "
                     + "spiffe://DOMAIN/viewer/NAME");
         }
         Kind kind = Kind.valueOf(path.group(1).toUpperCase(Locale.ROOT));
@@ -80,7 +80,7 @@ public record Principal(String trustDomain, Kind kind, String name) {
         if (kind == Kind.NODE
                 && !name.equals(NodeId.AUTO_TEXT)
                 && !NODE_ID.matcher(name).matches()) {
-            throw new IllegalArgumentException("'" + text + "' names a node without its id");
+            throw new IllegalArgumentException("'" + text + "' has no valid node id");
         }
         return new Principal(domain, kind, name);
     }

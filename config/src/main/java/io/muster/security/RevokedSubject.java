@@ -24,7 +24,7 @@ public final class RevokedSubject {
         if (!SERIAL.matcher(serial).matches()) {
             throw new IllegalArgumentException(
                     "'" + text
-                            + "' is no holder of a certificate, as in operator/anna or node/3, and no serial number in hexadecimal");
+                            + "' is neither a certificate holder, such as operator/anna or node/3, nor a hexadecimal serial number");
         }
         return serial;
     }

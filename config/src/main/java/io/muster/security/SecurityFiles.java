@@ -87,8 +87,8 @@ public record SecurityFiles(
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,
                     config + ": " + key.name()
-                            + " refers to a variable, which only a node replaces. Give a file with plain"
-                            + " paths, such as the one that 'muster cert user' writes.");
+                            + " contains a variable, which only a node expands. Use a file with literal paths, such as the one that "
+                            + "'muster cert user' writes.");
         }
         try {
             Path path = key.read(text);
@@ -104,6 +104,6 @@ public record SecurityFiles(
         return settings.find(key)
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.INVALID_ARGUMENT,
-                        key.name() + " is not set, and TLS needs it. Create the files with 'muster cert'."));
+                        key.name() + " is not set, but is required for TLS. Create the files with 'muster cert'."));
     }
 }

@@ -66,8 +66,8 @@ class ClusterKeysTest {
         assertThatThrownBy(() -> ClusterKeys.named("move.in.flight.max"))
                 .hasMessage("There is no setting 'move.in.flight.max'; did you mean moves.in.flight.max?");
         assertThatThrownBy(() -> ClusterKeys.named("x")).hasMessageContaining("'muster settings list' shows all");
-        assertThatThrownBy(() -> ClusterKeys.named("log.dir")).hasMessageContaining("belongs to a single node");
+        assertThatThrownBy(() -> ClusterKeys.named("log.dir")).hasMessageContaining("is a per-node setting");
         assertThatThrownBy(() -> ClusterKeys.named("broker.rpc.timeout.ms"))
-                .hasMessageContaining("belongs to a single node");
+                .hasMessageContaining("is a per-node setting");
     }
 }

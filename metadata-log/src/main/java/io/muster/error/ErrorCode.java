@@ -2,26 +2,25 @@ package io.muster.error;
 
 /** The kind of an error. Mapped once to a gRPC status (module client) and once to an exit code (module cli). */
 public enum ErrorCode {
-    /** The request is invalid; repeating it cannot help. */
+    /** The request is invalid; do not retry it. */
     INVALID_ARGUMENT(Outcome.REFUSED),
-    /** An object that the request names does not exist. */
+    /** The requested object does not exist. */
     NOT_FOUND(Outcome.REFUSED),
-    /** The object to be created exists already. */
+    /** The object to be created already exists. */
     ALREADY_EXISTS(Outcome.REFUSED),
-    /** The caller's certificate does not allow it. */
+    /** The caller's certificate does not permit the request. */
     PERMISSION_DENIED(Outcome.REFUSED),
-    /** The cluster's present state does not allow it. */
+    /** The cluster's current state does not allow the request. */
     FAILED_PRECONDITION(Outcome.REFUSED),
-    /** This node does not lead the quorum; ask the controller. */
+    /** This node does not lead the quorum; send the request to the controller. */
     NOT_CONTROLLER(Outcome.NOT_DECIDED),
-    /** A limit is reached; try again after a pause. */
+    /** A limit was reached; retry with backoff. */
     OVERLOADED(Outcome.NOT_DECIDED),
     /**
-     * The outcome is unknown: the change may have been applied. A retry with the same request id is answered from the
-     * log.
+     * The outcome is unknown: the change may have been applied. A retry with the same request id returns the original result from the log.
      */
     UNKNOWN_OUTCOME(Outcome.UNKNOWN),
-    /** No answer in time. */
+    /** The request timed out. */
     TIMED_OUT(Outcome.UNKNOWN),
     /** No node can be reached. */
     UNAVAILABLE(Outcome.NOT_DECIDED),
@@ -30,7 +29,7 @@ public enum ErrorCode {
     /** Data on disk or on the wire is damaged, or has a version that this software cannot read. */
     CORRUPT(Outcome.REFUSED),
     /**
-     * A defect in Muster made the decision fail, so the request was refused. Nothing changed; the log has the details.
+     * The request was rejected because of a bug in Muster. Nothing changed; the log has the details.
      */
     INTERNAL(Outcome.REFUSED);
 
@@ -46,17 +45,17 @@ public enum ErrorCode {
         this.outcome = outcome;
     }
 
-    /** The request was refused and not applied. The same request will be refused again until something else changes. */
+    /** The request was rejected and not applied. A retry is also rejected until the cause is resolved. */
     public boolean isRefusal() {
         return outcome == Outcome.REFUSED;
     }
 
-    /** The same request may succeed after a pause or at another node. */
+    /** A retry may succeed after a backoff or on another node. */
     public boolean isRetryable() {
         return outcome != Outcome.REFUSED;
     }
 
-    /** The request may have been applied. Repeat a change only with the same request id. */
+    /** The request may have been applied. Retry a change only with the same request id. */
     public boolean isOutcomeUnknown() {
         return outcome == Outcome.UNKNOWN;
     }

@@ -1,4 +1,4 @@
-/** Public API: the errors that Muster raises on purpose. Depends on nothing. */
+/** Public API: Muster's exception and its error codes. Depends on nothing. */
 @NullMarked
 package io.muster.error;
 

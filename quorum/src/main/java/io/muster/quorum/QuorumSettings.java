@@ -56,7 +56,7 @@ public record QuorumSettings(
         voters = List.copyOf(voters);
         require(
                 electionTimeoutMinMs > 0 && electionTimeoutMaxMs > electionTimeoutMinMs,
-                "The election timeout runs from " + electionTimeoutMinMs + " to " + electionTimeoutMaxMs
+                "The election timeout ranges from " + electionTimeoutMinMs + " to " + electionTimeoutMaxMs
                         + " ms; it must be positive and its maximum above its minimum.");
         require(
                 snapshotIntervalEntries > 0

@@ -4,6 +4,7 @@
  * top of this list to the bottom:
  *
  * <ul>
+ *   <li>{@code recovery}: creates a new quorum from a backup or a surviving disk
  *   <li>{@code engine}: the log of a voter, {@code RatisMetadataLog}, with Ratis's server and the state machine
  *   <li>{@code admission}: whether a voter may take part, decided from what the other voters know about it
  *   <li>{@code leadership}: who leads, how closely the others follow, and when leadership is transferred

@@ -146,7 +146,7 @@ final class BrokerTableEditor {
     private Broker known(int id) {
         Broker broker = brokers.get(id);
         if (broker == null) {
-            throw new InvariantViolation("broker " + id + " is not registered and cannot be given orders");
+            throw new InvariantViolation("broker " + id + " is not registered and cannot be configured");
         }
         return broker;
     }

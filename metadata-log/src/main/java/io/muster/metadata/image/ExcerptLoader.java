@@ -28,10 +28,10 @@ public final class ExcerptLoader {
      */
     public ExcerptLoader(MetadataImage image, Excerpt first) {
         this.before = first.getWhole() ? MetadataImage.EMPTY_EXCERPT : image;
-        check(before.isExcerpt(), "what has changed of an excerpt does not apply to a whole image");
+        check(before.isExcerpt(), "an excerpt delta does not apply to a full image");
         check(
                 first.getWhole() || first.getAfterOffset() == before.nextOffset(),
-                "what has changed since offset %d does not apply to an excerpt at %d",
+                "a delta from offset %d does not apply to an excerpt at %d",
                 first.getAfterOffset(),
                 before.nextOffset());
         this.editor = new ImageEditor(before);
@@ -66,7 +66,7 @@ public final class ExcerptLoader {
             case SUSPECT -> editor.suspect(chunk.getSuspect());
             case REQUEST, CONTENT_NOT_SET ->
                 throw new InvariantViolation(
-                        "an excerpt holds a piece that this version does not know; upgrade this node");
+                        "an excerpt contains a chunk that this version does not know; upgrade this node");
         }
     }
 

@@ -185,7 +185,7 @@ final class ImageEditor {
             case FACT_NOT_SET ->
                 throw new InvariantViolation(
                         "batch at offset " + offset
-                                + " holds a record that this version does not know; upgrade this node before it reads this log");
+                                + " contains a record that this version does not know; upgrade this node before it reads this log");
         }
     }
 
@@ -220,7 +220,7 @@ final class ImageEditor {
     }
 
     private void resource(ResourceRecord record, long offset) {
-        check(!resourcesByName.containsKey(record.getName()), "resource %s exists already", record.getName());
+        check(!resourcesByName.containsKey(record.getName()), "resource %s already exists", record.getName());
         check(!resourcesById.containsKey(offset), "two resources created at offset %d", offset);
         checkFactor(record.getName(), record.getReplicationFactor());
         check(record.getPartitions() >= 1, "resource %s: %d partitions", record.getName(), record.getPartitions());

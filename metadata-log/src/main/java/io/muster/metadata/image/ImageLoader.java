@@ -49,7 +49,7 @@ public final class ImageLoader {
             case REMOVED_BROKER -> editor.brokers.restore(RemovedBroker.of(chunk.getRemovedBroker()));
             case CONTENT_NOT_SET ->
                 throw new InvariantViolation(
-                        "the snapshot holds a piece that this version does not know; upgrade this node before it reads it");
+                        "the snapshot contains a chunk that this version does not know; upgrade this node before it reads it");
         }
     }
 

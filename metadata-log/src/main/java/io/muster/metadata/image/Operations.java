@@ -70,7 +70,7 @@ public final class Operations {
         boolean begins = record.getOperationId() == 0;
         long id = begins ? batch.getBaseOffset() : record.getOperationId();
         OperationRecord old = byId.get(id);
-        check(begins ? old == null : old != null && isOpen(old), "operation %d cannot begin or go on", id);
+        check(begins ? old == null : old != null && isOpen(old), "operation %d cannot start or continue", id);
         OperationRecord.Builder now =
                 record.toBuilder().setOperationId(id).setEndedMs(isOpen(record) ? 0 : batch.getTimestampMs());
         if (old == null) {

@@ -76,7 +76,7 @@ public final class PartitionEdit {
     /** Sets a new replica list. Brokers that stay in the list remain ready, eligible, adding or removing. */
     public PartitionEdit replicas(int... newReplicas) {
         if (newReplicas.length == 0) {
-            throw new IllegalArgumentException("the last replica cannot be taken from " + before);
+            throw new IllegalArgumentException("the last replica cannot be removed from " + before);
         }
         int newReady = 0;
         int newEligible = 0;

@@ -64,7 +64,7 @@ public final class PartitionLoads {
 
     /** What {@code record} says counts from now on. */
     PartitionLoads with(PartitionLoadRecord record) {
-        check(LoadSteps.isStep(record.getLoad()), "a partition load of %d is none of the steps", record.getLoad());
+        check(LoadSteps.isStep(record.getLoad()), "a partition load of %d is not a valid load step", record.getLoad());
         RoaringBitmap changed = new RoaringBitmap();
         slots(record).forEach(changed::add);
         TreeMap<Integer, RoaringBitmap> next = without(changed).slots;

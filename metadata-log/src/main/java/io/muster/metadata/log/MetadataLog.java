@@ -65,7 +65,7 @@ public interface MetadataLog extends AutoCloseable {
      */
     default CompletionStage<@Nullable Void> changeVoters(List<VoterSeat> now, List<VoterSeat> next) {
         return CompletableFuture.failedFuture(new MusterException(
-                ErrorCode.FAILED_PRECONDITION, "The voters of this log cannot be changed while it runs."));
+                ErrorCode.FAILED_PRECONDITION, "This log does not support voter changes at runtime."));
     }
 
     /**
@@ -76,7 +76,7 @@ public interface MetadataLog extends AutoCloseable {
      */
     default CompletionStage<@Nullable Void> cancelVoterChange() {
         return CompletableFuture.failedFuture(new MusterException(
-                ErrorCode.FAILED_PRECONDITION, "The voters of this log cannot be changed while it runs."));
+                ErrorCode.FAILED_PRECONDITION, "This log does not support voter changes at runtime."));
     }
 
     /**

@@ -10,16 +10,18 @@ import io.muster.log.v1.FailurePolicy;
  */
 public enum Feature {
     VOTERS(2, "voters can be added, removed and replaced while the cluster runs ('muster quorum add-voter')"),
-    ENDPOINTS(2, "programs can announce other endpoints while they run (Muster.announce)"),
+    ENDPOINTS(2, "applications can update their endpoints at runtime (Muster.announce)"),
     REVOCATION(2, "certificates can be revoked for the whole cluster ('muster access revoke')"),
     RELEASE_TIMEOUT(3, "a resource can have its own release timeout ('muster resources alter --release-timeout')"),
     SERVE_WITHOUT_QUORUM(
             3,
             "token-fenced resources can be served without a quorum ('muster resources alter --serve-without-quorum')"),
-    REPLICATION(4, "leaders can keep the ready sets of a resource ('muster resources create --state replicated')"),
-    DATA_ID(4, "the controller notices a broker whose data was lost or replaced (Muster.Builder.data)"),
-    LOG_ID(5, "clients and brokers notice a cluster that was formatted again"),
-    OWN_DRAIN(5, "a broker's own drain ends with its process, and it cannot undo an operator's (Muster.drain)"),
+    REPLICATION(4, "leaders can maintain the ready sets of a resource ('muster resources create --state replicated')"),
+    DATA_ID(4, "the controller detects a broker whose data was lost or replaced (Muster.Builder.data)"),
+    LOG_ID(5, "clients and brokers detect a reformatted cluster"),
+    OWN_DRAIN(
+            5,
+            "a broker's own drain lasts until its process exits, and it cannot undo an operator's drain (Muster.drain)"),
     AUTO_ID(5, "the controller can assign node ids (node.id=auto)"),
     FORGET(5, "stopped, empty brokers can be forgotten (broker.forget.after.ms)");
 

@@ -63,7 +63,7 @@ public final class LogCodec {
         if (entry.getFormatLevel() < 1 || entry.getFormatLevel() > NEWEST_LEVEL) {
             throw new MusterException(
                     ErrorCode.CORRUPT,
-                    "The metadata log holds an entry of format level " + entry.getFormatLevel()
+                    "The metadata log contains an entry of format level " + entry.getFormatLevel()
                             + " and this version reads 1 to " + NEWEST_LEVEL + "; upgrade this node.");
         }
         for (Batch batch : entry.getBatchesList()) {
@@ -73,7 +73,7 @@ public final class LogCodec {
                         || (hasUnknownFields && !hasKnownFields(record))) {
                     throw new MusterException(
                             ErrorCode.CORRUPT,
-                            "The metadata log holds a record at offset " + batch.getBaseOffset()
+                            "The metadata log contains a record at offset " + batch.getBaseOffset()
                                     + " that this version does not know; upgrade this node.");
                 }
             }

@@ -59,7 +59,7 @@ final class SnapshotDecoder {
     /** The image, after all bytes were added. */
     MetadataImage finish() {
         if (image == null) {
-            throw corrupt("ends too early", null);
+            throw corrupt("is truncated", null);
         }
         return image;
     }
@@ -77,7 +77,7 @@ final class SnapshotDecoder {
             return 0;
         }
         if (image != null) {
-            throw corrupt("has data after its end", null);
+            throw corrupt("has trailing data", null);
         }
         if (!magicSeen) {
             return takeMagic(from, available);
@@ -88,7 +88,7 @@ final class SnapshotDecoder {
         byte kind = pending[from];
         int length = ByteBuffer.wrap(pending, from + 1, Integer.BYTES).getInt();
         if (length < 0 || length > SnapshotFormat.MAX_MESSAGE_BYTES) {
-            throw corrupt("holds a piece of " + length + " bytes", null);
+            throw corrupt("contains a chunk of " + length + " bytes", null);
         }
         int total = SnapshotFormat.PREFIX_BYTES + length;
         if (available < total) {
@@ -97,13 +97,13 @@ final class SnapshotDecoder {
         try {
             message(kind, CodedInputStream.newInstance(pending, from + SnapshotFormat.PREFIX_BYTES, length));
         } catch (InvalidProtocolBufferException e) {
-            throw corrupt("holds a piece that cannot be read", e);
+            throw corrupt("contains an unreadable chunk", e);
         } catch (MusterException e) {
             throw e;
         } catch (RuntimeException e) {
-            throw corrupt("contradicts itself: " + e.getMessage(), e);
+            throw corrupt("is inconsistent: " + e.getMessage(), e);
         } catch (java.io.IOException e) {
-            throw corrupt("holds a piece that cannot be read", e);
+            throw corrupt("contains an unreadable chunk", e);
         }
         crc.update(pending, from, total);
         return total;
@@ -133,11 +133,11 @@ final class SnapshotDecoder {
         } else if (kind == SnapshotFormat.FOOTER && target != null) {
             SnapshotFooter footer = SnapshotFooter.parseFrom(in);
             if (footer.getCrc32C() != (int) crc.getValue() || footer.getChunks() != chunks) {
-                throw corrupt("is damaged (its checksum differs)", null);
+                throw corrupt("is damaged (checksum mismatch)", null);
             }
             image = target.finish();
         } else {
-            throw corrupt("holds a piece of kind " + kind + " in a wrong position", null);
+            throw corrupt("contains a chunk of kind " + kind + " in the wrong position", null);
         }
     }
 

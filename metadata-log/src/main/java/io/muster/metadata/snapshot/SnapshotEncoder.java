@@ -49,7 +49,7 @@ final class SnapshotEncoder {
     private void message(byte kind, MessageLite message) throws IOException {
         byte[] bytes = message.toByteArray();
         if (bytes.length > SnapshotFormat.MAX_MESSAGE_BYTES) {
-            throw new IOException("a piece of the snapshot has " + bytes.length + " bytes and the limit is "
+            throw new IOException("a snapshot chunk has " + bytes.length + " bytes and the limit is "
                     + SnapshotFormat.MAX_MESSAGE_BYTES);
         }
         raw(ByteBuffer.allocate(SnapshotFormat.PREFIX_BYTES)

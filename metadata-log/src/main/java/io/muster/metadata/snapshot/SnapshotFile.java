@@ -105,13 +105,13 @@ public final class SnapshotFile {
         while (true) {
             ByteBuffer prefix = ByteBuffer.wrap(readAt(channel, position, SnapshotFormat.PREFIX_BYTES));
             if (prefix.remaining() < SnapshotFormat.PREFIX_BYTES) {
-                throw corrupt(source, "ends too early");
+                throw corrupt(source, "is truncated");
             }
             byte kind = prefix.get();
             int length = prefix.getInt();
             long end = position + SnapshotFormat.PREFIX_BYTES + length;
             if (length < 0 || length > SnapshotFormat.MAX_MESSAGE_BYTES || end > channel.size()) {
-                throw corrupt(source, "ends too early, or a length in it is damaged");
+                throw corrupt(source, "is truncated, or has a damaged length field");
             }
             if (kind == SnapshotFormat.FOOTER) {
                 byte[] footer = readAt(channel, end - length, length);
@@ -137,7 +137,7 @@ public final class SnapshotFile {
             crc.update(buffer.flip());
         }
         if ((int) crc.getValue() != footer.getCrc32C()) {
-            throw corrupt(source, "is damaged (its checksum differs)");
+            throw corrupt(source, "is damaged (checksum mismatch)");
         }
     }
 

@@ -35,7 +35,7 @@ public final class SnapshotStream {
 
         /** @param source who sends the pieces, for messages: "The snapshot from node1:7072" */
         public Reader(String source) {
-            decoder = new SnapshotDecoder(source, "ask again, from another voter if this repeats");
+            decoder = new SnapshotDecoder(source, "retry, and use another voter if the error persists");
         }
 
         /**

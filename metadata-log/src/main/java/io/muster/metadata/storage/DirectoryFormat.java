@@ -54,9 +54,9 @@ final class DirectoryFormat {
             if (link != null) {
                 throw new MusterException(
                         ErrorCode.FAILED_PRECONDITION,
-                        path + " cannot be read: the symbolic link " + link + " leads to " + target(link)
-                                + ", which does not exist. If that place is on a separate disk, the disk is lost or "
-                                + "not mounted; then do not format the directory.");
+                        path + " cannot be read: the symbolic link " + link + " points to " + target(link)
+                                + ", which does not exist. If the target is on a separate disk, the disk is lost or not mounted; then do not"
+                                + " format the directory.");
             }
             return false;
         } catch (IOException e) {
@@ -68,7 +68,7 @@ final class DirectoryFormat {
         try {
             return Files.readSymbolicLink(link).toString();
         } catch (IOException e) {
-            return "a place";
+            return "a path";
         }
     }
 
@@ -137,8 +137,8 @@ final class DirectoryFormat {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "Directory " + path
-                            + " is only half filled, because 'muster storage restore' was interrupted. Run that"
-                            + " command again, or use --force for an empty directory.");
+                            + " is only partly restored, because 'muster storage restore' was interrupted. Run that command again, or "
+                            + "use --force for an empty directory.");
         }
     }
 
@@ -168,7 +168,7 @@ final class DirectoryFormat {
         if (!names.isEmpty()) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "Directory " + path + " is not empty (it holds " + names.get(0)
+                    "Directory " + path + " is not empty (it contains " + names.get(0)
                             + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "")
                             + ") and was left unchanged; " + whatToDo(names));
         }

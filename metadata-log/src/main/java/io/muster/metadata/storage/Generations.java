@@ -44,7 +44,7 @@ final class Generations {
         throw new MusterException(
                 ErrorCode.CORRUPT,
                 file
-                        + " does not hold the number of a generation. Write the one into it that 'muster quorum status' shows.");
+                        + " does not contain a generation number. Write the generation from 'muster quorum status' into it.");
     }
 
     static void write(Path directory, long generation) throws IOException {

@@ -64,7 +64,7 @@ final class MetaProperties {
         }
         if (!Files.exists(file)
                 || !format(identity).endsWith("checksum=" + properties.getProperty("checksum") + "\n")) {
-            throw corrupt(file, "was changed after it was written (its checksum differs)", null);
+            throw corrupt(file, "was changed after it was written (checksum mismatch)", null);
         }
         return identity;
     }

@@ -39,8 +39,8 @@ final class ProcessStarts {
         } catch (IOException e) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "The start of this process cannot be counted in " + file + " (" + e
-                            + "); check that the disk has room and that this user may write to it.",
+                    "Cannot update the start counter in " + file + " (" + e
+                            + "); check that the disk has free space and that this user has write permission.",
                     e);
         }
     }

@@ -171,8 +171,8 @@ public final class StorageDirectory implements AutoCloseable {
                     ErrorCode.FAILED_PRECONDITION,
                     DirectoryFormat.isHalfMade(path)
                             ? "Directory " + path
-                                    + " is only half formatted, because 'muster storage format' or 'muster "
-                                    + "storage restore' was interrupted. Run the same command again to complete it."
+                                    + " is only partly formatted, because 'muster storage format' or 'muster storage restore' was interrupted. "
+                                    + "Run the same command again to complete it."
                             : "Directory " + path + (Files.exists(path) ? "" : " does not exist and")
                                     + " is not formatted; run 'muster storage format' once for this node. If the "
                                     + "directory was in use before, its disk is lost or not mounted; then do "

@@ -50,7 +50,7 @@ class ImageInvariantsTest {
                 "still holds replicas",
                 c.batch(ImageFixture.removed(
                         3, c.image().broker(3).orElseThrow().epoch())));
-        bad.put("exists already", c.batch(c.resource("orders", new int[] {1})));
+        bad.put("already exists", c.batch(c.resource("orders", new int[] {1})));
         bad.put("unknown broker", c.batch(c.resource("new", new int[] {1, 9})));
         bad.put("two resources created", c.batch(c.resource("x", new int[] {1}), c.resource("y", new int[] {1})));
         bad.put("do not fit", c.batch(edited(c.resource("x", new int[] {1}), 2, 1)));

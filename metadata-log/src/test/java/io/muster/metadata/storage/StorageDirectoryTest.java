@@ -168,7 +168,7 @@ class StorageDirectoryTest {
                 String message = assertThatThrownBy(() -> StorageDirectory.open(dir, 1))
                         .actual()
                         .getMessage();
-                assertThat(message).contains("half formatted", "same command again");
+                assertThat(message).contains("partly formatted", "same command again");
                 assertThat(StorageDirectory.isHalfFormatted(dir)).isTrue();
                 StorageDirectory.format(dir, CLUSTER, 1, false);
                 assertThat(dir.resolve("raft")).isEmptyDirectory();
@@ -224,7 +224,7 @@ class StorageDirectoryTest {
         StorageDirectory.format(dir(), CLUSTER, 1, false);
         Files.writeString(dir().resolve("generation"), "many");
         assertRefused(ErrorCode.CORRUPT, () -> StorageDirectory.open(dir(), 1))
-                .hasMessageContaining("does not hold the number of a generation");
+                .hasMessageContaining("does not contain a generation number");
     }
 
     private static final class Killed extends RuntimeException {
@@ -248,7 +248,7 @@ class StorageDirectoryTest {
         assertUnreadable("is not a directory", dir().toString());
         Files.delete(dir());
         Files.createSymbolicLink(dir(), Path.of("/nowhere/data"));
-        assertUnreadable("leads to /nowhere/data", "not mounted");
+        assertUnreadable("points to /nowhere/data", "not mounted");
         Files.delete(dir());
         Files.createSymbolicLink(dir(), dir());
         assertUnreadable("points to itself");
@@ -282,7 +282,7 @@ class StorageDirectoryTest {
         Files.createDirectories(dir().resolve("lost+found"));
         Files.writeString(dir().resolve("photo.jpg"), "x");
         assertRefused(ErrorCode.FAILED_PRECONDITION, () -> StorageDirectory.format(dir(), CLUSTER, 1, false))
-                .hasMessageContaining("not empty (it holds photo.jpg)");
+                .hasMessageContaining("not empty (it contains photo.jpg)");
         Files.delete(dir().resolve("photo.jpg"));
         assertThat(StorageDirectory.format(dir(), CLUSTER, 1, false).nodeId()).isEqualTo(1);
     }

@@ -80,17 +80,17 @@ final class BlankVoteGuard {
                     return new Verdict.Refuse(refusal(
                             self,
                             answer,
-                            "has recorded that it took part"
+                            "has recorded that it participated"
                                     + (seen.directoryId().equals(self.directoryId())
-                                            ? " with this very directory, up to start " + seen.start()
+                                            ? " with the same directory, up to start " + seen.start()
                                             : " with directory " + seen.directoryId())));
                 }
             } else if (!answer.blank() && !answer.notesVoters()) {
                 return new Verdict.Refuse(refusal(
                         self,
                         answer,
-                        "holds committed entries but was admitted by a version that kept no record of other "
-                                + "voters, so this voter may have taken part"));
+                        "has committed entries but was admitted by a version that kept no record of other voters, so this voter "
+                                + "may have participated"));
             }
         }
         int needed = others(voters);
@@ -101,14 +101,14 @@ final class BlankVoteGuard {
         List<Voter> silent = ReturnGuard.silent(self.nodeId(), voters, byNode.keySet());
         return new Verdict.Wait("The log of voter " + self.nodeId() + " is blank. It may vote only after " + needed
                 + " of the "
-                + (voters.size() - 1) + " other voters have confirmed that it never took part; waiting for "
+                + (voters.size() - 1) + " other voters have confirmed that it never participated; waiting for "
                 + silent.stream().map(Voter::toString).collect(Collectors.joining(", ")) + ". Start all voters.");
     }
 
     private static String refusal(PeerLog self, PeerLog holder, String what) {
         return "The log of voter " + self.nodeId() + " is blank (directory " + self.directoryId() + ") but voter "
                 + holder.nodeId() + " " + what
-                + ". So the directory of this voter was lost, formatted again, or restored to an empty state. If it "
-                + "voted now, committed changes could be lost. " + WayBack.of(self.nodeId());
+                + ". This voter's directory was lost, reformatted, or restored to an empty state. If it voted now, committed"
+                + " changes could be lost. " + WayBack.of(self.nodeId());
     }
 }

@@ -81,8 +81,8 @@ public final class ReturnGuard {
         return new Verdict.Wait(
                 moved
                         ? "The directory of voter " + self.nodeId()
-                                + " was copied, moved or restored since its last process. Every other voter must "
-                                + "confirm that it is the newest version; waiting for " + silent
+                                + " was copied, moved or restored since the node last ran. Every other voter must confirm that it is the "
+                                + "newest version; waiting for " + silent
                                 + ". Start them. If you are certain that it is the newest version (you moved it "
                                 + "while the node was stopped), stop this node, delete " + placeFile
                                 + " and start it again."

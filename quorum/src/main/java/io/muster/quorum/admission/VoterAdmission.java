@@ -59,7 +59,7 @@ public final class VoterAdmission {
     /** When the log last said what is missing. */
     private @Nullable Long saidNs;
 
-    private volatile String waits = "it has not asked the other voters yet";
+    private volatile String waits = "it has not contacted the other voters yet";
 
     /**
      * @param voters the voters, as the log on this disk names them, or else the initial ones; empty for a voter that waits to be added
@@ -229,8 +229,8 @@ public final class VoterAdmission {
                 ? Optional.empty()
                 : knowing(answers, StartChecks.votersSince(storage))
                         .filter(answer -> !answer.names(raftId()))
-                        .map(answer -> "Voter " + nodeId + " was removed from the quorum, as voter " + answer.nodeId()
-                                + " knows. " + WayBack.toTheQuorum(nodeId));
+                        .map(answer -> "Voter " + nodeId + " was removed from the quorum, according to voter "
+                                + answer.nodeId() + ". " + WayBack.toTheQuorum(nodeId));
     }
 
     private Optional<String> recovery(List<PeerLog> answers) {
@@ -238,11 +238,11 @@ public final class VoterAdmission {
             try {
                 storage.noteGeneration(answer.generation());
             } catch (MusterException e) {
-                LOG.warn("It asks again at its next start: {}", e.getMessage());
+                LOG.warn("Could not record the new generation, will retry at the next start: {}", e.getMessage());
             }
-            return "The quorum was recovered without voter " + nodeId + ", as voter " + answer.nodeId()
-                    + " knows. Start this node again: it then goes on as a broker, if it is one, and votes after"
-                    + " 'muster quorum add-voter " + nodeId + "'. Its old log stays in " + storage.path() + ".";
+            return "The quorum was recovered without voter " + nodeId + ", according to voter " + answer.nodeId()
+                    + ". Restart this node: it then continues as a broker, if it has that role, and votes after 'muster quorum "
+                    + "add-voter " + nodeId + "'. Its old log stays in " + storage.path() + ".";
         });
     }
 
@@ -302,8 +302,8 @@ public final class VoterAdmission {
         if (removed.isEmpty() && isBlankInitial) {
             removed = newer.filter(answer -> !answer.names(raftId()))
                     .map(answer -> "Node " + nodeId
-                            + " is configured as an initial voter, but the quorum has other voters by now,"
-                            + " as voter " + answer.nodeId() + " knows. " + WayBack.toTheQuorum(nodeId));
+                            + " is configured as an initial voter, but the voters have since changed, according to voter "
+                            + answer.nodeId() + ". " + WayBack.toTheQuorum(nodeId));
         }
         if (removed.isPresent()) {
             waits = removed.get();
@@ -341,8 +341,8 @@ public final class VoterAdmission {
         Verdict verdict = ReturnGuard.judge(claim(), false, storage.placeFile().toString(), present.get(), answers);
         return verdict instanceof Verdict.Refuse || answers.size() >= needed
                 ? verdict
-                : new Verdict.Wait("Voter " + nodeId + " must tell " + needed
-                        + " of the other voters that it takes part before it " + "may vote; " + answers.size()
+                : new Verdict.Wait("Voter " + nodeId + " must register with " + needed
+                        + " of the other voters before it may vote; " + answers.size()
                         + " have recorded it. Start all voters.");
     }
 

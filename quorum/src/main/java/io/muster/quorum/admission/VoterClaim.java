@@ -46,7 +46,7 @@ public record VoterClaim(
             return "";
         }
         if (!directoryId.equals(known.directoryId)) {
-            return "it took part with directory " + known.directoryId + ", but its directory is now " + directoryId;
+            return "it participated with directory " + known.directoryId + ", but its directory is now " + directoryId;
         }
         if (isSameProcess(known)) {
             return "";
@@ -59,7 +59,7 @@ public record VoterClaim(
         // In a later term, a leader may have truncated uncommitted entries, and this process may have ended before it
         // received their replacement.
         if (reached.term() <= known.reached.term() && reached.logEndsBefore(known.reached)) {
-            return "this directory held the Raft log up to " + entry(known.reached) + " but now ends at "
+            return "this directory contained the Raft log up to " + entry(known.reached) + " but now ends at "
                     + entry(reached);
         }
         if (reached.term() < known.reached.term()) {

@@ -50,8 +50,8 @@ final class VoterNotes {
             throw new MusterException(
                     ErrorCode.CORRUPT,
                     seen + " cannot be read (" + e
-                            + "). This file records the starts of the other voters. Restore the directory as its "
-                            + "last process left it.",
+                            + "). This file records the starts of the other voters. Restore the directory to its state when the node "
+                            + "last stopped.",
                     e);
         }
         readMarks();

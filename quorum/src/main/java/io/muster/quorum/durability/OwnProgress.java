@@ -64,7 +64,7 @@ public final class OwnProgress implements AutoCloseable {
                     }
                 } catch (IOException e) {
                     onDiskFailure.accept(e);
-                    throw new UncheckedIOException("cannot record that this voter takes part", e);
+                    throw new UncheckedIOException("cannot record this voter's participation", e);
                 }
             }
         }

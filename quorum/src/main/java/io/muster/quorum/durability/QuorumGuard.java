@@ -121,13 +121,13 @@ public final class QuorumGuard implements ServerInterceptor {
             if (RatisIds.areOfOneNode(self.toStringUtf8(), sender.getReplyId().toStringUtf8())) {
                 return "it is for voter " + sender.getReplyId().toStringUtf8()
                         + ", an earlier directory of this node; 'muster quorum add-voter "
-                        + RatisIds.nodeId(self.toStringUtf8()) + "' lets the present directory take its place";
+                        + RatisIds.nodeId(self.toStringUtf8()) + "' replaces it with the current directory";
             }
             return "voter " + sender.getRequestorId().toStringUtf8() + " sent it to voter "
                     + sender.getReplyId().toStringUtf8() + " but this is voter " + self.toStringUtf8()
                     + ": the address of voter " + sender.getReplyId().toStringUtf8()
-                    + " in controller.quorum.voters leads to this process; correct that address, or the DNS entry of "
-                    + "its host name";
+                    + " in controller.quorum.voters points to this process; correct that address, or the DNS entry of its host "
+                    + "name";
         }
         return "";
     }

@@ -91,7 +91,7 @@ public final class StartChecks {
             return LogEntryProto.getDefaultInstance(); // the check of the files says so
         } catch (IOException e) {
             throw corrupt(
-                    storage, "The file " + file + ", which names the voters of the quorum, cannot be read (" + e + ")");
+                    storage, "The file " + file + ", which lists the voters of the quorum, cannot be read (" + e + ")");
         }
     }
 
@@ -99,10 +99,10 @@ public final class StartChecks {
         Path file = configuration(storage);
         if (!Files.exists(file)) {
             if (mark.configured() || snapshots) {
-                throw corrupt(storage, "The file " + file + ", which names the voters of the quorum, is missing");
+                throw corrupt(storage, "The file " + file + ", which lists the voters of the quorum, is missing");
             }
         } else if (votersOnDisk(storage).isEmpty()) {
-            throw corrupt(storage, "The file " + file + ", which names the voters of the quorum, is damaged");
+            throw corrupt(storage, "The file " + file + ", which lists the voters of the quorum, is damaged");
         }
     }
 
@@ -112,7 +112,7 @@ public final class StartChecks {
         if (new VoterMilestones(storage).wasBootstrapped() && blank) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "Directory " + storage.path() + " held committed entries, but its Raft log in " + raft
+                    "Directory " + storage.path() + " contained committed entries, but its Raft log in " + raft
                             + " is missing. " + wayBack(storage));
         }
         CommittedMark.Content mark = CommittedMark.read(storage.committedMark());
@@ -123,8 +123,8 @@ public final class StartChecks {
             throw corrupt(
                     storage,
                     "The Raft directory " + current(storage) + " has no file " + RaftMeta.FILE
-                            + ", which holds its term and vote"
-                            + (snapshots.isEmpty() ? "" : ", and there is a snapshot beside it")
+                            + ", which stores its term and vote"
+                            + (snapshots.isEmpty() ? "" : ", although a snapshot exists")
                             + ": part of the directory is lost");
         }
         checkConfiguration(storage, mark, !snapshots.isEmpty());
@@ -162,13 +162,13 @@ public final class StartChecks {
         if (reached.term() < reached.lastTerm()) {
             throw corrupt(
                     storage,
-                    file + " says term " + reached.term() + " but the log beside it holds an entry of term "
+                    file + " records term " + reached.term() + " but the log contains an entry of term "
                             + reached.lastTerm() + ": the term and vote were reset or lost");
         }
         if (reached.term() < mark.reached().term()) {
             throw corrupt(
                     storage,
-                    file + " says term " + reached.term() + " but this voter was in term "
+                    file + " records term " + reached.term() + " but this voter was in term "
                             + mark.reached().term() + ": the term and vote were reset or lost");
         }
         boolean voteLost = reached.term() == mark.reached().term()
@@ -177,7 +177,7 @@ public final class StartChecks {
         if (voteLost) {
             throw corrupt(
                     storage,
-                    file + " names no vote in term " + reached.term()
+                    file + " records no vote in term " + reached.term()
                             + " but this voter voted in that term: its vote is lost");
         }
     }

@@ -62,11 +62,11 @@ final class Appender implements Runnable {
         try {
             message = new EntryMessage(entry);
         } catch (MusterException e) {
-            LOG.error("An entry was refused: {}", e.getMessage());
+            LOG.error("Rejected a log entry: {}", e.getMessage());
             return CompletableFuture.completedStage(AppendOutcome.REFUSED);
         }
         if (entry.getFormatLevel() < LogCodec.FIRST_LEVEL || entry.getFormatLevel() > LogCodec.NEWEST_LEVEL) {
-            LOG.error("An entry of format level {} was refused", entry.getFormatLevel());
+            LOG.error("Rejected a log entry of format level {}", entry.getFormatLevel());
             return CompletableFuture.completedStage(AppendOutcome.REFUSED);
         }
         return append(message);

@@ -45,7 +45,7 @@ final class Failure {
 
     void report(String sentence, @Nullable Throwable cause) {
         if (closing.get() || !reason.compareAndSet(null, sentence)) {
-            LOG.debug("Ignored after shutdown began: {}", sentence, cause);
+            LOG.debug("Ignored during shutdown: {}", sentence, cause);
             return;
         }
         listener.onFailure(sentence, cause == null ? new IllegalStateException(sentence) : cause);

@@ -46,7 +46,7 @@ final class LeadershipNotices {
         if (!elected) {
             // leadership ended on another thread, before or during the call of the listener
             leadingTerm = 0;
-            listener.onNotLeading("leadership of epoch " + term + " was lost as soon as it began");
+            listener.onNotLeading("leadership of epoch " + term + " was lost immediately after the election");
         }
     }
 
@@ -56,6 +56,6 @@ final class LeadershipNotices {
         elected = false;
         leadingTerm = 0;
         listener.onNotLeading(
-                term == 0 ? "this voter does not lead" : "this voter no longer leads the quorum in epoch " + term);
+                term == 0 ? "this voter is not the leader" : "this voter no longer leads the quorum in epoch " + term);
     }
 }

@@ -53,7 +53,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     private static final ByteString IGNORED = ByteString.copyFrom(new byte[] {0});
     private static final SafeLogger LOG = SafeLogger.of(MetadataStateMachine.class);
     private static final String REMOVED =
-            "This voter was removed from the quorum. To go on as a broker, start this node with process.roles=broker.";
+            "This voter was removed from the quorum. To continue as a broker, start this node with "
+                    + "process.roles=broker.";
 
     private final SnapshotStore store;
     private final LogListener listener;
@@ -224,7 +225,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             try {
                 onFirstCommit.run();
             } catch (MusterException e) {
-                failure.report("Cannot record that this directory holds committed entries: " + e.getMessage(), e);
+                failure.report("Cannot record that this directory contains committed entries: " + e.getMessage(), e);
                 throw e;
             }
             committed = true;

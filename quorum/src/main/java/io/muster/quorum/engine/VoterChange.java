@@ -87,24 +87,25 @@ final class VoterChange {
         if (cause instanceof ReconfigurationInProgressException) {
             return new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "Another change of the voters goes on. Wait for it, or end it with 'muster quorum cancel-change'.",
+                    "Another voter change is in progress. Wait for it, or cancel it with 'muster quorum cancel-change'.",
                     cause);
         }
         if (cause instanceof ReconfigurationTimeoutException) {
             return new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "The new voter did not catch up, so nothing was changed. Check that the voters can reach its"
-                            + " quorum.listener, look at its log and the controller's, and retry.",
+                    "The new voter did not catch up, so nothing was changed. Check that the voters can reach its "
+                            + "quorum.listener, check its log and the controller's, and retry.",
                     cause);
         }
         if (cause instanceof SetConfigurationException) {
             return new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "The voters were changed meanwhile, so nothing was changed now. Look at them with 'muster quorum status'.",
+                    "The voters were changed concurrently, so this change was not applied. Check them with 'muster quorum "
+                            + "status'.",
                     cause);
         }
-        String unknown = "It is not known whether the voters were changed (" + cause
-                + "). Look at them with 'muster quorum status'.";
+        String unknown = "The outcome of the voter change is unknown (" + cause
+                + "). Check the voters with 'muster quorum status'.";
         return cause == null
                 ? new MusterException(ErrorCode.UNKNOWN_OUTCOME, unknown)
                 : new MusterException(ErrorCode.UNKNOWN_OUTCOME, unknown, cause);

@@ -76,7 +76,7 @@ final class VoterTls {
                             : Optional.empty(),
                     security.refusals());
         } catch (SSLException e) {
-            throw new IllegalStateException("The JVM offers no TLS: " + e, e);
+            throw new IllegalStateException("The JVM does not support TLS: " + e, e);
         }
     }
 
@@ -138,7 +138,7 @@ final class VoterTls {
             }
             boolean isTls = in.getByte(in.readerIndex()) == HANDSHAKE;
             if (!isTls && listening.plain.isEmpty()) {
-                listening.refuse(ctx, "the connection came without TLS");
+                listening.refuse(ctx, "the connection does not use TLS");
                 in.skipBytes(in.readableBytes());
                 ctx.close();
                 return;

@@ -66,7 +66,7 @@ final class LogSegmentReader {
             return End.UNFINISHED;
         }
         if (bytes.length < MAGIC.length || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-            throw damaged(file, 0, "does not begin like a Raft log segment");
+            throw damaged(file, 0, "has no valid Raft log segment header");
         }
         int position = MAGIC.length;
         while (position < end) {
@@ -79,7 +79,7 @@ final class LogSegmentReader {
                 if (open && (reachesEnd || headLength == 0)) {
                     return End.UNFINISHED;
                 }
-                throw damaged(file, position, "holds an entry with an invalid length");
+                throw damaged(file, position, "contains an entry with an invalid length");
             }
             CRC32C crc = new CRC32C();
             crc.update(bytes, position, headLength + bodyLength);
@@ -90,7 +90,7 @@ final class LogSegmentReader {
                 if (open && reachesEnd) {
                     return End.UNFINISHED;
                 }
-                throw damaged(file, position, "holds an entry with a wrong checksum");
+                throw damaged(file, position, "contains an entry with a wrong checksum");
             }
             out.accept(parse(bytes, position + headLength, bodyLength, file));
             position = (int) next;
@@ -102,7 +102,7 @@ final class LogSegmentReader {
         try {
             return LogEntryProto.parseFrom(CodedInputStream.newInstance(bytes, offset, length));
         } catch (IOException e) {
-            throw damaged(file, offset, "holds an entry that cannot be read");
+            throw damaged(file, offset, "contains an unreadable entry");
         }
     }
 

@@ -91,7 +91,7 @@ public final class RatisLogReader {
                     throw LogSegmentReader.damaged(
                             segment.file(),
                             0,
-                            "begins at index " + segment.firstIndex() + " and " + expected + " is missing");
+                            "starts at index " + segment.firstIndex() + " and " + expected + " is missing");
                 }
                 var sink = new Sink(out, after, segment);
                 LogSegmentReader.End end =
@@ -179,7 +179,7 @@ public final class RatisLogReader {
         if (firstIndex != Long.MAX_VALUE) {
             throw new MusterException(
                     ErrorCode.CORRUPT,
-                    "The log in " + raftDirectory + " begins at index " + firstIndex
+                    "The log in " + raftDirectory + " starts at index " + firstIndex
                             + ", but no snapshot covers the entries before it: part of the log is lost. See "
                             + "docs/voter-refused.md.");
         }
@@ -204,7 +204,7 @@ public final class RatisLogReader {
         public void accept(LogEntryProto entry) {
             if (entry.getIndex() != next) {
                 throw LogSegmentReader.damaged(
-                        segment.file(), 0, "holds entry " + entry.getIndex() + " where " + next + " belongs");
+                        segment.file(), 0, "contains entry " + entry.getIndex() + " where " + next + " was expected");
             }
             next++;
             if (entry.getIndex() > after) {

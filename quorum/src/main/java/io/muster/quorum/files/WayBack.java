@@ -9,14 +9,15 @@ public final class WayBack {
 
     /** For a voter whose Raft log is of no use any more. */
     public static String toTheQuorum(int nodeId) {
-        return "To go on as a broker, set process.roles=broker. To let it vote, " + anew(nodeId) + ".";
+        return "To continue as a broker, set process.roles=broker. To make it a voter, " + anew(nodeId) + ".";
     }
 
     /** @param nodeId the voter that is refused */
     public static String of(int nodeId) {
         return "Restore the directory of voter " + nodeId
-                + " as its last process left it (an older copy is refused too). If that state is lost, " + anew(nodeId)
-                + ". The others keep working while they are a majority. See docs/voter-refused.md.";
+                + " to its state when the node last stopped (an older copy is also refused). If that state is lost, "
+                + anew(nodeId)
+                + ". The other voters keep working while they form a majority. See docs/voter-refused.md.";
     }
 
     private static String anew(int nodeId) {

@@ -91,8 +91,8 @@ public final class DiskHandover {
             return;
         }
         LOG.warn(
-                "Voter {} transfers leadership to voter {}: its disk has not finished a write for {} ms that the "
-                        + "other voters have finished, so no lease could be renewed. Check the disk of this voter.",
+                "Voter {} transfers leadership to voter {}: a disk write that the other voters have completed has been "
+                        + "pending here for {} ms, so no lease could be renewed. Check the disk of this voter.",
                 nodeId,
                 target.nodeId(),
                 patienceMs);

@@ -204,7 +204,7 @@ public final class EarlyElection implements AutoCloseable {
     }
 
     private long seemsAlive(int leader) {
-        LOG.info("Voter {} does not start an election: there are signs that leader {} is alive", self, leader);
+        LOG.info("Voter {} does not start an election: leader {} appears to be alive", self, leader);
         return 0;
     }
 

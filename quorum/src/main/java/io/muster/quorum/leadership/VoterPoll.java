@@ -71,7 +71,8 @@ final class VoterPoll implements AutoCloseable {
     }
 
     private RaftPeerId idOf(int voter) {
-        return members.ofNode(voter).orElseThrow(() -> new IllegalStateException("node " + voter + " votes no longer"));
+        return members.ofNode(voter)
+                .orElseThrow(() -> new IllegalStateException("node " + voter + " is no longer a voter"));
     }
 
     /** The slowest of the latest round trips to another voter, nanoseconds; 0 if there was none. */

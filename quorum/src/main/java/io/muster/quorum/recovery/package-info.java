@@ -1,7 +1,4 @@
-/**
- * Begins a quorum anew from what is left of one: a disk of a lost majority, or a backup. Runs while the node is stopped. Uses the files of
- * the log and the image; knows no running voter.
- */
+/** Creates a new quorum from a backup, or from a surviving disk after the loss of a majority. Runs offline, on the log files and the image. */
 @NullMarked
 package io.muster.quorum.recovery;
 

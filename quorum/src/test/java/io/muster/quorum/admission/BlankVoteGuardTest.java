@@ -78,7 +78,7 @@ class BlankVoteGuardTest {
                 .isInstanceOfSatisfying(
                         Verdict.Refuse.class,
                         refuse -> assertThat(refuse.sentence())
-                                .contains("took part with directory lost", "Restore the directory of voter 1"));
+                                .contains("participated with directory lost", "Restore the directory of voter 1"));
     }
 
     /** The hole of old: the directory id survived (or was put back as it was just after its format) and the log is gone. */
@@ -89,7 +89,7 @@ class BlankVoteGuardTest {
                         Verdict.Refuse.class,
                         refuse -> assertThat(refuse.sentence())
                                 .contains(
-                                        "took part with this very directory, up to start 4",
+                                        "participated with the same directory, up to start 4",
                                         "Restore the directory of voter 1"));
         assertThat(BlankVoteGuard.judge(SELF, VOTERS, List.of(ofOldVersion(2, false, Map.of(1, "d1", 3, "d3")))))
                 .as("a voter of an older version noted the directory, and not whether it took part")

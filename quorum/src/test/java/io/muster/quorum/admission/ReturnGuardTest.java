@@ -71,7 +71,8 @@ class ReturnGuardTest {
 
     @Test
     void anotherDirectoryThatTookPartIsNamed() {
-        assertRefused(judge(claim("d1", 8, FAR), false, knows(3, claim("d9", 1, FAR))), "took part with directory d9");
+        assertRefused(
+                judge(claim("d1", 8, FAR), false, knows(3, claim("d9", 1, FAR))), "participated with directory d9");
     }
 
     @Test

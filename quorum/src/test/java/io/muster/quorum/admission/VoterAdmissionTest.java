@@ -179,7 +179,7 @@ class VoterAdmissionTest {
         await().until(() -> one.waits().contains("waiting for 2@"));
         reachable.remove(3);
         reachable.put(2, two);
-        await().until(() -> one.waits().contains("must tell 2 of the other voters"));
+        await().until(() -> one.waits().contains("must register with 2 of the other voters"));
         reachable.put(3, new VoterAdmission(storage(3), VOTERS, this::ask));
         first.join();
 
@@ -203,7 +203,7 @@ class VoterAdmissionTest {
         formAll();
         stop(1);
         DamagedFiles.deleteTree(root.resolve("data1"));
-        assertRefused(start(1), "took part with directory");
+        assertRefused(start(1), "participated with directory");
     }
 
     @Test
@@ -214,7 +214,7 @@ class VoterAdmissionTest {
         formAll();
         stop(1);
         putBack(copy, 1);
-        assertRefused(start(1), "took part with this very directory");
+        assertRefused(start(1), "participated with the same directory");
     }
 
     @Test
@@ -239,7 +239,7 @@ class VoterAdmissionTest {
         stop(1);
         stop(2);
         putBack(copy, 1);
-        assertRefused(start(1), "held the Raft log up to index 70 of term 3");
+        assertRefused(start(1), "contained the Raft log up to index 70 of term 3");
     }
 
     private VoterClaim knownOf(int voter, int witness) {
@@ -402,7 +402,7 @@ class VoterAdmissionTest {
         assertThat(milestones(1).wasAdmitted()).as("in the new quorum").isFalse();
     }
 
-    /** A voter of the recovered quorum keeps no record of this one, so its answer must not count as "never took part". */
+    /** A voter of the recovered quorum keeps no record of this one, so its answer must not count as "never participated". */
     @Test
     void aBlankInitialVoterDoesNotBeginTheClusterAgainBesideTheRecoveredQuorum() {
         start(1);
@@ -428,6 +428,6 @@ class VoterAdmissionTest {
                 return List.of(slow);
             }
         });
-        assertThatThrownBy(() -> blank.await(5)).hasMessageContaining("the quorum has other voters by now");
+        assertThatThrownBy(() -> blank.await(5)).hasMessageContaining("the voters have since changed");
     }
 }

@@ -85,7 +85,7 @@ class StartChecksTest {
     @Test
     void termBelowThatOfTheLogIsRefused() throws Exception {
         meta(0, "");
-        assertRefused("holds an entry of term");
+        assertRefused("contains an entry of term");
     }
 
     @Test
@@ -135,7 +135,7 @@ class StartChecksTest {
     void snapshotBesideAnEmptyDirectoryIsRefusedAndKept() throws Exception {
         DamagedFiles.deleteTree(current);
         Files.createDirectories(current);
-        assertRefused("there is a snapshot beside it");
+        assertRefused("although a snapshot exists");
         assertThat(RaftFiles.snapshots(storage.resolve("raft"))).isNotEmpty();
     }
 
@@ -144,11 +144,11 @@ class StartChecksTest {
         Path file = current.resolve("raft-meta.conf");
         byte[] whole = Files.readAllBytes(file);
         Files.write(file, new byte[] {(byte) 0xff, 1, 2, 3});
-        assertRefused("which names the voters of the quorum, is damaged");
+        assertRefused("which lists the voters of the quorum, is damaged");
         Files.write(file, new byte[0]);
-        assertRefused("which names the voters of the quorum, is damaged");
+        assertRefused("which lists the voters of the quorum, is damaged");
         Files.delete(file);
-        assertRefused("which names the voters of the quorum, is missing");
+        assertRefused("which lists the voters of the quorum, is missing");
         Files.write(file, whole);
         quorum.start(1);
     }

@@ -220,7 +220,7 @@ class VoterChangeTest {
             var stale = leader.log
                     .changeVoters(all.subList(0, 2), all.subList(0, 1))
                     .toCompletableFuture();
-            assertThatThrownBy(() -> stale.get(10, TimeUnit.SECONDS)).hasMessageContaining("changed meanwhile");
+            assertThatThrownBy(() -> stale.get(10, TimeUnit.SECONDS)).hasMessageContaining("changed concurrently");
             assertThat(leader.log.seats()).isEqualTo(all);
         }
     }

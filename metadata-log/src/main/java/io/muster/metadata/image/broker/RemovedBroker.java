@@ -62,8 +62,8 @@ public record RemovedBroker(int id, long epoch, List<String> directories, long r
     /** What an operator is told about a voter whose broker was removed. */
     public static String voterNotice(int id) {
         return "Broker " + id + " was removed from this cluster, and node " + id
-                + " continues as a voter only. Keep its log.dir,"
-                + " and set process.roles=controller. To take the node away, run 'muster quorum remove-voter " + id
+                + " continues as a voter only. Keep its log.dir, and set process.roles=controller. To remove the node, run "
+                + "'muster quorum remove-voter " + id
                 + "' first.";
     }
 }

@@ -13,39 +13,36 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Follows the image of a voter and notes for each broker that reads excerpts what may have changed for it. One that reads slowly
- * costs no more than one that is fast: it gets the newest state of what it has missed, and not every step. Thread-safe.
- */
+/** Tracks pending image changes for each broker that reads excerpts. Changes are coalesced, so a slow reader costs no more than a fast one: it receives only the latest state. Thread-safe. */
 public final class ExcerptTracker {
     private final Supplier<MetadataImage> newest;
-    /** Includes every change that the readers' notes include, and no other. */
+    /** The image that the readers' pending changes lead to. */
     private @Nullable MetadataImage image;
 
     private final Map<Integer, List<Reader>> readers = new HashMap<>();
 
-    /** @param newest the voter's image, for the time before the first change */
+    /** @param newest supplies the voter's image until the first change arrives */
     public ExcerptTracker(Supplier<MetadataImage> newest) {
         this.newest = newest;
     }
 
-    /** The voter has applied a batch. Call this in order. */
+    /** Records an applied batch. Call in log order. */
     public synchronized void applied(Applied applied) {
         if (readers.isEmpty()) {
             image = applied.after();
             return;
         }
         if (applied.after().nextOffset() <= image().nextOffset()) {
-            return; // a reader that came before the first change was given it
+            return; // already included in the initial image
         }
         image = applied.after();
-        note(applied.delta(), applied.after());
+        markDirty(applied.delta(), applied.after());
     }
 
-    /** The voter has loaded an image. */
+    /** Replaces the image; every reader then receives a full excerpt. */
     public synchronized void replaced(MetadataImage loaded) {
         image = loaded;
-        readers.values().forEach(same -> same.forEach(Reader::startAgain));
+        readers.values().forEach(same -> same.forEach(Reader::reset));
     }
 
     /** The number of brokers that read excerpts here. */
@@ -60,20 +57,20 @@ public final class ExcerptTracker {
         return image;
     }
 
-    private void note(ImageDelta delta, MetadataImage after) {
+    private void markDirty(ImageDelta delta, MetadataImage after) {
         for (ImageDelta.PartitionChange change : delta.partitions()) {
-            note(change.before(), change.after());
-            note(change.after(), change.before());
+            markDirty(change.before(), change.after());
+            markDirty(change.after(), change.before());
         }
         for (int slot : delta.suspects()) {
             if (after.isUsed(slot)) {
-                note(after.partitionAt(slot), null);
+                markDirty(after.partitionAt(slot), null);
             }
         }
         for (List<Reader> same : readers.values()) {
             for (Reader reader : same) {
                 for (ImageDelta.BrokerChange change : delta.brokers()) {
-                    reader.note(change);
+                    reader.markDirty(change);
                 }
                 delta.altered().forEach(resource -> reader.changes.alteredResources.add(resource.id()));
                 delta.removed().forEach(resource -> reader.changes.removedResources.add(resource.id()));
@@ -81,32 +78,31 @@ public final class ExcerptTracker {
         }
     }
 
-    /** Notes a partition for all to whom it is not the same as {@code other}. */
-    private void note(@Nullable PartitionState state, @Nullable PartitionState other) {
+    /** Marks a partition dirty for each broker whose view of it differs from {@code other}. */
+    private void markDirty(@Nullable PartitionState state, @Nullable PartitionState other) {
         if (state == null) {
             return;
         }
         for (int broker : state.sharedReplicas()) {
             if (other == null || !state.isSameTo(broker, other)) {
-                note(broker, state.slot());
+                markDirty(broker, state.slot());
             }
         }
         if (state.releasing() != PartitionState.NONE) {
-            note(state.releasing(), state.slot());
+            markDirty(state.releasing(), state.slot());
         }
     }
 
-    private void note(int broker, int slot) {
+    private void markDirty(int broker, int slot) {
         List<Reader> same = readers.get(broker);
         if (same != null) {
             same.forEach(reader -> reader.changes.slots.add(slot));
         }
     }
 
-    /**
-     * Begins to read what {@code broker} needs.
+    /** Opens a reader for {@code broker}.
      *
-     * @param from what the broker has reached: it gets nothing older, however long this voter takes to come so far
+     * @param from the broker's current offset; the reader returns nothing until this voter has reached it
      */
     public synchronized Reader read(int broker, long from) {
         Reader reader = new Reader(broker, Math.max(1, from));
@@ -114,16 +110,13 @@ public final class ExcerptTracker {
         return reader;
     }
 
-    /**
-     * One reader's place. Its methods are called by one thread at a time. After a failure of {@link #next} the notes are gone, so this
-     * reader is of no use any more.
-     */
+    /** One broker's cursor. Not thread-safe. If {@link #next} fails, the pending changes are lost and the reader must be discarded. */
     public final class Reader implements AutoCloseable {
         private final int broker;
         private final long from;
-        /** Under the board's lock. */
+        /** Guarded by the tracker's lock. */
         private ExcerptChanges changes = new ExcerptChanges(true);
-        /** This broker's own registration or state has changed. Under the board's lock. */
+        /** Whether this broker's own registration or state has changed. Guarded by the tracker's lock. */
         private boolean selfChanged;
 
         private @Nullable ExcerptWriter writer;
@@ -134,11 +127,11 @@ public final class ExcerptTracker {
             this.from = from;
         }
 
-        private void startAgain() {
+        private void reset() {
             changes = new ExcerptChanges(true);
         }
 
-        private void note(ImageDelta.BrokerChange change) {
+        private void markDirty(ImageDelta.BrokerChange change) {
             Broker either = change.after() == null ? change.before() : change.after();
             if (either != null) {
                 changes.brokers.add(either.id());
@@ -146,14 +139,14 @@ public final class ExcerptTracker {
             }
         }
 
-        /** True if there is something to read that concerns this broker, and not only others. */
+        /** Whether a pending change affects this broker itself. */
         public boolean isUrgent() {
             synchronized (ExcerptTracker.this) {
                 return writer != null || changes.whole || selfChanged || !changes.slots.isEmpty();
             }
         }
 
-        /** True if the log has gone on, or an excerpt has been read in part. An empty log has no excerpts. */
+        /** Whether the log has advanced or an excerpt is partly read. An empty log has no excerpts. */
         public boolean hasNext() {
             synchronized (ExcerptTracker.this) {
                 long newest = image().nextOffset();
@@ -161,7 +154,7 @@ public final class ExcerptTracker {
             }
         }
 
-        /** The next piece: the rest of what has been begun, or else the newest state of everything that was noted. */
+        /** Returns the next chunk of the current excerpt, or starts a new excerpt from the pending changes. */
         public Excerpt next() {
             ExcerptWriter writing = writer == null ? begin() : writer;
             Excerpt piece = writing.next();
@@ -171,25 +164,25 @@ public final class ExcerptTracker {
 
         private ExcerptWriter begin() {
             MetadataImage now;
-            ExcerptChanges noted;
+            ExcerptChanges pending;
             synchronized (ExcerptTracker.this) {
                 now = image();
-                noted = changes;
+                pending = changes;
                 changes = new ExcerptChanges(false);
                 changes.revocations = now.revocations();
                 selfChanged = false;
             }
             long after = readOffset;
             readOffset = now.nextOffset();
-            return noted.whole ? ExcerptWriter.whole(now, broker) : ExcerptWriter.of(noted, after, now, broker);
+            return pending.whole ? ExcerptWriter.whole(now, broker) : ExcerptWriter.of(pending, after, now, broker);
         }
 
-        /** The offset that the reader has reached, or will have when it has read what it has begun; -1 at the start. */
+        /** The offset reached once the current excerpt is fully read; initially -1. */
         public long readOffset() {
             return readOffset;
         }
 
-        /** Ends the notes for this reader. */
+        /** Stops tracking changes for this reader. */
         @Override
         public void close() {
             synchronized (ExcerptTracker.this) {
