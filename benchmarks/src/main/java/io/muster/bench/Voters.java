@@ -3,11 +3,11 @@ package io.muster.bench;
 import io.muster.cli.cert.CertificateAuthority;
 import io.muster.config.SecurityMode;
 import io.muster.config.Voter;
+import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.FreePorts;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.MetadataLog;
 import io.muster.metadata.storage.StorageDirectory;
-import io.muster.net.HostPort;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.engine.RatisMetadataLog;
 import io.muster.security.Identity;
@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /** Three voters of one quorum in this JVM, on loopback, each with its own formatted storage. */
 final class Voters implements AutoCloseable {
@@ -30,7 +30,6 @@ final class Voters implements AutoCloseable {
 
     private final List<StorageDirectory> storages = new ArrayList<>();
     private final List<MetadataLog> logs = new ArrayList<>();
-    private final List<QuorumSettings> settings = new ArrayList<>();
     private final List<TransportSecurity> securities = new ArrayList<>();
     private final String clusterId = UUID.randomUUID().toString();
 
@@ -42,19 +41,17 @@ final class Voters implements AutoCloseable {
     Voters(Path directory, boolean isSecured) {
         CertificateAuthority authority =
                 isSecured ? CertificateAuthority.create(directory.resolve("ca"), "bench", Duration.ofDays(1)) : null;
-        List<Integer> ports =
-                Stream.generate(new FreePorts(new Random())::next).limit(COUNT).toList();
-        List<Voter> voters = new ArrayList<>();
+        var layout = new ClusterLayout(directory, COUNT, COUNT, id -> "127.0.0.1", new FreePorts(new Random())::next);
+        List<Voter> voters = IntStream.rangeClosed(1, COUNT)
+                .mapToObj(id -> new Voter(id, layout.quorumListener(id)))
+                .toList();
         for (int id = 1; id <= COUNT; id++) {
-            voters.add(new Voter(id, new HostPort("127.0.0.1", ports.get(id - 1))));
-        }
-        for (int id = 1; id <= COUNT; id++) {
-            Path storage = directory.resolve("voter-" + id);
-            StorageDirectory.format(storage, clusterId, id, false);
-            storages.add(StorageDirectory.open(storage, id));
-            settings.add(QuorumSettings.of(voters, "127.0.0.1", ports.get(id - 1)));
+            layout.format(id, clusterId);
+            storages.add(StorageDirectory.open(layout.dataDir(id), id));
+            QuorumSettings settings = QuorumSettings.of(
+                    voters, "127.0.0.1", layout.quorumListener(id).port());
             securities.add(authority == null ? TransportSecurity.OFF : secured(authority, id, directory.resolve("ca")));
-            logs.add(new RatisMetadataLog(settings.get(id - 1), storages.get(id - 1), securities.get(id - 1)));
+            logs.add(new RatisMetadataLog(settings, storages.get(id - 1), securities.get(id - 1)));
         }
     }
 
@@ -76,13 +73,13 @@ final class Voters implements AutoCloseable {
         return List.copyOf(logs);
     }
 
-    /** Starts every voter with a listener of its own, side by side: a quorum needs two of them. */
+    /** Starts every voter with a listener of its own, concurrently: a quorum needs two of them. */
     void start(BiFunction<Integer, MetadataLog, LogListener> listener) {
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < COUNT; i++) {
             MetadataLog log = logs.get(i);
-            LogListener hears = listener.apply(i, log);
-            Thread thread = new Thread(() -> log.start(hears), "start-voter-" + (i + 1));
+            LogListener logListener = listener.apply(i, log);
+            Thread thread = new Thread(() -> log.start(logListener), "start-voter-" + (i + 1));
             thread.start();
             threads.add(thread);
         }

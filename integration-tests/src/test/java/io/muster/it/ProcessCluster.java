@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.Channels;
+import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.FreePorts;
 import io.muster.it.lab.Places;
 import io.muster.log.v1.BrokerState;
-import io.muster.metadata.storage.StorageDirectory;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.ChangeOptions;
@@ -62,9 +62,7 @@ final class ProcessCluster implements AutoCloseable {
     private final Map<Process, String> incarnations = new ConcurrentHashMap<>();
     private final FreePorts ports = new FreePorts(new Random());
     private final List<String> nodeArgs;
-    private final int[] raftPorts;
-    private final String voters;
-    private final String bootstrap;
+    private final ClusterLayout layout;
     private Duration patience = CONVERGENCE;
     private Channels connecting = Channels.plain();
 
@@ -78,46 +76,17 @@ final class ProcessCluster implements AutoCloseable {
         this.root = root;
         this.places = places;
         this.nodeArgs = List.copyOf(nodeArgs);
-        int[] raft = IntStream.range(0, voterCount).map(i -> ports.next()).toArray();
-        this.raftPorts = raft;
-        int[] rpc =
-                IntStream.range(0, voterCount + brokers).map(i -> ports.next()).toArray();
-        this.voters = IntStream.range(0, voterCount)
-                .mapToObj(i -> (i + 1) + "@" + places.address(i + 1) + ":" + raft[i])
-                .collect(Collectors.joining(","));
-        this.bootstrap = IntStream.range(0, voterCount)
-                .mapToObj(i -> places.address(i + 1) + ":" + rpc[i])
-                .collect(Collectors.joining(","));
-        for (int i = 0; i < voterCount + brokers; i++) {
-            boolean voter = i < voterCount;
-            nodes.add(node(i + 1, voter, voter ? raft[i] : 0, rpc[i], nodeArgs, settings));
+        this.layout = new ClusterLayout(root, voterCount, voterCount + brokers, places::address, ports::next);
+        for (int id = 1; id <= voterCount + brokers; id++) {
+            int http = ports.next();
+            Map<String, String> config = layout.fileSettings(id, http);
+            config.put("security.mode", "off");
+            config.putAll(settings);
+            Path file = ClusterLayout.write(layout.configFile(id), config);
+            layout.format(id, CLUSTER_ID);
+            nodes.add(new NodeProcess(
+                    id, layout.dataDir(id), file, places, layout.listener(id).port(), http, nodeArgs));
         }
-    }
-
-    private NodeProcess node(
-            int id, boolean voter, int raftPort, int rpcPort, List<String> nodeArgs, Map<String, String> settings) {
-        int http = ports.next();
-        Path dir = root.resolve("data-" + id);
-        Map<String, String> config = new LinkedHashMap<>();
-        config.put("node.id", Integer.toString(id));
-        config.put("process.roles", voter ? "controller,broker" : "broker");
-        if (voter) {
-            config.put("controller.quorum.voters", voters);
-            config.put("quorum.listener", places.address(id) + ":" + raftPort);
-        }
-        config.put("controller.quorum.bootstrap.servers", bootstrap);
-        config.put("listener", places.address(id) + ":" + rpcPort);
-        config.put("http.listener", places.address(id) + ":" + http);
-        config.put("log.dir", dir.toString());
-        config.put("security.mode", "off");
-        config.putAll(settings);
-        Path file = root.resolve("node-" + id + ".properties");
-        write(
-                file,
-                config.entrySet().stream()
-                        .map(e -> e.getKey() + "=" + e.getValue())
-                        .collect(Collectors.joining("\n", "", "\n")));
-        return new NodeProcess(id, dir, file, places, rpcPort, http, nodeArgs);
     }
 
     static void write(Path file, String text) {
@@ -155,11 +124,7 @@ final class ProcessCluster implements AutoCloseable {
     /** Formats, but starts nothing. */
     static ProcessCluster prepare(
             Path root, int voters, int brokers, List<String> nodeArgs, Map<String, String> settings, Places places) {
-        ProcessCluster cluster = new ProcessCluster(root, voters, brokers, nodeArgs, settings, places);
-        for (NodeProcess node : cluster.nodes) {
-            StorageDirectory.format(node.dir(), CLUSTER_ID, node.id(), false); // saves the start of a JVM
-        }
-        return cluster;
+        return new ProcessCluster(root, voters, brokers, nodeArgs, settings, places);
     }
 
     void format(NodeProcess node) {
@@ -177,7 +142,7 @@ final class ProcessCluster implements AutoCloseable {
         connecting = other;
     }
 
-    /** How long to wait for what must happen. */
+    /** Sets the timeout of all waits. */
     void setPatience(Duration limit) {
         patience = limit;
     }
@@ -190,9 +155,9 @@ final class ProcessCluster implements AutoCloseable {
         return nodes;
     }
 
-    /** Those that vote from the start. */
+    /** The initial voters. */
     List<NodeProcess> voters() {
-        return nodes.subList(0, raftPorts.length);
+        return nodes.subList(0, layout.voters());
     }
 
     /** How it connects to its nodes. */
@@ -201,25 +166,25 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     boolean isVoter(int id) {
-        return id <= raftPorts.length;
+        return id <= layout.voters();
     }
 
     /** Port of a voter's Raft listener. */
     int raftPort(int voter) {
-        return raftPorts[voter - 1];
+        return layout.quorumListener(voter).port();
     }
 
-    /** A port of this cluster that nobody uses. */
+    /** An unused port. */
     int freePort() {
         return ports.next();
     }
 
     /** Host and port of every voter's gRPC listener, as `--bootstrap` takes them. */
     String bootstrap() {
-        return bootstrap;
+        return layout.bootstrap(layout.voters());
     }
 
-    /** A further config file that is like that of {@code like}, with some settings changed. */
+    /** An additional node with a modified copy of the config file of {@code like}. */
     NodeProcess variant(NodeProcess like, int id, String dirName, Map<String, String> changes) {
         return variant(like, id, dirName, changes, List.of());
     }
@@ -245,12 +210,7 @@ final class ProcessCluster implements AutoCloseable {
             config.put("log.dir", dir.toString());
             config.putAll(changes);
             config.values().removeIf(String::isEmpty);
-            Path file = root.resolve(dirName + ".properties");
-            write(
-                    file,
-                    config.entrySet().stream()
-                            .map(e -> e.getKey() + "=" + e.getValue())
-                            .collect(Collectors.joining("\n", "", "\n")));
+            Path file = ClusterLayout.write(root.resolve(dirName + ".properties"), config);
             NodeProcess node = new NodeProcess(id, dir, file, places, rpc, http, args);
             extras.add(node);
             return node;
@@ -383,7 +343,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     void create(CreateResourceRequest.Builder request) {
-        // With an id it is done once, however often it is asked until an answer arrives.
+        // The request id makes retries idempotent.
         request.setOptions(
                 ChangeOptions.newBuilder().setRequestId("create-" + request.getName() + "-" + UUID.randomUUID()));
         controller(stub -> stub.createResource(request.build()));

@@ -60,7 +60,7 @@ class ChangedVotersTest {
             await().atMost(TIMEOUT).until(() -> told.size() == 3 && cluster.led(2) > 0);
 
             cluster.kill(1);
-            cluster.formatAnew(1);
+            cluster.reformat(1);
             cluster.start(1);
             Answers.await(admin.ensureResource("both", ResourceSpec.of(1, 1)));
 

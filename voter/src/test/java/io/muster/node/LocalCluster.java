@@ -6,12 +6,15 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.muster.agent.Workload;
+import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.FreePorts;
+import io.muster.config.ports.PortBlock;
 import io.muster.exit.ExitHandler;
 import io.muster.exit.NodeExit;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
+import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfigReader;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.CreateResourceRequest;
@@ -24,7 +27,6 @@ import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,18 +35,16 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Nodes in this JVM, on loopback: voters 1 to n, and nodes that are only brokers after them. */
 public final class LocalCluster implements AutoCloseable {
     static final String CLUSTER_ID = StorageIdentity.randomUuid();
 
-    private final Path root;
-    private final int voters;
+    private final FreePorts ports = new FreePorts(new Random());
+    private final ClusterLayout layout;
     private final String voterRoles;
-    private final int[] raft;
-    private final int[] rpc;
+    private String voterList;
     private final int[] http;
     final Map<Integer, MusterNode> nodes = new TreeMap<>();
     final Map<Integer, LedPartitions> work = new HashMap<>();
@@ -58,53 +58,36 @@ public final class LocalCluster implements AutoCloseable {
     /** @param voterRoles the roles of the voters */
     LocalCluster(Path root, int voters, int brokers, String voterRoles) {
         this.voterRoles = voterRoles;
-        this.root = root;
-        this.voters = voters;
         int count = voters + brokers;
-        int[] ports = IntStream.generate(new FreePorts(new Random())::next)
-                .limit(3L * count)
-                .toArray();
-        this.raft = IntStream.range(0, count).map(i -> ports[i]).toArray();
-        this.rpc = IntStream.range(0, count).map(i -> ports[count + i]).toArray();
-        this.http = IntStream.range(0, count).map(i -> ports[2 * count + i]).toArray();
-        for (int id = 1; id <= count; id++) {
-            StorageDirectory.format(root.resolve("data-" + id), CLUSTER_ID, id, false);
-        }
+        this.layout = new ClusterLayout(root, voters, count, id -> PortBlock.HOST, ports::next);
+        this.voterList = layout.voterList(layout::quorumListener);
+        this.http = IntStream.generate(ports::next).limit(count).toArray();
+        IntStream.rangeClosed(1, count).forEach(id -> layout.format(id, CLUSTER_ID));
     }
 
     /** Writes the config file of a node. */
     public Path config(int id) {
-        String voterList = IntStream.rangeClosed(1, voters)
-                .mapToObj(v -> v + "@127.0.0.1:" + raft[v - 1])
-                .collect(Collectors.joining(","));
-        String servers = IntStream.rangeClosed(1, voters)
-                .mapToObj(v -> "127.0.0.1:" + rpc[v - 1])
-                .collect(Collectors.joining(","));
-        String text = "node.id=" + id + "\nprocess.roles=" + (id <= voters ? voterRoles : "broker")
-                + "\nlog.dir=" + root.resolve("data-" + id) + "\nlistener=127.0.0.1:" + rpc[id - 1]
-                + "\nhttp.listener=127.0.0.1:" + http[id - 1] + "\ncontroller.quorum.bootstrap.servers=" + servers
-                + "\n"
-                + (id <= voters ? "controller.quorum.voters=" + voterList + "\n" : "");
-        try {
-            return Files.writeString(root.resolve("node-" + id + ".properties"), text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        Map<String, String> settings = layout.fileSettings(id, httpPort(id));
+        if (id <= layout.voters()) {
+            settings.put("process.roles", voterRoles);
+            settings.put("controller.quorum.voters", voterList);
+            settings.remove("quorum.listener"); // defaults to the entry in the voter list
         }
+        return ClusterLayout.write(layout.configFile(id), settings);
     }
 
-    /** Gives the Raft address of each node to the previous one, for all config files that are written later. */
+    /** In later config files, each voter has the original Raft address of the next, and the last has a new one. */
     void rotateRaftAddresses() {
-        int first = raft[0];
-        System.arraycopy(raft, 1, raft, 0, raft.length - 1);
-        raft[raft.length - 1] = first;
+        voterList = layout.voterList(id ->
+                id < layout.voters() ? layout.quorumListener(id + 1) : new HostPort(PortBlock.HOST, ports.next()));
     }
 
     String address(int id) {
-        return "127.0.0.1:" + rpcPort(id);
+        return layout.listener(id).toString();
     }
 
-    void formatAnew(int id) {
-        StorageDirectory.format(root.resolve("data-" + id), CLUSTER_ID, id, true);
+    void reformat(int id) {
+        StorageDirectory.format(layout.dataDir(id), CLUSTER_ID, id, true);
     }
 
     public void start(int... ids) {
@@ -115,7 +98,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Starts a node with another application, and with settings that are stronger than its file. */
+    /** Starts a node with another application, and with settings that override its file. */
     MusterNode start(int id, Workload workload, ExitHandler handler, Map<String, String> settings) {
         MusterNode node = MusterNode.start(NodeConfigReader.read(config(id), settings), workload, handler);
         nodes.put(id, node);
@@ -132,7 +115,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public int rpcPort(int id) {
-        return rpc[id - 1];
+        return layout.listener(id).port();
     }
 
     int httpPort(int id) {
@@ -153,7 +136,7 @@ public final class LocalCluster implements AutoCloseable {
                 .describeNode(DescribeNodeRequest.getDefaultInstance());
     }
 
-    /** The controller as the living nodes know it, once one of them is known to. */
+    /** Waits until a running node is the controller, and returns its id. */
     int controller() {
         return await().atMost(Duration.ofSeconds(20)).until(this::knownController, nodes::containsKey);
     }
@@ -194,12 +177,12 @@ public final class LocalCluster implements AutoCloseable {
         return AdminServiceGrpc.newBlockingStub(channel(controller())).withDeadlineAfter(10, TimeUnit.SECONDS);
     }
 
-    /** What a node knows of the cluster. */
+    /** A node's current metadata. */
     public MetadataImage image(int id) {
         return node(id).image();
     }
 
-    /** Partitions led by living nodes under ownerships that hold. */
+    /** Partitions led by running nodes with valid ownership. */
     int led() {
         return nodes.keySet().stream().mapToInt(id -> led(id)).sum();
     }
@@ -221,7 +204,7 @@ public final class LocalCluster implements AutoCloseable {
         return requireNonNull(nodes.remove(id));
     }
 
-    /** Ends a node as a crash would. */
+    /** Simulates a crash. */
     void kill(int id) {
         remove(id).abort();
     }

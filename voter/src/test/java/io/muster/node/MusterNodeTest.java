@@ -148,7 +148,7 @@ class MusterNodeTest {
             cluster.stop(1);
             Path data = dir.resolve("data-1");
             assertThat(data.resolve("leads.underway")).exists();
-            cluster.formatAnew(1);
+            cluster.reformat(1);
             try (Stream<Path> left = Files.list(data)) {
                 assertThat(left.map(file -> file.getFileName().toString()))
                         .containsExactlyInAnyOrder("lock", "meta.properties", "raft");
@@ -250,7 +250,7 @@ class MusterNodeTest {
                 assertThat(node.awaitUnfenced(SOON)).isTrue();
             }
             cluster.stop(3);
-            cluster.formatAnew(3);
+            cluster.reformat(3);
             cluster.start(3);
             assertThat(cluster.node(3).awaitExit().reason())
                     .contains("log of voter 3 is blank", "Restore the directory");

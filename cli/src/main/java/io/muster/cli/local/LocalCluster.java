@@ -2,26 +2,24 @@ package io.muster.cli.local;
 
 import io.muster.config.SecurityKeys;
 import io.muster.config.StatusPageKeys;
+import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.FreePorts;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.storage.FileTree;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
-import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.config.NodeConfigReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -61,7 +59,7 @@ public final class LocalCluster {
             }
             Runtime.getRuntime().addShutdownHook(cluster.cleanUp);
             return cluster;
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "The directory " + (given == null ? "in " + System.getProperty("java.io.tmpdir") : given)
@@ -82,46 +80,20 @@ public final class LocalCluster {
         return dir;
     }
 
-    private void write() throws IOException {
+    private void write() {
         FreePorts ports = new FreePorts(new Random());
-        int voters = LocalPlan.voters(plan.nodes());
-        int[] raft = IntStream.range(0, voters).map(i -> ports.next()).toArray();
-        int[] rpc = IntStream.range(0, plan.nodes()).map(i -> ports.next()).toArray();
-        String voterList = IntStream.range(0, voters)
-                .mapToObj(i -> (i + 1) + "@" + HostPort.format(plan.hosts().apply(i + 1), raft[i]))
-                .collect(Collectors.joining(","));
-        String bootstrap = IntStream.range(0, voters)
-                .mapToObj(i -> HostPort.format(plan.hosts().apply(i + 1), rpc[i]))
-                .collect(Collectors.joining(","));
-        for (int i = 0; i < plan.nodes(); i++) {
-            int id = i + 1;
-            String host = plan.hosts().apply(id);
-            Path config = dir.resolve("node-" + id + ".properties");
-            Map<String, String> lines = new LinkedHashMap<>();
-            lines.put("node.id", Integer.toString(id));
-            lines.put("process.roles", i < voters ? "controller,broker" : "broker");
-            if (i < voters) {
-                lines.put("controller.quorum.voters", voterList);
-                lines.put("quorum.listener", HostPort.format(host, raft[i]));
-            }
-            lines.put("controller.quorum.bootstrap.servers", bootstrap);
-            lines.put("listener", HostPort.format(host, rpc[i]));
-            lines.put("http.listener", HostPort.format(host, ports.next()));
+        var layout = new ClusterLayout(dir, LocalPlan.voters(plan.nodes()), plan.nodes(), plan.hosts(), ports::next);
+        for (int id = 1; id <= plan.nodes(); id++) {
+            Map<String, String> lines = layout.fileSettings(id, ports.next());
             lines.put(StatusPageKeys.ENABLED.name(), "true"); // also with TLS
-            lines.put("log.dir", dir.resolve("data-" + id).toString().replace("\\", "\\\\"));
             lines.put(SecurityKeys.MODE.name(), "off"); // also where the nodes have a network of their own
-            lines.putAll(access.linesFor(id, host));
+            lines.putAll(access.linesFor(id, plan.hosts().apply(id)));
             lines.putAll(plan.settings());
-            Files.writeString(
-                    config,
-                    lines.entrySet().stream()
-                            .map(e -> e.getKey() + "=" + e.getValue())
-                            .collect(Collectors.joining("\n", "# Written by 'muster " + plan.writer() + "'.\n", "\n")),
-                    StandardCharsets.UTF_8);
+            Path config = ClusterLayout.write(layout.configFile(id), lines);
             StorageDirectory.format(NodeConfigReader.read(config).logDir(), clusterId, id, false);
             nodes.add(new LocalNode(
                     id,
-                    new HostPort(host, rpc[i]),
+                    layout.listener(id),
                     dir.resolve("node-" + id + ".log"),
                     plan.command().of(id, config),
                     plan.isScript()));

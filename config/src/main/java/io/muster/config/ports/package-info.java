@@ -1,4 +1,4 @@
-/** Allocates loopback ports for local clusters. */
+/** Allocates ports and directories for local clusters. */
 @NullMarked
 package io.muster.config.ports;
 

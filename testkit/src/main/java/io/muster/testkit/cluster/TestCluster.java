@@ -6,6 +6,7 @@ import io.muster.agent.Workload;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
+import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.PortBlock;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -27,8 +28,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
-import java.util.function.IntUnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Nodes have the ids 1 to n. The first three vote; in a cluster of one or two nodes, only node 1 does. A majority of the voters must
  * run for anything to change.
  *
- * <p>For one thread, the one of the test.
+ * <p>Not thread-safe: use it from the test thread.
  */
 public final class TestCluster implements AutoCloseable {
     /** The largest number of nodes. */
@@ -56,20 +55,20 @@ public final class TestCluster implements AutoCloseable {
 
     private static final SafeLogger LOG = SafeLogger.of(TestCluster.class);
     private static final int VOTERS_MAX = 3;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /**
-     * What differs from the defaults. A killed member is proved dead by its closed ports, so a failover does not wait for the session timeout;
-     * that stays as it is, which a busy machine needs.
+     * Overrides of the defaults. A killed member is proved dead by its closed ports, so a failover does not wait for the session timeout;
+     * that keeps its default for busy machines.
      */
     private static final Map<String, String> DEFAULTS = Map.of(
             "broker.heartbeat.interval.ms", "200",
             "balance.interval.ms", "200",
             "shutdown.timeout.ms", "5000",
-            "fencing.flap.free.losses", "1000"); // a test may kill one member again and again
+            "fencing.flap.free.losses", "1000"); // a test may kill one member repeatedly
 
     private final int nodes;
-    private final int voters;
+    private final ClusterLayout layout;
     private final Path dir;
     private final PortBlock ports = PortBlock.claim(new Random());
     private final String clusterId = UUID.randomUUID().toString();
@@ -81,18 +80,23 @@ public final class TestCluster implements AutoCloseable {
 
     private TestCluster(int nodes) {
         this.nodes = nodes;
-        this.voters = nodes < VOTERS_MAX ? 1 : VOTERS_MAX;
         try {
             this.dir = Files.createTempDirectory("muster-test-");
         } catch (IOException e) {
             ports.close();
             throw new MusterException(
-                    ErrorCode.UNAVAILABLE, "Cannot make a directory for a test cluster: " + e + ".", e);
+                    ErrorCode.UNAVAILABLE, "Cannot create a directory for a test cluster: " + e + ".", e);
         }
+        this.layout = new ClusterLayout(
+                dir,
+                nodes < VOTERS_MAX ? 1 : VOTERS_MAX,
+                nodes,
+                id -> PortBlock.HOST,
+                IntStream.rangeClosed(1, PortBlock.SIZE).map(ports::port).iterator()::nextInt);
         this.admin = MusterAdmin.connect(bootstrap());
     }
 
-    /** A cluster of so many nodes, none of which has been started: {@link #joinAll} or {@link #join} does that. */
+    /** Creates a cluster without starting its nodes; start them with {@link #joinAll} or {@link #join}. */
     public static TestCluster of(int nodes) {
         if (nodes < 1 || nodes > NODES_MAX) {
             throw new IllegalArgumentException("A test cluster has 1 to " + NODES_MAX + " nodes, not " + nodes + ".");
@@ -100,7 +104,7 @@ public final class TestCluster implements AutoCloseable {
         return new TestCluster(nodes);
     }
 
-    /** A cluster of so many nodes, all of which are active; see {@link #joinAll}. */
+    /** Starts a cluster and waits until all nodes are active; see {@link #joinAll}. */
     public static TestCluster start(int nodes, IntFunction<? extends Workload> workloads) {
         TestCluster cluster = of(nodes);
         try {
@@ -120,7 +124,7 @@ public final class TestCluster implements AutoCloseable {
         return this;
     }
 
-    /** Names the data of the members that start from now on. It is called for each start, after the node's workload has been made. */
+    /** Sets the data directory of the members that start from now on. It is called for each start, after the node's workload has been created. */
     public TestCluster data(IntFunction<DataDirectory> directories) {
         data = directories;
         return this;
@@ -129,22 +133,22 @@ public final class TestCluster implements AutoCloseable {
     /**
      * Starts all nodes and waits until they are active.
      *
-     * @param workloads makes the workload of a node from its id; called again for each restart, since a process that has ended leaves
+     * @param workloads creates the workload of a node from its id; called again for each restart, since a terminated process leaves
      *     nothing in memory
      */
     public void joinAll(IntFunction<? extends Workload> workloads) {
         for (int id = 1; id <= nodes; id++) {
-            begin(id, workloads);
+            startMember(id, workloads);
         }
         awaitActive();
     }
 
     /** Starts one node and returns at once. A restart uses the same workload again. */
     public Muster join(int id, Workload workload) {
-        return begin(id, node -> workload);
+        return startMember(id, node -> workload);
     }
 
-    private Muster begin(int id, IntFunction<? extends Workload> workload) {
+    private Muster startMember(int id, IntFunction<? extends Workload> workload) {
         if (id < 1 || id > nodes) {
             throw new IllegalArgumentException("This cluster has the nodes 1 to " + nodes + ", not " + id + ".");
         }
@@ -161,81 +165,50 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private Muster.Builder config(int id) {
-        boolean votes = id <= voters;
-        Muster.Builder config = Muster.builder()
-                .set("node.id", String.valueOf(id))
-                .set("process.roles", votes ? "controller,broker" : "broker")
-                .set("log.dir", dir.resolve("node-" + id).toString())
-                .set("listener", address(listenerPort(id)))
-                .set("controller.quorum.bootstrap.servers", addresses(voters, this::listenerPort));
-        if (votes) {
-            config.set("quorum.listener", address(quorumPort(id)))
-                    .set(
-                            "controller.quorum.voters",
-                            IntStream.rangeClosed(1, voters)
-                                    .mapToObj(voter -> voter + "@" + address(quorumPort(voter)))
-                                    .collect(Collectors.joining(",")));
-        }
+        Muster.Builder config = Muster.builder();
+        layout.settings(id).forEach(config::set);
         settings.forEach(config::set);
         return config.formatIfBlank(clusterId).shutdownHook(false);
-    }
-
-    private int listenerPort(int id) {
-        return ports.port(2 * id - 1);
-    }
-
-    private int quorumPort(int id) {
-        return ports.port(2 * id);
-    }
-
-    private static String address(int port) {
-        return PortBlock.HOST + ":" + port;
-    }
-
-    private static String addresses(int nodes, IntUnaryOperator port) {
-        return IntStream.rangeClosed(1, nodes)
-                .mapToObj(id -> address(port.applyAsInt(id)))
-                .collect(Collectors.joining(","));
     }
 
     // ---- faults
 
     /**
-     * Ends a member as a crash would: nothing is handed over. Its guards close, {@link Workload#release} is called with no time left, and its
-     * ports close. Threads that the workload has started go on, because they are threads of this JVM.
+     * Simulates a crash of a member: nothing is handed over. Its guards close, {@link Workload#release} is called with no time left, and its
+     * ports close. Threads that the workload has started keep running, because they are threads of this JVM.
      */
     public void kill(int id) {
         running(id).kill();
     }
 
     /**
-     * Cuts a member off from the controller, until {@link #heal}. Its lease ends after a second or two, and its guards refuse. Others take over
+     * Cuts a member off from the controller, until {@link #heal}. Its lease expires after a second or two, and its guards refuse. Others take over
      * when the session timeout has passed, since a member that still runs is not proved dead. To the others, a long pause looks the same.
      */
     public void cut(int id) {
         running(id).muster().cutOff(true);
     }
 
-    /** The member reaches the controller again. */
+    /** Reconnects a member to the controller. */
     public void heal(int id) {
         running(id).muster().cutOff(false);
     }
 
-    /** Ends a member in order: it hands its partitions over first. */
+    /** Stops a member gracefully: it hands its partitions over first. */
     public void stop(int id) {
         running(id).stop();
     }
 
-    /** Starts a member again that was killed or stopped, or has failed. It has its directory of before. Returns at once; see {@link #awaitActive}. */
+    /** Restarts a killed, stopped or failed member with its existing directory. Returns at once; see {@link #awaitActive}. */
     public Muster restart(int id) {
         IntFunction<? extends Workload> workload = workloads.get(id);
         if (workload == null) {
             throw new IllegalStateException("Node " + id + " was never started. Let it join first.");
         }
-        return begin(id, workload);
+        return startMember(id, workload);
     }
 
-    // ---- questions
+    // ---- queries
 
     /** A running member, for example to ask for its state or to drain it. */
     public Muster member(int id) {
@@ -256,7 +229,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** The addresses of all nodes, "host:port,host:port", for clients and commands. */
     public String bootstrap() {
-        return addresses(nodes, this::listenerPort);
+        return layout.bootstrap(nodes);
     }
 
     /** Administers the cluster, whichever members run. */
@@ -264,7 +237,7 @@ public final class TestCluster implements AutoCloseable {
         return admin;
     }
 
-    /** The node that is the controller now; waits for an election if need be. */
+    /** The node that is the controller now; waits for an election if necessary. */
     public int controller() {
         return Answers.await(admin.describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
                 .getLeaderId();
@@ -311,7 +284,7 @@ public final class TestCluster implements AutoCloseable {
                 .orElse(0);
     }
 
-    /** Waits until all members that run may own partitions. */
+    /** Waits until all running members can own partitions. */
     public void awaitActive() {
         await("all members are active", () -> running().stream().allMatch(TestMember::isActive));
     }
@@ -329,8 +302,9 @@ public final class TestCluster implements AutoCloseable {
      */
     public void await(String what, BooleanSupplier condition) {
         try {
-            if (!Waits.until(condition, PATIENCE)) {
-                throw new AssertionError("Waited " + PATIENCE.toSeconds() + " s in vain until " + what + ".\n" + this);
+            if (!Waits.until(condition, TIMEOUT)) {
+                throw new AssertionError(
+                        "Timed out after " + TIMEOUT.toSeconds() + " s waiting until " + what + ".\n" + this);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -338,7 +312,7 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** The state of the cluster, with a line for each node, and one for partitions that nobody leads. */
+    /** The state of the cluster, with a line for each node, and one for partitions without a leader. */
     @Override
     public String toString() {
         List<String> lines = new ArrayList<>();
@@ -349,7 +323,7 @@ public final class TestCluster implements AutoCloseable {
         running().stream().findFirst().ifPresent(member -> {
             List<String> idle = notLed(member.muster().routes());
             if (!idle.isEmpty()) {
-                lines.add("led by nobody: " + Names.of(idle));
+                lines.add("no leader:  " + Names.of(idle));
             }
         });
         return String.join("\n", lines);
