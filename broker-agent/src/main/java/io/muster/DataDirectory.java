@@ -148,7 +148,7 @@ public final class DataDirectory {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "Cannot write " + dir.resolve(FILE) + " (" + e
-                            + "). Check that the disk has room and that this user may write to it.",
+                            + "). Check that the disk has free space and that this user has write permission.",
                     e);
         }
     }

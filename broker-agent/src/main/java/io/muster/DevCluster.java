@@ -41,7 +41,7 @@ final class DevCluster {
             awaitReady(muster);
             return muster;
         } catch (IOException e) {
-            throw new MusterException(ErrorCode.UNAVAILABLE, "Cannot make a cluster for development: " + e + ".", e);
+            throw new MusterException(ErrorCode.UNAVAILABLE, "Cannot start a development cluster: " + e + ".", e);
         }
     }
 
@@ -59,7 +59,7 @@ final class DevCluster {
             problem = "the thread was interrupted.";
         }
         muster.kill();
-        throw new MusterException(ErrorCode.UNAVAILABLE, "Cannot make a cluster for development: " + problem);
+        throw new MusterException(ErrorCode.UNAVAILABLE, "Cannot start a development cluster: " + problem);
     }
 
     /** Runs while the JVM shuts down; the member closes at the same time. */

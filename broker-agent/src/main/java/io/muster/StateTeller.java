@@ -34,7 +34,7 @@ final class StateTeller implements AgentListener {
         try {
             listener.changed(before, now, because);
         } catch (RuntimeException | Error e) { // the program's own fault must not end the teller
-            LOG.warn("The listener for member states failed on {}", now, e);
+            LOG.warn("The member state listener failed on {}", now, e);
         }
     }
 }

@@ -144,7 +144,7 @@ public final class Workloads {
 
         ByResource(Map<String, Workload> workloads) {
             if (workloads.isEmpty()) {
-                throw new IllegalArgumentException("There is no workload; name at least one resource.");
+                throw new IllegalArgumentException("No workload given; specify at least one resource.");
             }
             this.workloads = new TreeMap<>(workloads);
         }

@@ -64,7 +64,7 @@ final class BackupCall {
         } catch (IOException e) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    file + " cannot be written (" + e + "); check that its directory exists and has room.",
+                    file + " cannot be written (" + e + "); check that its directory exists and has free space.",
                     e);
         }
         return follower.image().nextOffset();

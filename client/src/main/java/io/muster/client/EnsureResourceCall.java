@@ -108,7 +108,7 @@ final class EnsureResourceCall {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "The resource " + name + " exists with " + String.join("; ", differences)
-                            + ". 'muster resources alter' adds partitions; for the rest, delete the resource first.");
+                            + ". 'muster resources alter' adds partitions; for other changes, delete the resource first.");
         }
         return found;
     }

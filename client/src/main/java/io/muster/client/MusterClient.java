@@ -49,7 +49,7 @@ public final class MusterClient implements RouteSource, AutoCloseable {
                 cluster.bootstrap().stream().map(HostPort::toString).toList();
         int first = ThreadLocalRandom.current().nextInt(nodes.size()); // spreads clients over the voters
         WatchRequest everything =
-                WatchRequest.newBuilder().setWatcher("a client for routes").build();
+                WatchRequest.newBuilder().setWatcher("a routes client").build();
         this.feed = new FeedClient(everything, first, nodes, channels, board);
         this.age = new AgeCheck(cluster, feed, board);
     }
@@ -94,7 +94,7 @@ public final class MusterClient implements RouteSource, AutoCloseable {
         throw new MusterException(
                 ErrorCode.UNAVAILABLE,
                 "No voter has sent the routes of the cluster within " + Lengths.words(timeout) + " ("
-                        + (problem.isEmpty() ? nodes + ": no answer yet" : problem)
+                        + (problem.isEmpty() ? nodes + ": no response yet" : problem)
                         + "). Check the addresses, and that a majority of the voters is running.");
     }
 

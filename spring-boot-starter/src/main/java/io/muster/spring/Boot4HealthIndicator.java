@@ -9,7 +9,7 @@ final class Boot4HealthIndicator extends AbstractHealthIndicator {
     private final MemberLifecycle lifecycle;
 
     Boot4HealthIndicator(MemberLifecycle lifecycle) {
-        super("Could not ask the member for its health");
+        super("Could not check the member's health");
         this.lifecycle = lifecycle;
     }
 

@@ -9,7 +9,7 @@ final class MusterHealthIndicator extends AbstractHealthIndicator {
     private final MemberLifecycle lifecycle;
 
     MusterHealthIndicator(MemberLifecycle lifecycle) {
-        super("Could not ask the member for its health");
+        super("Could not check the member's health");
         this.lifecycle = lifecycle;
     }
 

@@ -53,8 +53,8 @@ public final class FakeReplicas {
         ready.add(ownership.nodeId());
         Arrays.stream(followers).forEach(ready::add);
         if (ready.size() != followers.length + 1 || minReady < 1 || minReady > ready.size()) {
-            throw new IllegalArgumentException("Name each follower once and not the leader, node " + ownership.nodeId()
-                    + ", and a minimum from 1 to the number of replicas.");
+            throw new IllegalArgumentException("List each follower once, excluding the leader, node "
+                    + ownership.nodeId() + ", and a minimum from 1 to the number of replicas.");
         }
         ready.forEach(id -> brokerEpochs.put(id, 1L));
         this.proposals = new ReadyProposals(

@@ -83,7 +83,7 @@ public final class Rehearsal<W> {
 
     /** One run for each seed from {@code first} to {@code last}. Default: 1 to 20. */
     public Rehearsal<W> seeds(long first, long last) {
-        require(first <= last, "seeds " + first + " to " + last + " are none");
+        require(first <= last, "the seed range " + first + " to " + last + " is empty");
         firstSeed = first;
         lastSeed = last;
         return this;
@@ -105,21 +105,21 @@ public final class Rehearsal<W> {
 
     /** Partitions of the resource, which is called {@link RehearsedCluster#RESOURCE}. Default: 12. */
     public Rehearsal<W> partitions(int count) {
-        require(count >= 1, "at least one partition is needed");
+        require(count >= 1, "at least one partition is required");
         partitions = count;
         return this;
     }
 
     /** Replicas of each partition. Default: 2. */
     public Rehearsal<W> replicas(int count) {
-        require(count >= 1, "at least one replica is needed");
+        require(count >= 1, "at least one replica is required");
         replicas = count;
         return this;
     }
 
     /** Adds a resource, for a workload that serves several. It is otherwise like the first one. */
     public Rehearsal<W> resource(String name, int itsPartitions, int itsReplicas) {
-        require(itsPartitions >= 1 && itsReplicas >= 1, "at least one partition and one replica are needed");
+        require(itsPartitions >= 1 && itsReplicas >= 1, "at least one partition and one replica are required");
         others.add(new SimSetup.Work(name, itsPartitions, itsReplicas, state, ownership, failures.build()));
         return this;
     }
@@ -161,7 +161,7 @@ public final class Rehearsal<W> {
 
     /** The number of parallel runs. Each has its own thread and its own world. Default: 1. */
     public Rehearsal<W> threads(int count) {
-        require(count >= 1, "at least one thread is needed");
+        require(count >= 1, "at least one thread is required");
         threads = count;
         return this;
     }

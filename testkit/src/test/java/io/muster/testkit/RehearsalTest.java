@@ -275,7 +275,7 @@ class RehearsalTest {
         assertThatThrownBy(
                         () -> Rehearsal.of(b -> new Counter(b, new Counters())).seeds(2, 1))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("seeds 2 to 1 are none");
+                .hasMessage("the seed range 2 to 1 is empty");
         assertThatThrownBy(
                         () -> Rehearsal.of(b -> new Counter(b, new Counters())).brokers(1))
                 .hasMessage("from 2 to 50 brokers can be simulated, not 1");

@@ -78,8 +78,8 @@ public record AgentSettings(
         require(!clusterId.isEmpty(), "the cluster id is missing");
         require(nodeId >= 0, "the node id " + nodeId + " is negative");
         require(!incarnation.isEmpty() && !directoryId.isEmpty(), "the incarnation or the directory id is missing");
-        require(!host.isEmpty(), "the host that other nodes use is missing");
-        require(!bootstrapServers.isEmpty(), "there is no bootstrap server to find the controller by");
+        require(!host.isEmpty(), "the advertised host is missing");
+        require(!bootstrapServers.isEmpty(), "no bootstrap server is configured");
     }
 
     private static void require(boolean holds, String problem) {

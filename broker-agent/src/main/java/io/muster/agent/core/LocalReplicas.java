@@ -333,7 +333,7 @@ final class LocalReplicas {
         if (failure != null) {
             listener.callbackFailed(replica.partition(), kind, failure);
             LOG.warn(
-                    "Broker {}: {} of {} failed; it is not repeated and counts as done",
+                    "Broker {}: {} of {} failed; it is not retried and counts as done",
                     me,
                     kind,
                     replica.partition(),

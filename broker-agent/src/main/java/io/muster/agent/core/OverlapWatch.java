@@ -29,9 +29,9 @@ record OverlapWatch(int me, AgentListener listener) {
                 && ownership.lease().holds()) {
             listener.overlapped(ownership, state.leader(), state.leaderEpoch());
             LOG.error(
-                    "Broker {}: partition {} has two owners at once. It was granted to broker {} at epoch {} while"
-                            + " this broker still owned it at epoch {} under a valid lease. This is a defect of Muster:"
-                            + " keep the logs of all voters and report it.",
+                    "Broker {}: partition {} has two owners at once. It was granted to broker {} at epoch {} while this broker"
+                            + " still owned it at epoch {} under a valid lease. This is a bug in Muster: keep the logs of all voters and"
+                            + " report it.",
                     me,
                     ownership.partition(),
                     state.leader(),

@@ -43,7 +43,7 @@ public final class ReadySetHandle implements ReadySet {
     public ReplicationTracker track(long highWatermark, long end, Duration maxLag) {
         if (highWatermark < 0 || highWatermark > end) {
             throw new IllegalArgumentException("The log of " + ownership.partition() + " ends at " + end
-                    + ", so its high watermark cannot be " + highWatermark + "; pass 0 if it is not known.");
+                    + ", so its high watermark cannot be " + highWatermark + "; pass 0 if it is unknown.");
         }
         if (maxLag.compareTo(LAG_MIN) < 0 || maxLag.compareTo(LAG_MAX) > 0) {
             throw new IllegalArgumentException("A lag of " + maxLag + " is outside 1 ms to 1 day.");

@@ -101,8 +101,8 @@ final class ReleaseTimeouts {
         }
         if (!abandoned.isEmpty()) {
             LOG.warn(
-                    "Broker {}: release or a guarded action of {}{} has outlasted the release timeout; the next owner"
-                            + " no longer waits for it. 'muster resources alter --release-timeout' allows more time.",
+                    "Broker {}: release or a guarded action of {}{} exceeded the release timeout; the next owner no longer "
+                            + "waits for it. Raise the timeout with 'muster resources alter --release-timeout'.",
                     me,
                     abandoned.get(0).partition(),
                     abandoned.size() > 1 ? " and " + (abandoned.size() - 1) + " more" : "");

@@ -286,9 +286,10 @@ final class Session {
             case CLOSED -> "closed";
             case CONNECTING ->
                 "no connection to " + endpoint + " within " + (deadlineNs - phaseSinceNs) / 1_000_000L + " ms";
-            case REGISTERING -> endpoint + " did not answer the registration";
+            case REGISTERING -> endpoint + " did not respond to the registration";
             case OPEN ->
-                "the controller at " + endpoint + " did not answer heartbeats for " + silence() / 1_000_000L + " ms";
+                "the controller at " + endpoint + " did not respond to heartbeats for " + silence() / 1_000_000L
+                        + " ms";
         };
     }
 

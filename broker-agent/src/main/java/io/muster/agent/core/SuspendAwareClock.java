@@ -98,8 +98,8 @@ public final class SuspendAwareClock implements LeaseClock {
         if (aheadNs > TOLERANCE_NS) {
             reference = new Reference(firstNs, wall, boot, r.sleptNs() + aheadNs);
             LOG.warn(
-                    "This machine was suspended for {} ms, or its wall clock was set forward by that much. If the"
-                            + " lease would have ended meanwhile, it has expired; the next heartbeat begins a new one.",
+                    "This machine was suspended for {} ms, or its wall clock was set forward by that much. That time counts "
+                            + "against the lease; if it has expired, the next heartbeat starts a new one.",
                     aheadNs / 1_000_000);
         } else if (wallAheadNs < -TOLERANCE_NS || nowNs - r.nanos() >= REFERENCE_LIFE_NS) {
             reference = new Reference(firstNs, wall, boot, r.sleptNs());

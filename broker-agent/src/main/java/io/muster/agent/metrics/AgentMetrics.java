@@ -50,18 +50,21 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
         this.registry = registry;
         confirmations = timer(
                         "muster.agent.heartbeat.confirmation",
-                        "From sending a heartbeat to its confirmation by a majority of the voters. Near the length of"
-                                + " the lease, this broker is about to lose its work.")
+                        "Time from sending a heartbeat to its confirmation by a majority of the voters. Near the lease duration, "
+                                + "this broker is about to lose its partitions.")
                 .register(registry);
         renewals = Counter.builder("muster.agent.lease.renewals")
-                .description("Confirmed heartbeats that extended the lease. A broker without any loses its work.")
+                .description(
+                        "Confirmed heartbeats that renewed the lease. A broker without renewals loses its partitions.")
                 .register(registry);
         refusals = Counter.builder("muster.agent.lease.refusals")
-                .description("Confirmed heartbeats that did not extend the lease: this broker is fenced, or has not"
-                        + " applied a revoke in time.")
+                .description(
+                        "Confirmed heartbeats that did not renew the lease: this broker is fenced, or has not applied a revocation"
+                                + " in time.")
                 .register(registry);
         suspensions = Counter.builder("muster.agent.lease.suspensions")
-                .description("Times the lease expired and the grace period began. Partitions are not served meanwhile.")
+                .description(
+                        "Times the lease expired and the grace period started. Partitions are not served during the grace period.")
                 .register(registry);
         lapses = Counter.builder("muster.agent.lease.lapses")
                 .description(
@@ -72,21 +75,21 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
                 .description("Partitions that were released because the lease expired.")
                 .register(registry);
         grants = Counter.builder("muster.agent.ownerships.granted")
-                .description("Ownerships that began on this broker.")
+                .description("Ownerships acquired by this broker.")
                 .register(registry);
         overlaps = Counter.builder("muster.ownership.overlap")
                 .description(
-                        "Times a leased partition was granted to another broker while this one still owned it under a"
-                                + " valid lease. Must be 0: anything else is a defect of Muster.")
+                        "Times a leased partition was granted to another broker while this one still owned it under a valid lease."
+                                + " Must be 0: any other value is a bug in Muster.")
                 .register(registry);
         for (ReleaseOutcome outcome : ReleaseOutcome.values()) {
             releases.put(
                     outcome,
                     timer(
                                     "muster.agent.handover",
-                                    "From closing an ownership's guard to its end. Nobody serves the partition"
-                                            + " meanwhile. handed_over: while the lease was valid; lapsed: after it"
-                                            + " expired; left: this node stopped without being asked for it.")
+                                    "Time from closing an ownership's guard to its release, during which the partition is unserved. "
+                                            + "handed_over: while the lease was valid; lapsed: after it expired; left: this node stopped without a "
+                                            + "revocation.")
                             .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
                             .register(registry));
         }
@@ -96,14 +99,14 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
             failedCalls.put(kind, callback(registry, name, "threw"));
             waits.put(
                     kind,
-                    timer("muster.agent.callback.wait", "How long calls into the application waited for a thread.")
+                    timer("muster.agent.callback.wait", "Time that application callbacks waited for a thread.")
                             .tag("callback", name)
                             .register(registry));
         }
     }
 
     private static Timer callback(MeterRegistry registry, String kind, String outcome) {
-        return timer("muster.agent.callback", "How long calls into the application ran, and whether they threw.")
+        return timer("muster.agent.callback", "Duration of application callbacks, by outcome.")
                 .tag("callback", kind)
                 .tag("outcome", outcome)
                 .register(registry);
@@ -117,54 +120,58 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
     public void bind(Supplier<AgentStatus> status) {
         for (AgentState state : AgentState.values()) {
             Gauge.builder("muster.agent.state", () -> status.get().state() == state ? 1 : 0)
-                    .description("1 for the state the agent is in, 0 for the others.")
+                    .description("1 for the agent's current state, 0 for the others.")
                     .tag("state", state.name().toLowerCase(Locale.ROOT))
                     .register(registry);
         }
         Gauge.builder("muster.agent.lease.left", () -> status.get().leaseLeftMs(System.nanoTime()) / 1000.0)
-                .description("How long the lease is still valid.")
+                .description("Time until the lease expires.")
                 .baseUnit("seconds")
                 .register(registry);
-        gauge(status, "broker.epoch", "The epoch of the newest registration; -1 before it.", AgentStatus::brokerEpoch);
+        gauge(
+                status,
+                "broker.epoch",
+                "Epoch of the latest registration; -1 before the first.",
+                AgentStatus::brokerEpoch);
         gauge(status, "partitions.owned", "Partitions led under an open ownership.", AgentStatus::owned);
-        gauge(status, "partitions.replicas", "Partitions with a replica here.", AgentStatus::replicas);
+        gauge(status, "partitions.replicas", "Partitions with a replica on this broker.", AgentStatus::replicas);
         gauge(
                 status,
                 "partitions.failing",
-                "Partitions whose last callback threw and that wait for the next attempt.",
+                "Partitions waiting for a retry after a failed callback.",
                 AgentStatus::partitionsFailing);
         gauge(
                 status,
                 "partitions.waiting",
-                "Partitions whose application threw RetryLater. Those that this broker should lead have no leader"
-                        + " meanwhile.",
+                "Partitions whose callback threw RetryLater. Those that this broker should lead have no leader until a "
+                        + "retry succeeds.",
                 AgentStatus::partitionsWaiting);
-        gauge(status, "feed.offset", "The image holds every batch below this offset.", AgentStatus::appliedOffset);
+        gauge(
+                status,
+                "feed.offset",
+                "The local image contains every batch below this offset.",
+                AgentStatus::appliedOffset);
         gauge(
                 status,
                 "feed.lag",
-                "Batches that the controller has committed and the local image lacks, as of the last heartbeat.",
+                "Committed batches not yet applied to the local image, as of the last heartbeat.",
                 s -> Math.max(0, s.committedOffset() - s.appliedOffset()));
         gauge(
                 status,
                 "address.unreachable",
-                "1 while the controller cannot reach this broker at its advertised address. If the broker dies, its"
-                        + " work waits for the session timeout.",
+                "1 while the controller cannot reach this broker at its advertised address. If the broker dies, failover "
+                        + "waits for the session timeout.",
                 s -> s.addressProblem().isEmpty() ? 0 : 1);
-        gauge(
-                status,
-                "callbacks.running",
-                "Calls into the application that are running.",
-                AgentStatus::callbacksRunning);
+        gauge(status, "callbacks.running", "Application callbacks in progress.", AgentStatus::callbacksRunning);
         gauge(
                 status,
                 "callbacks.hung",
-                "Calls into the application that have been running for more than ten seconds.",
+                "Application callbacks in progress for more than ten seconds.",
                 AgentStatus::callbacksHung);
         gauge(
                 status,
                 "callbacks.delayed",
-                "Calls into the application that wait for a thread behind one that has waited for more than two seconds.",
+                "Application callbacks queued behind one that has waited more than two seconds for a thread.",
                 AgentStatus::callbacksDelayed);
     }
 

@@ -182,7 +182,7 @@ public final class Agent implements AutoCloseable {
     private void brokeDown(Throwable cause) {
         try {
             core.abandon();
-            LOG.error("Broker {}: the agent failed; giving up everything that it owns", settings.nodeId(), cause);
+            LOG.error("Broker {}: the agent failed; releasing all its partitions", settings.nodeId(), cause);
         } finally {
             stopped.complete(new MusterException(
                     ErrorCode.INTERNAL,
@@ -349,11 +349,11 @@ public final class Agent implements AutoCloseable {
             return;
         }
         LOG.warn(
-                "Broker {}: {} calls into the application have not returned; waiting until the lease has expired",
+                "Broker {}: {} application callbacks have not returned; waiting for the lease to expire",
                 settings.nodeId(),
                 runner.running());
         if (!Waits.uninterruptibly(ended, leaseOverNs() + SOON_NS)) {
-            LOG.error("Broker {}: the agent's thread did not stop in time", settings.nodeId());
+            LOG.error("Broker {}: timed out waiting for the agent's thread to stop", settings.nodeId());
             abandoned = true;
             thread.interrupt();
             Waits.uninterruptibly(ended, System.nanoTime() + SOON_NS);

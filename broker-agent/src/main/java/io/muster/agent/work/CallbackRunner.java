@@ -109,7 +109,7 @@ public final class CallbackRunner implements AutoCloseable {
                 preparation.cancelActionsEndWith(actions);
                 stages.add(preparation, actions, clock.getAsLong());
             } catch (RejectedExecutionException | OutOfMemoryError e) { // isCancelled still tells the application
-                LOG.warn("No thread could run the cancel actions of {}: {}", callback.partition(), e.toString());
+                LOG.warn("No thread available to run the cancel actions of {}: {}", callback.partition(), e.toString());
             }
         }
     }

@@ -39,7 +39,7 @@ public final class HealthProbe implements AutoCloseable {
             }
         };
         var unused = thread.scheduleWithFixedDelay(
-                Surviving.failures("the check of the application's health", check), 0, pauseMs, TimeUnit.MILLISECONDS);
+                Surviving.failures("the application's health check", check), 0, pauseMs, TimeUnit.MILLISECONDS);
     }
 
     void ask() {
@@ -55,7 +55,7 @@ public final class HealthProbe implements AutoCloseable {
     /** Empty when healthy, otherwise one sentence about what is wrong. */
     public String unhealthyReason() {
         if (asking && clock.getAsLong() - askedNs > PATIENCE_NS) {
-            return "the application's health check does not answer";
+            return "the application's health check timed out";
         }
         return answer;
     }

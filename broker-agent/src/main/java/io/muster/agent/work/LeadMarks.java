@@ -58,7 +58,7 @@ public final class LeadMarks implements AutoCloseable {
         } catch (IOException | InternalError e) {
             // Java throws InternalError when the disk has no room for a mapped page.
             LOG.warn(
-                    "Cannot use {} ({}): if a partition kills this process, it will not be recognized.",
+                    "Cannot use {} ({}): a partition that crashes this process will not be detected.",
                     file,
                     e.toString());
             return inMemory();

@@ -32,7 +32,7 @@ public final class LeaseNotifier implements AgentListener, AutoCloseable {
         try {
             thread.execute(() -> tell(isSuspended));
         } catch (OutOfMemoryError e) { // it stays in the queue, and is told before the next event
-            LOG.warn("No thread could tell the workload about its lease: {}", e.toString());
+            LOG.warn("No thread available to notify the workload of a lease change: {}", e.toString());
         }
     }
 

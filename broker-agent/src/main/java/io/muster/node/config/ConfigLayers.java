@@ -76,7 +76,7 @@ final class ConfigLayers {
         String source = sourceOf(key, value);
         if (value.hasProblems()) {
             throw new IllegalArgumentException(source + ": " + key.name() + " = " + value.getRawValue()
-                    + " refers to a variable that is not set; set it, or write the value itself");
+                    + " refers to a variable that is not set; set it, or use a literal value");
         }
         return Optional.ofNullable(value.getValue())
                 .map(String::strip)

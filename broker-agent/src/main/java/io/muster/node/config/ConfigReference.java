@@ -12,19 +12,17 @@ public final class ConfigReference {
     private static final String HEAD = """
             # The quorum config file
 
-            Each node has one `.properties` file in UTF-8. This page is generated from the definitions that the node itself
-            reads by (`io.muster.config.ConfigKeys`); a test fails when they differ.
+            Each node has one `.properties` file in UTF-8. This page is generated from `io.muster.config.ConfigKeys`.
 
-            * A value may be set in the file, in the environment, as a system property, or by the program that embeds
-              Muster. Each is stronger than the one before. `broker.rack` is `MUSTER_BROKER_RACK` in the environment and
-              `-Dbroker.rack` on the command line of the JVM. Names without the prefix belong to others (many images set
-              `LOG_DIR`) and are not read.
-            * `${NAME}` in a value stands for another key or an environment variable, `${NAME:default}` gives a default.
-            * A value is taken as it stands: no quotes, no `~`, no comment behind it. A backslash begins an escape.
-            * An unknown key in the file is an error. All errors are told in one go, with the line and the way out.
-            * `muster config check FILE` tells whether a file is right and prints the values in force with their sources. A
-              node logs the same when it starts.
-            * Times are whole milliseconds.
+            * Sources, from lowest to highest precedence: the file, the environment, system properties, and the application
+              that embeds Muster. `broker.rack` is `MUSTER_BROKER_RACK` in the environment and `-Dbroker.rack` on the JVM's
+              command line. Variables without the prefix are ignored (many images set `LOG_DIR`).
+            * `${NAME}` in a value expands to another key or an environment variable; `${NAME:default}` adds a default.
+            * Values are literal: no quotes, `~` or trailing comments. A backslash starts an escape sequence.
+            * An unknown key in the file is an error. All errors are reported together, each with its line and a fix.
+            * `muster config check FILE` validates a file and prints the effective values with their sources. A node logs
+              them at startup.
+            * Durations are in whole milliseconds.
 
             Examples to copy: `conf/node.properties` (controller and broker), `conf/controller.properties`,
             `conf/broker.properties`.
@@ -76,7 +74,7 @@ public final class ConfigReference {
 
     private static String defaultOf(ConfigKey<?> key) {
         if (key.isRequired()) {
-            return "none: must be set";
+            return "none (required)";
         }
         if (!key.derivedFrom().isEmpty()) {
             return key.derivedFrom();

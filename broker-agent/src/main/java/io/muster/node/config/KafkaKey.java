@@ -20,13 +20,13 @@ record KafkaKey(List<String> names, Answer answer, String clause) {
     /** What becomes of a line that is moved from Kafka's file to this one. */
     enum Answer {
         /** Something here does the same under another name. */
-        RENAMED("renamed", "here it is "),
+        RENAMED("renamed", "the equivalent is "),
         /** Muster does without it. */
         NOT_NEEDED("not needed", "remove it, it is not needed here: "),
         /** It is about data and clients, which Muster does not touch. */
         APPLICATION("your application's", "remove it, it belongs to your application: "),
         /** Muster cannot do this yet. */
-        MISSING("not there yet", "remove it, there is nothing like it yet: ");
+        MISSING("not supported yet", "remove it, it is not supported yet: ");
 
         private final String word;
         private final String advice;
@@ -73,13 +73,13 @@ record KafkaKey(List<String> names, Answer answer, String clause) {
             renamed(SecurityKeys.CA_FILE, "a PEM file", "ssl.truststore.*"),
             renamed(
                     SecurityKeys.MODE,
-                    "`required` is TLS with certificates on both sides, on all listeners but HTTP",
+                    "`required` is mutual TLS on all listeners except HTTP",
                     "listener.security.protocol.map",
                     "security.inter.broker.protocol",
                     "ssl.*"),
-            missing("callers are known by their certificates only (`muster cert`)", "sasl.*", "delegation.token.*"),
+            missing("clients authenticate with certificates only (`muster cert`)", "sasl.*", "delegation.token.*"),
             notNeeded(
-                    "certificates say who may do what (`muster cert`)",
+                    "certificates determine permissions (`muster cert`)",
                     "listener.name.*",
                     "authorizer.class.name",
                     "super.users",
@@ -90,7 +90,7 @@ record KafkaKey(List<String> names, Answer answer, String clause) {
                     "the time that a voter waits for its leader",
                     "controller.quorum.fetch.timeout.ms"),
             notNeeded(
-                    "these follow from `quorum.election.timeout.ms`",
+                    "derived from `quorum.election.timeout.ms`",
                     "controller.quorum.election.timeout.ms",
                     "controller.quorum.election.backoff.max.ms"),
             notNeeded(
@@ -107,18 +107,18 @@ record KafkaKey(List<String> names, Answer answer, String clause) {
                     "the metadata log is trimmed after each snapshot, and the rest of its timing is fixed",
                     "metadata.log.*",
                     "metadata.max.*"),
-            notNeeded("the voters keep the metadata themselves", "zookeeper.*"),
+            notNeeded("the voters store the metadata themselves", "zookeeper.*"),
             notNeeded("there is no protocol version to choose", "inter.broker.protocol.version"),
             notNeeded("every node sets `node.id`", "broker.id.generation.enable", "reserved.broker.max.id"),
             notNeeded(
-                    "a node looks for the controller until it finds it",
+                    "a node retries until it finds the controller",
                     "initial.broker.registration.timeout.ms",
                     "controller.socket.timeout.ms"),
             notNeeded(
-                    "a node that is told to stop always hands its work over first; `shutdown.timeout.ms` limits that",
+                    "a graceful shutdown always hands over the node's partitions first, within `shutdown.timeout.ms`",
                     "controlled.shutdown.*"),
             notNeeded(
-                    "balance always returns leadership to preferred replicas; `muster balance pause` stops it for a while",
+                    "balancing always returns leadership to preferred replicas; `muster balance pause` suspends it",
                     "auto.leader.rebalance.enable",
                     "leader.imbalance.per.broker.percentage"),
             renamed(ControllerKeys.BALANCE_INTERVAL_MS, "in milliseconds", "leader.imbalance.check.interval.seconds"),
@@ -153,7 +153,7 @@ record KafkaKey(List<String> names, Answer answer, String clause) {
                     "num.recovery.threads.per.data.dir",
                     "background.threads"),
             application(
-                    "the application copies its data; the lag time is an argument of `ReadySet.track`",
+                    "the application replicates its data; the lag time is an argument of `ReadySet.track`",
                     "replica.*",
                     "num.replica.fetchers"),
             application(
@@ -191,7 +191,7 @@ record KafkaKey(List<String> names, Answer answer, String clause) {
 
     /** What to do next, for who has written {@code name} into a node's config file. */
     String sentenceFor(String name) {
-        return name + " is a key of Kafka; " + answer.advice + clause.replace("`", "");
+        return name + " is a Kafka key; " + answer.advice + clause.replace("`", "");
     }
 
     private static KafkaKey renamed(ConfigKey<?> key, String remark, String... names) {
@@ -201,7 +201,7 @@ record KafkaKey(List<String> names, Answer answer, String clause) {
 
     private static KafkaKey perResource(String option, String name) {
         return new KafkaKey(
-                List.of(name), Answer.RENAMED, "an option of each resource, `muster resources create " + option + "`");
+                List.of(name), Answer.RENAMED, "a per-resource option, `muster resources create " + option + "`");
     }
 
     private static KafkaKey notNeeded(String why, String... names) {

@@ -100,8 +100,8 @@ public final class NodeConfigReader {
     private static List<String> notRead(Map<String, String> environment) {
         return ConfigKeys.all().stream()
                 .filter(key -> environment.containsKey(key.unprefixedName()))
-                .map(key -> "environment " + key.unprefixedName() + " is set and not read; " + key.name() + " is "
-                        + key.environmentName() + " there")
+                .map(key -> "environment " + key.unprefixedName() + " is ignored; set " + key.name() + " with "
+                        + key.environmentName() + " instead")
                 .toList();
     }
 
@@ -116,7 +116,7 @@ public final class NodeConfigReader {
         return "unknown key " + name
                 + Nearest.to(name, NAMES)
                         .map(nearest -> "; did you mean " + nearest + "?")
-                        .orElse("; see docs/configuration.md for the keys there are");
+                        .orElse("; see docs/configuration.md for the valid keys");
     }
 
     private void readKey(ConfigKey<?> key, ConfigLayers layers) {
@@ -125,7 +125,7 @@ public final class NodeConfigReader {
             if (written.isPresent()) {
                 draft.put(key, written.get());
             } else if (key.isRequired()) {
-                draft.problem(key, "every node must set it (" + key.type().name() + ")");
+                draft.problem(key, "required on every node (" + key.type().name() + ")");
             }
         } catch (IllegalArgumentException e) {
             draft.unresolved(key, String.valueOf(e.getMessage()));

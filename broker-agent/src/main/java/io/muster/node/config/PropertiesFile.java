@@ -43,7 +43,7 @@ final class PropertiesFile {
 
     private void load(Path file) {
         if (Files.isDirectory(file)) {
-            problems.add(name, "it is a directory; name the config file inside it");
+            problems.add(name, "it is a directory; specify the config file inside it");
             return;
         }
         try {
@@ -53,11 +53,12 @@ final class PropertiesFile {
             }
             decode(Files.readAllBytes(file));
         } catch (NoSuchFileException e) {
-            problems.add(name, "there is no such file; look at the path, or copy one of the examples in conf/");
+            problems.add(name, "no such file; check the path, or copy one of the examples in conf/");
         } catch (AccessDeniedException e) {
             problems.add(
                     name,
-                    "user " + System.getProperty("user.name") + " may not read it; change its permissions or the user");
+                    "permission denied for user " + System.getProperty("user.name")
+                            + "; change the file's permissions or the user");
         } catch (IOException e) {
             problems.add(name, "it cannot be read: " + e.getMessage());
         }
@@ -67,7 +68,7 @@ final class PropertiesFile {
         try {
             parse(List.of(SavedText.decode(bytes).split("\r\n|\r|\n", -1)));
         } catch (SavedText.Malformed e) {
-            problems.add(name + ":" + e.line(), "the file is not UTF-8 here; save it as UTF-8");
+            problems.add(name + ":" + e.line(), "invalid UTF-8; save the file as UTF-8");
         }
     }
 
@@ -111,7 +112,7 @@ final class PropertiesFile {
     private void parseLine(String logical, int line) {
         String where = name + ":" + line;
         if (logical.indexOf('\0') >= 0) {
-            problems.add(where, "it holds a NUL character; this is not a text file");
+            problems.add(where, "it contains a NUL character; this is not a text file");
             return;
         }
         int lost = lostBackslash(logical);

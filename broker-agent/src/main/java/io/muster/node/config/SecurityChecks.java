@@ -35,29 +35,28 @@ final class SecurityChecks {
             exposed(draft.settings()::find, roles)
                     .ifPresent(listener -> draft.problem(
                             SecurityKeys.MODE,
-                            "it must be set because " + listener
-                                    + " is not on loopback. Write security.mode=required and "
-                                    + "give the node a certificate (docs/security.md), or security.mode=off if only nodes "
-                                    + "and operators can reach that network"));
+                            "required because " + listener
+                                    + " is not on loopback. Set security.mode=required and give the node a certificate (docs/security.md), or "
+                                    + "security.mode=off if only nodes and operators can reach that network"));
         }
         boolean dialsTls = draft.find(SecurityKeys.DIAL_TLS).orElse(mode == SecurityMode.REQUIRED);
         if (mode == SecurityMode.OFF && dialsTls) {
             draft.problem(
-                    SecurityKeys.DIAL_TLS, "it needs certificates, and security.mode is off; use permissive first");
+                    SecurityKeys.DIAL_TLS, "it requires certificates, but security.mode is off; use permissive first");
         }
         if (mode == SecurityMode.OFF && draft.find(SecurityKeys.HTTP_TLS).orElse(false)) {
-            draft.problem(SecurityKeys.HTTP_TLS, "it needs certificates, and security.mode is off");
+            draft.problem(SecurityKeys.HTTP_TLS, "it requires certificates, but security.mode is off");
         }
         if (mode == SecurityMode.REQUIRED && !dialsTls) {
             draft.problem(
                     SecurityKeys.DIAL_TLS,
-                    "security.mode is required, so other nodes refuse connections without TLS; remove the line");
+                    "security.mode is required, so other nodes reject connections without TLS; remove the line");
         }
         if (mode != SecurityMode.OFF) {
             FILES.stream()
                     .filter(file -> !draft.isSet(file))
                     .forEach(file -> draft.problem(
-                            file, "security.mode=" + mode + " needs it; create the files with 'muster cert node'"));
+                            file, "security.mode=" + mode + " requires it; create the files with 'muster cert node'"));
         }
     }
 

@@ -41,8 +41,8 @@ final class TopologyChecks {
             if (!draft.isSet(QuorumKeys.VOTERS) && !draft.isSet(QuorumKeys.BOOTSTRAP_SERVERS)) {
                 draft.problem(
                         QuorumKeys.VOTERS,
-                        "a controller must know the initial voters; write 1@host1:9093,2@host2:9093,… If it is to join a"
-                                + " cluster that runs, set controller.quorum.bootstrap.servers instead");
+                        "a controller requires the initial voters, as in 1@host1:9093,2@host2:9093,… To join a running cluster, "
+                                + "set controller.quorum.bootstrap.servers instead");
             }
             checkQuorumListener();
             draft.find(QuorumKeys.VOTERS)
@@ -51,8 +51,8 @@ final class TopologyChecks {
         } else if (!draft.isSet(QuorumKeys.BOOTSTRAP_SERVERS)) {
             draft.problem(
                     QuorumKeys.BOOTSTRAP_SERVERS,
-                    "a node that is only a broker finds the controller by it; write the listeners of some voters, as "
-                            + "in host1:9090,host2:9090");
+                    "a broker-only node requires it to find the controller; list the listeners of some voters, as in "
+                            + "host1:9090,host2:9090");
         }
     }
 
@@ -60,9 +60,9 @@ final class TopologyChecks {
         if (!draft.isSet(QuorumKeys.BOOTSTRAP_SERVERS)) {
             draft.problem(
                     QuorumKeys.BOOTSTRAP_SERVERS,
-                    "one of " + voters + " voters must know where the others listen for gRPC, to ask who leads and "
-                            + "whether they have a log before it votes with a blank one; write the listener of every "
-                            + "voter, as in host1:9090,host2:9090");
+                    "each of the " + voters
+                            + " voters requires the gRPC addresses of the others, to find the leader and to check for an existing log "
+                            + "before it votes with an empty one; list the listener of every voter, as in host1:9090,host2:9090");
         }
     }
 
@@ -72,7 +72,7 @@ final class TopologyChecks {
         for (Voter voter : voters) {
             if (byId.putIfAbsent(voter.id(), voter) != null) {
                 draft.problem(
-                        QuorumKeys.VOTERS, "node id " + voter.id() + " is in the list twice; each voter has its own");
+                        QuorumKeys.VOTERS, "node id " + voter.id() + " is in the list twice; voter ids must be unique");
             }
             Voter other = byEndpoint.putIfAbsent(voter.endpoint(), voter);
             if (other != null && other.id() != voter.id()) {
@@ -93,12 +93,12 @@ final class TopologyChecks {
             draft.problem(
                     QuorumKeys.VOTERS,
                     "this node is a controller but its node.id " + id + " is not in the list " + byId.keySet()
-                            + "; add it, or take the role away. If it is to join a cluster that runs, leave the list out");
+                            + "; add it, or remove the role. To join a running cluster, omit the list");
         } else if (!roles.contains(Role.CONTROLLER) && listed) {
             draft.problem(
                     QuorumKeys.VOTERS,
-                    "node " + id + " is in the list but has no controller role; take it out, or add the role to "
-                            + "process.roles");
+                    "node " + id
+                            + " is in the list but has no controller role; remove it, or add the role to process.roles");
         }
     }
 
@@ -109,8 +109,8 @@ final class TopologyChecks {
                     .filter(l -> l.port() != port)
                     .ifPresent(listener -> draft.problem(
                             QuorumKeys.QUORUM_LISTENER,
-                            "it listens at port " + listener.port() + " but the other voters look for " + self
-                                    + " (controller.quorum.voters); make the ports equal"));
+                            "it listens on port " + listener.port() + " but the other voters connect to " + self
+                                    + " (controller.quorum.voters); use the same port"));
         });
     }
 
@@ -120,14 +120,16 @@ final class TopologyChecks {
                     .filter(HostPort::isWildcard)
                     .ifPresent(advertised -> draft.problem(
                             NodeKeys.ADVERTISED_LISTENER,
-                            "nobody can connect to " + advertised + "; write the name other nodes use"));
+                            "cannot advertise the wildcard address " + advertised
+                                    + "; set the host name that other nodes use"));
         } else {
             draft.find(NodeKeys.LISTENER)
                     .filter(HostPort::isWildcard)
                     .ifPresent(listener -> draft.problem(
                             NodeKeys.ADVERTISED_LISTENER,
-                            "it must be set because listener " + listener + " means all interfaces; write the name "
-                                    + "other nodes use, as in host1:" + listener.port()));
+                            "required because listener " + listener
+                                    + " binds all interfaces; set the host name that other nodes use, as in host1:"
+                                    + listener.port()));
         }
     }
 
@@ -143,7 +145,7 @@ final class TopologyChecks {
                                 .filter(a::clashesWith)
                                 .ifPresent(b -> draft.problem(
                                         other,
-                                        b + " clashes with " + one.name() + " " + a
+                                        b + " conflicts with " + one.name() + " " + a
                                                 + "; give each listener its own port")));
             }
         }

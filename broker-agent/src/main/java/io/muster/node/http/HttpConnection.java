@@ -23,33 +23,33 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection with one request and one answer. The client has a deadline for sending the request and another for reading the
- * answer, so no thread waits for it. Runs on the endpoint's event loop.
+ * One connection with one request and one response. The client has a deadline for sending the request and another for reading the
+ * response, so no thread waits for it. Runs on the endpoint's event loop.
  */
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final SafeLogger LOG = SafeLogger.of(HttpConnection.class);
 
     private final HttpLimits limits;
-    private final OpenConnections visitors;
+    private final OpenConnections connections;
     private final MetricsCache metrics;
     private final List<HealthRoute> health;
     private final RoutesHandler routes;
     private final Site site;
-    private boolean asked;
-    private boolean answered;
-    private @Nullable CompletableFuture<HttpReply> awaited;
+    private boolean requestReceived;
+    private boolean responded;
+    private @Nullable CompletableFuture<HttpReply> pendingReply;
     private @Nullable ScheduledFuture<?> deadline;
 
     HttpConnection(
             HttpLimits limits,
-            OpenConnections visitors,
+            OpenConnections connections,
             MetricsCache metrics,
             List<HealthRoute> health,
             RoutesHandler routes,
             Site site) {
         this.site = site;
         this.limits = limits;
-        this.visitors = visitors;
+        this.connections = connections;
         this.metrics = metrics;
         this.health = health;
         this.routes = routes;
@@ -57,114 +57,114 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        visitors.came(context.channel());
+        connections.add(context.channel());
         closeIn(context, limits.requestMs());
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        visitors.left(context.channel());
-        endDeadline();
-        if (awaited != null) {
-            awaited.cancel(false);
+        connections.remove(context.channel());
+        cancelDeadline();
+        if (pendingReply != null) {
+            pendingReply.cancel(false);
         }
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
         // a body, or another request on the same connection: ignored
-        if (asked || !(part instanceof HttpRequest request)) {
+        if (requestReceived || !(part instanceof HttpRequest request)) {
             return;
         }
-        asked = true;
-        visitors.asked(context.channel());
+        requestReceived = true;
+        connections.requestReceived(context.channel());
         closeIn(context, limits.answerMs());
         if (request.decoderResult().isFailure()) {
-            answer(context, unreadable(request.decoderResult().cause()), "");
+            respond(context, malformed(request.decoderResult().cause()), "");
             return;
         }
         Optional<CompletableFuture<HttpReply>> page = site.answer(request, context.channel());
         if (page.isPresent()) {
-            endDeadline();
-            answerWhenDone(context, page.get());
+            cancelDeadline();
+            respondWhenDone(context, page.get());
             return;
         }
         if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
-            answer(context, new HttpReply(405, "only GET and HEAD are supported\n"), "GET, HEAD");
+            respond(context, new HttpReply(405, "only GET and HEAD are supported\n"), "GET, HEAD");
             return;
         }
         String uri = request.uri();
-        int mark = uri.indexOf('?');
-        String path = mark < 0 ? uri : uri.substring(0, mark);
-        String query = mark < 0 ? "" : uri.substring(mark + 1);
+        int queryStart = uri.indexOf('?');
+        String path = queryStart < 0 ? uri : uri.substring(0, queryStart);
+        String query = queryStart < 0 ? "" : uri.substring(queryStart + 1);
         String accept = Optional.ofNullable(request.headers().get(HttpHeaderNames.ACCEPT))
                 .orElse("");
         long nowNs = System.nanoTime();
         if (path.equals("/routes")) {
-            answerRoutes(
+            serveRoutes(
                     context,
                     query,
                     request.method().equals(HttpMethod.GET) && accept.contains(RoutesStream.CONTENT_TYPE));
             return;
         }
         if (path.equals("/metrics")) {
-            answerWhenDone(context, metrics.ask(accept, nowNs));
+            respondWhenDone(context, metrics.ask(accept, nowNs));
             return;
         }
         for (HealthRoute route : health) {
             if (route.serves(path)) {
                 var unused = context.executor()
-                        .schedule(() -> answer(context, route.late(), ""), limits.healthMs(), TimeUnit.MILLISECONDS);
-                answerWhenDone(context, route.answer(path, query, nowNs));
+                        .schedule(() -> respond(context, route.late(), ""), limits.healthMs(), TimeUnit.MILLISECONDS);
+                respondWhenDone(context, route.answer(path, query, nowNs));
                 return;
             }
         }
-        answer(context, new HttpReply(404, "not found; try /metrics, /routes, /livez, /readyz or /can-stop\n"), "");
+        respond(context, new HttpReply(404, "not found; try /metrics, /routes, /livez, /readyz or /can-stop\n"), "");
     }
 
-    private void answerRoutes(ChannelHandlerContext context, String query, boolean asStream) {
-        RoutesQuestion question;
+    private void serveRoutes(ChannelHandlerContext context, String query, boolean asStream) {
+        RoutesQuestion request;
         try {
-            question = RoutesQuestion.of(query);
+            request = RoutesQuestion.of(query);
         } catch (IllegalArgumentException e) {
-            answer(context, new HttpReply(400, e.getMessage() + "\n"), "");
+            respond(context, new HttpReply(400, e.getMessage() + "\n"), "");
             return;
         }
         CompletableFuture<HttpReply> reply;
         if (asStream) {
-            endDeadline(); // the stream ends itself if nobody reads it
-            reply = routes.follow(question, context.channel());
+            cancelDeadline(); // the stream closes itself if the client stops reading
+            reply = routes.follow(request, context.channel());
         } else {
             closeIn(context, RoutesHandler.WAIT_MS_MAX + limits.answerMs());
-            reply = routes.ask(question);
+            reply = routes.ask(request);
         }
-        awaited = reply;
-        answerWhenDone(context, reply);
+        pendingReply = reply;
+        respondWhenDone(context, reply);
     }
 
-    private static HttpReply unreadable(Throwable cause) {
+    private static HttpReply malformed(Throwable cause) {
         if (cause instanceof TooLongHttpLineException) {
             return new HttpReply(414, "the request line is too long\n");
         }
         return cause instanceof TooLongHttpHeaderException
                 ? new HttpReply(431, "the header is too large\n")
-                : new HttpReply(400, "this is not an HTTP request\n");
+                : new HttpReply(400, "malformed HTTP request\n");
     }
 
-    private void answerWhenDone(ChannelHandlerContext context, CompletableFuture<HttpReply> reply) {
+    private void respondWhenDone(ChannelHandlerContext context, CompletableFuture<HttpReply> reply) {
         var unused = reply.whenComplete((done, error) -> context.executor()
-                .execute(() -> answer(
+                .execute(() -> respond(
                         context,
                         error == null ? done : new HttpReply(500, "internal error; the log has the details\n"),
                         "")));
     }
 
-    private void answer(ChannelHandlerContext context, HttpReply reply, String allow) {
-        if (answered || !context.channel().isActive()) {
+    private void respond(ChannelHandlerContext context, HttpReply reply, String allow) {
+        if (responded || !context.channel().isActive()) {
             reply.body().release();
             return;
         }
-        answered = true;
+        responded = true;
         closeIn(context, limits.answerMs());
         var response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(reply.status()), reply.body());
@@ -180,9 +180,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
         var unused = context.writeAndFlush(response).addListener((ChannelFuture sent) -> {
             if (sent.isSuccess() && sent.channel() instanceof SocketChannel channel) {
-                // Let the client close the connection. Closing it here while some of its bytes are unread would reset
-                // it,
-                // and the answer would be lost. The deadline closes it otherwise.
+                // Let the client close the connection. Closing it here with unread input would reset it and
+                // lose the response. The deadline is the fallback.
                 var unusedToo = channel.shutdownOutput();
             } else {
                 var unusedToo = context.close();
@@ -190,14 +189,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         });
     }
 
-    private void endDeadline() {
+    private void cancelDeadline() {
         if (deadline != null) {
             deadline.cancel(false);
         }
     }
 
     private void closeIn(ChannelHandlerContext context, long delayMs) {
-        endDeadline();
+        cancelDeadline();
         deadline = context.executor()
                 .schedule(
                         () -> {
@@ -209,7 +208,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        // clients may reset connections at any time, so this is no warning
+        // clients may reset connections at any time, so this is not a warning
         LOG.debug("An HTTP connection failed: {}", cause.toString());
         var unused = context.close();
     }

@@ -14,26 +14,26 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Renders the metrics on a thread of its own. Requests that arrive meanwhile share the page. While clients still read the most pages
- * that may be in memory, further ones share the newest. So any number of slow clients uses a bounded amount of memory. Thread-safe.
+ * Renders the metrics on a dedicated thread. Concurrent requests share the page. When the cache is full of pages that clients are
+ * still reading, further requests share the newest, so slow clients use a bounded amount of memory. Thread-safe.
  */
 final class MetricsCache implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(MetricsCache.class);
 
     private final MetricsPage page;
     private final HttpLimits limits;
-    private final ExecutorService thread;
+    private final ExecutorService executor;
     /** By content type. */
-    private final Map<String, Round> underWay = new HashMap<>();
+    private final Map<String, Round> inProgress = new HashMap<>();
 
     /** Pages that clients may still be reading, oldest first. This object has one reference to each. */
-    private final List<Rendering> kept = new ArrayList<>();
+    private final List<Rendering> cached = new ArrayList<>();
 
-    private record Round(CompletableFuture<HttpReply> done, long sinceNs) {}
+    private record Round(CompletableFuture<HttpReply> done, long startNs) {}
 
     private record Rendering(String contentType, ByteBuf body) {
         /** No client is reading it any more. */
-        boolean isRead() {
+        boolean isUnused() {
             return body.refCnt() == 1;
         }
     }
@@ -41,44 +41,44 @@ final class MetricsCache implements AutoCloseable {
     MetricsCache(MetricsPage page, HttpLimits limits) {
         this.page = page;
         this.limits = limits;
-        this.thread = Executors.newSingleThreadExecutor(Threads.daemons("muster-metrics"));
+        this.executor = Executors.newSingleThreadExecutor(Threads.daemons("muster-metrics"));
     }
 
-    /** The metrics, soon. The reply is the caller's own: it must be released, sent or not. Never blocks. */
+    /** Completes with the metrics. The caller must release the reply, whether or not it is sent. Never blocks. */
     synchronized CompletableFuture<HttpReply> ask(String accept, long nowNs) {
         String type;
         try {
             type = page.contentType(accept);
         } catch (RuntimeException e) {
-            return CompletableFuture.completedFuture(new HttpReply(400, "the Accept header cannot be read\n"));
+            return CompletableFuture.completedFuture(new HttpReply(400, "invalid Accept header\n"));
         }
-        forgetRead();
-        Round round = underWay.get(type);
+        evictUnused();
+        Round round = inProgress.get(type);
         if (round != null) {
-            boolean late = nowNs - round.sinceNs() >= TimeUnit.MILLISECONDS.toNanos(limits.answerMs());
-            return late
-                    ? CompletableFuture.completedFuture(late())
+            boolean timedOut = nowNs - round.startNs() >= TimeUnit.MILLISECONDS.toNanos(limits.answerMs());
+            return timedOut
+                    ? CompletableFuture.completedFuture(unavailable())
                     : round.done().thenApply(MetricsCache::share);
         }
-        if (kept.size() + underWay.size() >= limits.renderings()) {
-            for (int i = kept.size() - 1; i >= 0; i--) {
-                if (kept.get(i).contentType().equals(type)) {
+        if (cached.size() + inProgress.size() >= limits.renderings()) {
+            for (int i = cached.size() - 1; i >= 0; i--) {
+                if (cached.get(i).contentType().equals(type)) {
                     return CompletableFuture.completedFuture(
-                            share(new HttpReply(200, type, kept.get(i).body())));
+                            share(new HttpReply(200, type, cached.get(i).body())));
                 }
             }
-            return CompletableFuture.completedFuture(late());
+            return CompletableFuture.completedFuture(unavailable());
         }
         Round next = new Round(new CompletableFuture<>(), nowNs);
-        underWay.put(type, next);
-        thread.execute(() -> {
+        inProgress.put(type, next);
+        executor.execute(() -> {
             HttpReply reply = render(type);
             synchronized (this) {
-                underWay.remove(type);
+                inProgress.remove(type);
                 if (reply.status() == 200) {
-                    kept.add(new Rendering(type, reply.body()));
+                    cached.add(new Rendering(type, reply.body()));
                 }
-                // under the lock: all waiting clients get their reference before forgetRead() can release the page
+                // under the lock: all waiting clients get their reference before evictUnused() can release the page
                 next.done().complete(reply);
             }
         });
@@ -89,17 +89,17 @@ final class MetricsCache implements AutoCloseable {
         return new HttpReply(reply.status(), reply.contentType(), reply.body().retainedDuplicate());
     }
 
-    private void forgetRead() {
-        kept.removeIf(rendering -> {
-            boolean read = rendering.isRead();
-            if (read) {
+    private void evictUnused() {
+        cached.removeIf(rendering -> {
+            boolean evict = rendering.isUnused();
+            if (evict) {
                 rendering.body().release();
             }
-            return read;
+            return evict;
         });
     }
 
-    static HttpReply late() {
+    static HttpReply unavailable() {
         return new HttpReply(
                 503, "too many clients are reading the metrics, or rendering them takes too long; retry in a moment\n");
     }
@@ -117,6 +117,6 @@ final class MetricsCache implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        executor.shutdownNow();
     }
 }

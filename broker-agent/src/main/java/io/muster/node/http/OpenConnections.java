@@ -9,31 +9,33 @@ import java.util.Set;
  * complete request; if there is none, the oldest of the others. Used on the endpoint's event loop only.
  */
 final class OpenConnections {
-    private final int most;
-    private final Set<Channel> asking = new LinkedHashSet<>();
-    private final Set<Channel> answered = new LinkedHashSet<>();
+    private final int max;
+    private final Set<Channel> awaitingRequest = new LinkedHashSet<>();
+    private final Set<Channel> responding = new LinkedHashSet<>();
 
-    OpenConnections(int most) {
-        this.most = most;
+    OpenConnections(int max) {
+        this.max = max;
     }
 
-    void came(Channel channel) {
-        if (asking.size() + answered.size() >= most) {
-            Channel oldest = (asking.isEmpty() ? answered : asking).iterator().next();
-            left(oldest);
+    void add(Channel channel) {
+        if (awaitingRequest.size() + responding.size() >= max) {
+            Channel oldest = (awaitingRequest.isEmpty() ? responding : awaitingRequest)
+                    .iterator()
+                    .next();
+            remove(oldest);
             var unused = oldest.close();
         }
-        asking.add(channel);
+        awaitingRequest.add(channel);
     }
 
-    void asked(Channel channel) {
-        if (asking.remove(channel)) {
-            answered.add(channel);
+    void requestReceived(Channel channel) {
+        if (awaitingRequest.remove(channel)) {
+            responding.add(channel);
         }
     }
 
-    void left(Channel channel) {
-        asking.remove(channel);
-        answered.remove(channel);
+    void remove(Channel channel) {
+        awaitingRequest.remove(channel);
+        responding.remove(channel);
     }
 }

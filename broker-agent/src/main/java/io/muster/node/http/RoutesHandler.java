@@ -23,124 +23,124 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers {@code /routes}: at once, when something has changed, or with a stream of events. Clients that wait are limited in number and
- * take no thread. Everything runs on one thread of its own, so that the methods never block. Thread-safe.
+ * Serves {@code /routes}: immediately, as a long poll, or as an event stream. Waiting clients are limited in number and occupy no
+ * thread. All work runs on one dedicated thread, so the methods never block. Thread-safe.
  */
 final class RoutesHandler implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(RoutesHandler.class);
-    /** Clients that wait for changes, with or without a stream; more are refused. */
+    /** Limit on long polls and streams combined; further ones are rejected. */
     static final int WATCHERS_MAX = 100;
-    /** How long a client waits for a change; then it gets what is known. */
+    /** Long-poll timeout, after which the client gets the current routes. */
     static final long WAIT_MS_MAX = 30_000;
 
-    private static final long BEAT_MS = 15_000;
-    /** Resources whose changes are told apart; then all count as changed once. */
+    private static final long KEEPALIVE_MS = 15_000;
+    /** Limit on individually tracked resources; above it, all count as changed once. */
     private static final int CHANGED_MAX = 10_000;
 
     private static final String JSON = "application/json";
 
     private final RouteSource source;
-    private final ScheduledThreadPoolExecutor thread =
+    private final ScheduledThreadPoolExecutor executor =
             new ScheduledThreadPoolExecutor(1, Threads.daemons("muster-http-routes"));
     private final RoutesPages pages = new RoutesPages();
-    private final Set<Waiting> waiting = new LinkedHashSet<>();
+    private final Set<LongPoll> longPolls = new LinkedHashSet<>();
     private final Set<RoutesStream> streams = new LinkedHashSet<>();
-    /** Begins with the first client that waits. */
+    /** Started for the first waiting client. */
     private volatile @Nullable RoutesWatch watch;
-    /** The offset from which on changes are known; -1 before the first. */
+    /** The offset from which changes are tracked; -1 before the first. */
     private long changesFrom = -1;
     /** The offset of the last change of each resource, since then. */
     private final Map<String, Long> changed = new HashMap<>();
 
     private long lastChange;
 
-    /** A client that is answered when something has changed. */
-    private record Waiting(RoutesQuestion question, CompletableFuture<HttpReply> reply) {}
+    /** A request that waits for a change. */
+    private record LongPoll(RoutesQuestion request, CompletableFuture<HttpReply> reply) {}
 
     RoutesHandler(RouteSource source) {
         this.source = source;
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** The answer, at once or after a change. The body is the caller's own. If it is cancelled, the client no longer counts. */
-    CompletableFuture<HttpReply> ask(RoutesQuestion question) {
+    /** Completes immediately or after a change. The caller owns the body. Cancelling frees the client's slot. */
+    CompletableFuture<HttpReply> ask(RoutesQuestion request) {
         CompletableFuture<HttpReply> reply = new CompletableFuture<>();
         run(() -> {
-            if (question.after() < 0 || isRefused(question, reply) || hasChanged(question)) {
-                answer(question, reply, source.routes());
+            if (request.after() < 0 || isRejected(request, reply) || hasChanged(request)) {
+                respond(request, reply, source.routes());
                 return;
             }
-            Waiting client = new Waiting(question, reply);
-            waiting.add(client);
-            var unused =
-                    thread.schedule(() -> run(() -> end(client, source.routes())), WAIT_MS_MAX, TimeUnit.MILLISECONDS);
-            var also = reply.whenComplete((done, error) -> run(() -> waiting.remove(client)));
+            LongPoll client = new LongPoll(request, reply);
+            longPolls.add(client);
+            var unused = executor.schedule(
+                    () -> run(() -> complete(client, source.routes())), WAIT_MS_MAX, TimeUnit.MILLISECONDS);
+            var also = reply.whenComplete((done, error) -> run(() -> longPolls.remove(client)));
         });
         return reply;
     }
 
-    /** Sends events on {@code channel} until it closes; or completes with a refusal. */
-    CompletableFuture<HttpReply> follow(RoutesQuestion question, Channel channel) {
-        CompletableFuture<HttpReply> refusal = new CompletableFuture<>();
+    /** Sends events on {@code channel} until it closes, or completes with an error response. */
+    CompletableFuture<HttpReply> follow(RoutesQuestion request, Channel channel) {
+        CompletableFuture<HttpReply> rejection = new CompletableFuture<>();
         run(() -> {
-            if (isRefused(question, refusal)) {
+            if (isRejected(request, rejection)) {
                 return;
             }
             Routes routes = source.routes();
-            HttpReply first = page(routes, question.resource());
+            HttpReply first = page(routes, request.resource());
             if (first.status() != 200) {
-                refusal.complete(first);
+                rejection.complete(first);
                 return;
             }
             first.body().release(); // the stream takes the same page
-            RoutesStream stream = new RoutesStream(channel, question.resource(), this::run, source::routes, pages);
+            RoutesStream stream = new RoutesStream(channel, request.resource(), this::run, source::routes, pages);
             streams.add(stream);
             var unused = channel.closeFuture().addListener(closed -> run(() -> streams.remove(stream)));
             stream.begin(routes);
         });
-        return refusal;
+        return rejection;
     }
 
-    private boolean isRefused(RoutesQuestion question, CompletableFuture<HttpReply> reply) {
-        if (waiting.size() + streams.size() >= WATCHERS_MAX) {
+    private boolean isRejected(RoutesQuestion request, CompletableFuture<HttpReply> reply) {
+        if (longPolls.size() + streams.size() >= WATCHERS_MAX) {
             reply.complete(new HttpReply(
-                    503, "this node has " + WATCHERS_MAX + " watchers of its routes, its limit; ask another node\n"));
+                    503, "this node has reached its limit of " + WATCHERS_MAX + " route watchers; use another node\n"));
             return true;
         }
         if (watch == null) {
-            LOG.debug("Watching the routes for the first client that waits, for {}", question);
+            LOG.debug("Started watching the routes for the first waiting client, for {}", request);
             watch = source.watch(this::changed);
-            var unused = thread.scheduleWithFixedDelay(
+            var unused = executor.scheduleWithFixedDelay(
                     () -> run(() -> List.copyOf(streams).forEach(RoutesStream::beat)),
-                    BEAT_MS,
-                    BEAT_MS,
+                    KEEPALIVE_MS,
+                    KEEPALIVE_MS,
                     TimeUnit.MILLISECONDS);
         }
         return false;
     }
 
-    private boolean hasChanged(RoutesQuestion question) {
+    private boolean hasChanged(RoutesQuestion request) {
         return changesFrom >= 0
-                && question.after()
-                        < (question.resource().isEmpty()
+                && request.after()
+                        < (request.resource().isEmpty()
                                 ? lastChange
-                                : changed.getOrDefault(question.resource(), changesFrom));
+                                : changed.getOrDefault(request.resource(), changesFrom));
     }
 
-    /** Called by the watch, and waits until all clients are served: meanwhile further changes become one. */
+    /** Called by the watch. Blocks until all clients are served, so that further changes are coalesced. */
     private void changed(RoutesChange change) {
         try {
-            thread.submit(() -> spread(change)).get();
+            executor.submit(() -> publish(change)).get();
         } catch (RejectedExecutionException | CancellationException e) {
             LOG.debug("The HTTP server is closed");
         } catch (ExecutionException e) {
-            LOG.warn("Could not tell clients of new routes: {}", String.valueOf(e.getCause()));
+            LOG.warn("Could not notify clients of new routes: {}", String.valueOf(e.getCause()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void spread(RoutesChange change) {
+    private void publish(RoutesChange change) {
         long offset = change.routes().offset();
         boolean isFirst = changesFrom < 0;
         if (isFirst || changed.size() > CHANGED_MAX) {
@@ -152,10 +152,10 @@ final class RoutesHandler implements AutoCloseable {
         if (isFirst || !change.leaders().isEmpty()) {
             lastChange = offset;
         }
-        List.copyOf(waiting).stream()
-                .filter(client -> hasChanged(client.question()))
-                .forEach(client -> end(client, change.routes()));
-        Map<String, String> lines = new HashMap<>(); // streams of the same resource get the same
+        List.copyOf(longPolls).stream()
+                .filter(client -> hasChanged(client.request()))
+                .forEach(client -> complete(client, change.routes()));
+        Map<String, String> lines = new HashMap<>(); // streams of the same resource share a line
         List.copyOf(streams)
                 .forEach(stream -> stream.changed(
                         change,
@@ -163,28 +163,28 @@ final class RoutesHandler implements AutoCloseable {
                         resource -> lines.computeIfAbsent(resource, name -> RoutesJson.line(change, name))));
     }
 
-    private void end(Waiting client, Routes routes) {
-        if (waiting.remove(client)) {
-            answer(client.question(), client.reply(), routes);
+    private void complete(LongPoll client, Routes routes) {
+        if (longPolls.remove(client)) {
+            respond(client.request(), client.reply(), routes);
         }
     }
 
-    private void answer(RoutesQuestion question, CompletableFuture<HttpReply> reply, Routes routes) {
+    private void respond(RoutesQuestion request, CompletableFuture<HttpReply> reply, Routes routes) {
         if (reply.isDone()) {
             return;
         }
-        HttpReply made = page(routes, question.resource());
-        if (!reply.complete(made)) {
-            made.body().release();
+        HttpReply response = page(routes, request.resource());
+        if (!reply.complete(response)) {
+            response.body().release();
         }
     }
 
     private HttpReply page(Routes routes, String resource) {
         if (routes.offset() == 0) {
-            return new HttpReply(503, "this node knows no routes yet; retry in a moment\n");
+            return new HttpReply(503, "this node has no routes yet; retry in a moment\n");
         }
         if (!resource.isEmpty() && routes.partitionsOf(resource) == 0) {
-            return new HttpReply(404, "there is no such resource\n");
+            return new HttpReply(404, "no such resource\n");
         }
         try {
             return pages.of(routes, resource)
@@ -192,17 +192,17 @@ final class RoutesHandler implements AutoCloseable {
                     .orElseGet(
                             () -> new HttpReply(503, "too many clients are reading the routes; retry in a moment\n"));
         } catch (IllegalStateException e) {
-            return new HttpReply(500, e.getMessage() + "; ask for one resource: /routes?resource=NAME\n");
+            return new HttpReply(500, e.getMessage() + "; request one resource: /routes?resource=NAME\n");
         }
     }
 
     private void run(Runnable task) {
         try {
-            thread.execute(() -> {
+            executor.execute(() -> {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
-                    LOG.warn("A question for routes failed: {}", e.toString());
+                    LOG.warn("A routes request failed: {}", e.toString());
                 }
             });
         } catch (RejectedExecutionException e) {
@@ -212,10 +212,10 @@ final class RoutesHandler implements AutoCloseable {
 
     @Override
     public void close() {
-        RoutesWatch begun = watch;
-        if (begun != null) {
-            begun.close();
+        RoutesWatch started = watch;
+        if (started != null) {
+            started.close();
         }
-        thread.shutdown();
+        executor.shutdown();
     }
 }

@@ -27,8 +27,7 @@ record RoutesQuestion(String resource, long after) {
                 case "resource" -> resource = value;
                 case "after" -> after = offset(value);
                 case "" -> {}
-                default ->
-                    throw new IllegalArgumentException("there is no such parameter; use resource=NAME or after=OFFSET");
+                default -> throw new IllegalArgumentException("unknown parameter; use resource=NAME or after=OFFSET");
             }
         }
         return new RoutesQuestion(resource, after);
@@ -36,7 +35,7 @@ record RoutesQuestion(String resource, long after) {
 
     private static long offset(String value) {
         if (!value.matches("\\d{1,18}")) {
-            throw new IllegalArgumentException("after must be the offset of an earlier answer");
+            throw new IllegalArgumentException("after must be the offset of an earlier response");
         }
         return Long.parseLong(value);
     }

@@ -58,7 +58,7 @@ public final class AccessControl implements ServerInterceptor {
         try {
             peer = identity.peer(session.getPeerCertificates());
         } catch (SSLPeerUnverifiedException e) {
-            return refuse(call, null, "a call of " + method + " needs a certificate, and the caller has shown none");
+            return refuse(call, null, "a call to " + method + " requires a client certificate, but none was presented");
         } catch (CertificateException e) {
             return refuse(call, null, String.valueOf(e.getMessage()));
         }
@@ -89,8 +89,8 @@ public final class AccessControl implements ServerInterceptor {
                 call.getMethodDescriptor().getFullMethodName(),
                 call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                 problem);
-        StatusRuntimeException status = ErrorStatus.of(
-                new MusterException(ErrorCode.PERMISSION_DENIED, "Access is refused: " + problem + "."), "");
+        StatusRuntimeException status =
+                ErrorStatus.of(new MusterException(ErrorCode.PERMISSION_DENIED, "Access denied: " + problem + "."), "");
         call.close(status.getStatus(), Objects.requireNonNullElseGet(status.getTrailers(), Metadata::new));
         return new ServerCall.Listener<>() {};
     }

@@ -12,25 +12,25 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the connections of a gRPC server, which gRPC itself does not: in total, and from one address, so that one client cannot use
+ * Limits the connections of a gRPC server, which gRPC itself does not: in total, and per address, so that one client cannot use
  * them all. Further connections are closed as soon as they are accepted. A handler of the listening channel.
  */
 final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
     private static final SafeLogger LOG = SafeLogger.of(ConnectionLimiter.class);
-    private static final long SAY_SO_AGAIN_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long LOG_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
-    private final int most;
-    private final int mostOfOneAddress;
-    /** Guarded by itself: connections end on other threads than they begin. */
+    private final int maxTotal;
+    private final int maxPerAddress;
+    /** Guarded by itself: connections are accepted and closed on different threads. */
     private final Map<Optional<InetAddress>, Integer> open = new HashMap<>();
 
-    private int sum;
-    private long refused;
-    private long saidNs;
+    private int total;
+    private long rejected;
+    private long lastLogNs;
 
-    ConnectionLimiter(int most, int mostOfOneAddress) {
-        this.most = most;
-        this.mostOfOneAddress = mostOfOneAddress;
+    ConnectionLimiter(int maxTotal, int maxPerAddress) {
+        this.maxTotal = maxTotal;
+        this.maxPerAddress = maxPerAddress;
     }
 
     @Override
@@ -43,43 +43,43 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
                 ? Optional.ofNullable(address.getAddress())
                 : Optional.empty();
         if (admit(from)) {
-            connection.closeFuture().addListener(closed -> left(from));
+            connection.closeFuture().addListener(closed -> release(from));
             context.fireChannelRead(message);
         } else {
-            // it is not registered yet, so nobody else would close it
+            // not yet registered with an event loop, so it must be closed here
             connection.unsafe().closeForcibly();
         }
     }
 
     private boolean admit(Optional<InetAddress> from) {
         synchronized (open) {
-            int already = open.getOrDefault(from, 0);
-            if (sum < most && already < mostOfOneAddress) {
-                sum++;
-                open.put(from, already + 1);
+            int fromAddress = open.getOrDefault(from, 0);
+            if (total < maxTotal && fromAddress < maxPerAddress) {
+                total++;
+                open.put(from, fromAddress + 1);
                 return true;
             }
-            refused++;
+            rejected++;
             long nowNs = System.nanoTime();
-            if (refused == 1 || nowNs - saidNs > SAY_SO_AGAIN_NS) {
-                saidNs = nowNs;
+            if (rejected == 1 || nowNs - lastLogNs > LOG_INTERVAL_NS) {
+                lastLogNs = nowNs;
                 LOG.warn(
-                        "Refused a connection from {}: {} of {} connections are open, {} of {} from that address. {}"
-                                + " refused since the start.",
+                        "Rejected a connection from {}: {} of {} connections are open, {} of {} from that address. {} rejected "
+                                + "since startup.",
                         from.map(InetAddress::getHostAddress).orElse("an unknown address"),
-                        sum,
-                        most,
-                        already,
-                        mostOfOneAddress,
-                        refused);
+                        total,
+                        maxTotal,
+                        fromAddress,
+                        maxPerAddress,
+                        rejected);
             }
             return false;
         }
     }
 
-    private void left(Optional<InetAddress> from) {
+    private void release(Optional<InetAddress> from) {
         synchronized (open) {
-            sum--;
+            total--;
             open.computeIfPresent(from, (address, count) -> count == 1 ? null : count - 1);
         }
     }

@@ -53,7 +53,7 @@ public final class Negotiators {
                     .sessionTimeout(Identity.SESSION_S)
                     .build();
         } catch (SSLException e) {
-            throw new IllegalStateException("The JVM offers no TLS: " + e, e);
+            throw new IllegalStateException("The JVM does not support TLS: " + e, e);
         }
     }
 
@@ -115,7 +115,7 @@ public final class Negotiators {
             }
             boolean isTls = in.getByte(in.readerIndex()) == HANDSHAKE;
             if (!isTls && listening.plain.isEmpty()) {
-                listening.refuse(ctx, "the connection came without TLS");
+                listening.refuse(ctx, "the connection does not use TLS");
                 in.skipBytes(in.readableBytes());
                 ctx.close();
                 return;

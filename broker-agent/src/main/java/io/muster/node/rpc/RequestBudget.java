@@ -66,7 +66,7 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
         if (begin(request, call, caller)) {
             return new Unrefused<>(next.startCall(call, headers), request);
         }
-        refuse(call, caller, callsOfOneCallerMax + " calls of it are open");
+        refuse(call, caller, callsOfOneCallerMax + " of its calls are in progress");
         return new ServerCall.Listener<>() {};
     }
 
@@ -112,7 +112,7 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
             refuse(
                     Objects.requireNonNull(over.call),
                     Objects.requireNonNull(over.caller),
-                    "the requests that wait are larger than " + bytesMax + " bytes together, and most of that is its");
+                    "pending requests exceed " + bytesMax + " bytes in total, and this caller has the largest share");
         }
     }
 
@@ -163,13 +163,13 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
             saidNs = isDue ? nowNs : saidNs;
         }
         if (isDue) {
-            LOG.warn("Refused a call of {}: {}. {} refused since the start.", caller, why, sum);
+            LOG.warn("Rejected a call from {}: {}. {} rejected since startup.", caller, why, sum);
         }
         StatusRuntimeException status = ErrorStatus.of(
                 new MusterException(
                         ErrorCode.OVERLOADED,
-                        "This node refused a call of " + caller + ": " + why
-                                + ". Try again later, with fewer at once."),
+                        "This node rejected a call from " + caller + ": " + why
+                                + ". Retry later with fewer concurrent calls."),
                 "");
         call.close(status.getStatus(), Objects.requireNonNullElseGet(status.getTrailers(), Metadata::new));
     }

@@ -228,7 +228,7 @@ public final class RpcServer implements AutoCloseable {
         server.shutdownNow();
         try {
             if (!server.awaitTermination(CLOSE_MS_MAX, TimeUnit.MILLISECONDS)) {
-                LOG.info("The gRPC port {} is closed; some calls are still ending", server.getPort());
+                LOG.info("The gRPC port {} is closed; some calls are still in progress", server.getPort());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

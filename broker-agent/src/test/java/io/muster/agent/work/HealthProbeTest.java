@@ -67,7 +67,7 @@ class HealthProbeTest {
             await().until(() -> asked.getCount() == 0);
             assertThat(probe.unhealthyReason()).isEmpty();
             clock.addAndGet(6_000_000_000L);
-            assertThat(probe.unhealthyReason()).contains("does not answer");
+            assertThat(probe.unhealthyReason()).contains("timed out");
         }
     }
 }

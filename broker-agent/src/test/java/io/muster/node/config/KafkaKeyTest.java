@@ -38,11 +38,11 @@ class KafkaKeyTest {
                         process.rolls=broker
                         """))
                 .contains(
-                        "k.properties:4: listeners is a key of Kafka; here it is listener, one host:port",
-                        "k.properties:5: log.dirs is a key of Kafka; here it is log.dir",
-                        "k.properties:6: log.retention.hours is a key of Kafka; remove it, it belongs to your application",
-                        "k.properties:7: zookeeper.connect is a key of Kafka; remove it, it is not needed here",
-                        "k.properties:8: ssl.keystore.location is a key of Kafka; here it is security.key.file, a PEM file",
+                        "k.properties:4: listeners is a Kafka key; the equivalent is listener, one host:port",
+                        "k.properties:5: log.dirs is a Kafka key; the equivalent is log.dir",
+                        "k.properties:6: log.retention.hours is a Kafka key; remove it, it belongs to your application",
+                        "k.properties:7: zookeeper.connect is a Kafka key; remove it, it is not needed here",
+                        "k.properties:8: ssl.keystore.location is a Kafka key; the equivalent is security.key.file, a PEM file",
                         "k.properties:9: unknown key process.rolls; did you mean process.roles?")
                 .doesNotContain("k.properties:1", "k.properties:2", "k.properties:3", "`");
     }

@@ -46,8 +46,7 @@ class NodeConfigReaderTest {
     @Test
     void plaintextForOtherMachinesMustBeAskedFor() throws IOException {
         String open = BROKER.replace("127.0.0.1:9090", ":9090") + "advertised.listener=h7:9090\n";
-        assertThat(problemsOf(open))
-                .contains("security.mode: it must be set because listener :9090 is not on loopback");
+        assertThat(problemsOf(open)).contains("security.mode: required because listener :9090 is not on loopback");
         assertThat(problemsOf(VOTER.replace("security.mode=off\n", ""))).contains("quorum.listener 0.0.0.0:9093");
         assertThat(read(open + "security.mode=off\n").plaintextForOthers()).contains("listener :9090");
         assertThat(read(BROKER).plaintextForOthers()).isEmpty();
@@ -60,7 +59,7 @@ class NodeConfigReaderTest {
         assertThat(problemsOf(BROKER + "security.mode=on\n")).contains("'on' is none of off, permissive, required");
         assertThat(problemsOf(BROKER + "security.dial.tls=true\n")).contains("security.mode is off");
         assertThat(problemsOf(BROKER + "security.mode=required\nsecurity.dial.tls=false\n"))
-                .contains("refuse connections without TLS");
+                .contains("reject connections without TLS");
     }
 
     private Path file(String text) throws IOException {
@@ -145,8 +144,8 @@ class NodeConfigReaderTest {
         assertThat(config.get(BrokerKeys.RACK)).isEqualTo("r1");
         assertThat(config.notes())
                 .containsExactly(
-                        "environment NODE_ID is set and not read; node.id is MUSTER_NODE_ID there",
-                        "environment LOG_DIR is set and not read; log.dir is MUSTER_LOG_DIR there");
+                        "environment NODE_ID is ignored; set node.id with MUSTER_NODE_ID instead",
+                        "environment LOG_DIR is ignored; set log.dir with MUSTER_LOG_DIR instead");
     }
 
     @ParameterizedTest
@@ -230,8 +229,8 @@ class NodeConfigReaderTest {
                         "n.properties:4: broker.capacity: 0 is out of range",
                         "n.properties:5: broker.session.timeout.ms: '3s' is not a whole number of milliseconds",
                         "n.properties:6: node.id is set again; it is also set on line 1",
-                        "process.roles: every node must set it",
-                        "log.dir: every node must set it");
+                        "process.roles: required on every node",
+                        "log.dir: required on every node");
         assertThat(message.lines().count()).isEqualTo(9);
     }
 
@@ -245,7 +244,7 @@ class NodeConfigReaderTest {
     void filesThatAreNone() throws IOException {
         assertThat(problemsOf(dir.resolve("absent.properties"))).contains("no such file");
         assertThat(problemsOf(dir)).contains("is a directory");
-        assertThat(problemsOf("")).contains("node.id: every node must set it");
+        assertThat(problemsOf("")).contains("node.id: required on every node");
         Path big = Files.write(dir.resolve("big"), new byte[PropertiesFile.BYTES_MAX + 1]);
         assertThat(problemsOf(big)).contains("longer than");
     }
@@ -273,7 +272,7 @@ class NodeConfigReaderTest {
     @Test
     void votersMustMakeSense() throws IOException {
         String base = "node.id=1\nprocess.roles=controller\nlog.dir=x\nlistener=127.0.0.1:9090\n";
-        assertThat(problemsOf(base)).contains("controller.quorum.voters: a controller must know the initial voters");
+        assertThat(problemsOf(base)).contains("controller.quorum.voters: a controller requires the initial voters");
         assertThat(problemsOf(base + "controller.quorum.voters=2@h:1,3@h:2\n"))
                 .contains("n.properties:5", "is not in the list [2, 3]");
         assertThat(problemsOf(base + "controller.quorum.voters=1@h:1,1@h:2\n"))
@@ -281,7 +280,7 @@ class NodeConfigReaderTest {
         assertThat(problemsOf(base + "controller.quorum.voters=1@h:1,2@h:1\n"))
                 .contains("voters 1 and 2 have the same address h:1");
         assertThat(problemsOf(base + "controller.quorum.voters=1@h:1,2@h:2\n"))
-                .contains("one of 2 voters must know where the others listen");
+                .contains("each of the 2 voters requires the gRPC addresses of the others");
         assertThat(problemsOf(base + "controller.quorum.voters=1@h:1,\n")).contains("empty entry");
         assertThat(problemsOf(base + "controller.quorum.voters=h:1\n")).contains("must be id@host:port");
         assertThat(problemsOf(base + "controller.quorum.voters=1@h:99999\n")).contains("not between 1 and 65535");
@@ -289,7 +288,7 @@ class NodeConfigReaderTest {
                 .contains("n.properties:6", "port 9095", "1@h:9093");
         assertThat(problemsOf(BROKER + "controller.quorum.voters=7@h:9093\n")).contains("no controller role");
         assertThat(problemsOf(BROKER.replaceAll("controller.*\n", "")))
-                .contains("controller.quorum.bootstrap.servers: a node that is only a broker");
+                .contains("controller.quorum.bootstrap.servers: a broker-only node");
     }
 
     @Test
@@ -297,8 +296,9 @@ class NodeConfigReaderTest {
         assertThat(problemsOf(VOTER + "http.listener=:9090\n"))
                 .contains("n.properties:8: http.listener", "clashes with listener");
         assertThat(problemsOf(VOTER + "http.listener=127.0.0.1:9093\n")).contains("clashes with quorum.listener");
-        assertThat(problemsOf(BROKER.replace("127.0.0.1", ""))).contains("advertised.listener: it must be set");
-        assertThat(problemsOf(BROKER + "advertised.listener=0.0.0.0:9090\n")).contains("nobody can connect");
+        assertThat(problemsOf(BROKER.replace("127.0.0.1", ""))).contains("advertised.listener: required");
+        assertThat(problemsOf(BROKER + "advertised.listener=0.0.0.0:9090\n"))
+                .contains("cannot advertise the wildcard address");
         assertThat(problemsOf(BROKER + "http.listener=http://h:80/\n")).contains("host:port");
     }
 

@@ -76,7 +76,7 @@ class RoutesHandlerTest {
 
     @Test
     void aPageShowsThePartitionsOfEachResourceInOrder() {
-        assertThat(get(503, "")).contains("knows no routes yet");
+        assertThat(get(503, "")).contains("has no routes yet");
         board.replaced(log.image());
         String led = "\"leader\":1,\"epoch\":3,\"address\":\"host1:7001\",\"endpoints\":{}}";
         assertThat(get(200, "?resource=orders"))
@@ -84,7 +84,7 @@ class RoutesHandlerTest {
                         + led + "]}}");
         assertThat(get(200, "")).contains("\"mails\":[{\"partition\":0,\"leader\":null}]", "\"orders\":[");
         assertThat(get(404, "?resource=nonsense")).contains("no such resource");
-        assertThat(get(400, "?after=soon")).contains("offset of an earlier answer");
+        assertThat(get(400, "?after=soon")).contains("offset of an earlier response");
         assertThat(get(400, "?afterwards=5")).contains("use resource=NAME");
     }
 
@@ -125,7 +125,7 @@ class RoutesHandlerTest {
         for (int i = 0; i < RoutesHandler.WATCHERS_MAX; i++) {
             streams.add(stream(""));
         }
-        assertThat(get(503, "?after=5")).contains("ask another node");
+        assertThat(get(503, "?after=5")).contains("use another node");
         assertThat(get(200, "")).contains("orders");
         for (BufferedReader stream : streams) {
             stream.close();

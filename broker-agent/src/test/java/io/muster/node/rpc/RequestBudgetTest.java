@@ -197,7 +197,7 @@ class RequestBudgetTest {
                     .isInstanceOfSatisfying(
                             StatusRuntimeException.class,
                             refused -> assertThat(ErrorStatus.codeOf(refused)).isEqualTo(ErrorCode.OVERLOADED))
-                    .hasMessageContaining("Try again later");
+                    .hasMessageContaining("Retry later");
             answer.countDown();
             for (Future<byte[]> one : waiting) {
                 assertThat(one.get(10, TimeUnit.SECONDS)).hasSize(1);

@@ -130,7 +130,7 @@ public final class FeedClient implements Feed {
         try {
             SharedThreads.COMPUTE.execute(task);
         } catch (OutOfMemoryError e) { // it stays in the queue, and runs before the next task
-            LOG.warn("No thread could run the feed: {}", e.toString());
+            LOG.warn("No thread available to run the feed: {}", e.toString());
         }
     }
 
@@ -156,7 +156,7 @@ public final class FeedClient implements Feed {
         }
         current = null;
         if (working) {
-            LOG.info("Feed at offset {}: stream ended, trying another voter: {}", offset(), because);
+            LOG.info("Feed at offset {}: stream closed, trying another voter: {}", offset(), because);
         } else {
             LOG.debug("Feed at offset {}: {}", offset(), because);
         }
@@ -188,7 +188,7 @@ public final class FeedClient implements Feed {
      */
     private void reload(Following following, String because) {
         LOG.error(
-                "Feed at offset {}: what {} sent does not apply to the local image; reloading a snapshot: {}",
+                "Feed at offset {}: the update from {} does not apply to the local image; reloading a snapshot: {}",
                 offset(),
                 following.endpoint,
                 because);

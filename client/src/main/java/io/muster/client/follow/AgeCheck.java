@@ -49,10 +49,7 @@ public final class AgeCheck implements AutoCloseable {
     /** Begins to ask; returns at once. */
     public void start() {
         var unused = thread.scheduleWithFixedDelay(
-                Surviving.failures("the check of how old the routes are", this::look),
-                0,
-                EVERY_MS,
-                TimeUnit.MILLISECONDS);
+                Surviving.failures("the route staleness check", this::look), 0, EVERY_MS, TimeUnit.MILLISECONDS);
     }
 
     private void look() {
@@ -63,12 +60,12 @@ public final class AgeCheck implements AutoCloseable {
                             DescribeQuorumRequest.newBuilder().setStrict(true).build()));
             take(quorum, askedNs);
         } catch (MusterException e) {
-            LOG.debug("The age of the routes is not proved at present: {}", e.getMessage());
+            LOG.debug("Cannot confirm that the routes are current: {}", e.getMessage());
         }
         cluster.controller().map(HostPort::toString).ifPresent(feed::learn);
         long known = source.routes().offset();
         if (age.behind(System.nanoTime(), known).compareTo(BEHIND_MAX) > 0) {
-            feed.reopen("it stands at offset " + known + ", and the controller has more");
+            feed.reopen("it is stalled at offset " + known + ", behind the controller");
         }
     }
 

@@ -56,7 +56,7 @@ final class ListenerThread implements RoutesWatch {
                 tell(change);
             }
         } catch (InterruptedException e) {
-            LOG.debug("The thread of a listener for routes was interrupted; it ends");
+            LOG.debug("A routes listener thread was interrupted and is exiting");
             close();
         }
     }
@@ -94,7 +94,7 @@ final class ListenerThread implements RoutesWatch {
             listener.changed(change);
         } catch (Throwable e) { // the listener is not ours; the next change may suit it better
             LOG.warn(
-                    "A listener for routes failed at offset {}; it is told of the next change",
+                    "A routes listener failed at offset {}; it will be notified of the next change",
                     change.routes().offset(),
                     e);
         }

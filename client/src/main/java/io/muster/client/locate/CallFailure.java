@@ -93,7 +93,7 @@ final class CallFailure {
     /** Why an address cannot be used, to be printed after "127.0.0.1:9090: ". */
     static String why(StatusRuntimeException e, ManagedChannel channel) {
         if (isStranger(e)) {
-            return "what listens there is not a Muster node, or it is the http.listener of one";
+            return "not a Muster node, or a node's http.listener";
         }
         Throwable root = rootOf(e);
         if (root instanceof UnknownHostException) {
@@ -101,26 +101,25 @@ final class CallFailure {
         }
         if (root instanceof ConnectException) {
             String message = String.valueOf(root.getMessage());
-            return message.contains("refused") ? "nobody listens there" : message;
+            return message.contains("refused") ? "connection refused" : message;
         }
         if (String.valueOf(root.getMessage()).contains(TLS_ALERT)) {
-            return "it accepts only TLS, and this client connects without";
+            return "it requires TLS, but this client uses plaintext";
         }
         if (isRefusedCertificate(e)) {
-            return "it refuses the certificate of this client";
+            return "it rejected the client certificate";
         }
         if (root instanceof SSLException || root instanceof CertificateException) {
             return "TLS failed: " + OneLine.of(String.valueOf(root.getMessage()));
         }
         if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return isUnreachable(e, channel)
-                    ? "it accepts the connection but does not answer in time; if it is a Muster node, it is "
-                            + "overloaded or hangs"
-                    : "it is connected, but does not answer";
+                    ? "connected, but timed out waiting for a response; if it is a Muster node, it is overloaded or hung"
+                    : "connected, but not responding";
         }
         String description = description(e.getStatus());
         return isClosed(e) || description.contains("Network closed") || description.contains("Connection closed")
-                ? "it closed the connection without an answer; it is not a Muster node, it accepts only TLS, or it is stopping"
+                ? "connection closed without a response; it is not a Muster node, requires TLS, or is stopping"
                 : description;
     }
 

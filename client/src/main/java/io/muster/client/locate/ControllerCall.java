@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * #change} for changes, which adds a request id. Blocks. Used once, by one thread.
  */
 public final class ControllerCall {
-    static final String GIVE_BOOTSTRAP = ". Give --bootstrap the address of a running node (its 'listener').";
+    static final String GIVE_BOOTSTRAP = ". Set --bootstrap to the address of a running node (its 'listener').";
 
     private static final long PAUSE_MS = 100;
 
@@ -217,7 +217,7 @@ public final class ControllerCall {
             cluster.controller = null;
             throw new MusterException(
                     ErrorCode.TIMED_OUT,
-                    "The controller at " + target + " did not answer within " + Lengths.words(timeout)
+                    "The controller at " + target + " did not respond within " + Lengths.words(timeout)
                             + ". It may be unable to reach a majority of the voters. Check its log, or try a longer "
                             + "--timeout.",
                     e);
@@ -225,8 +225,7 @@ public final class ControllerCall {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "The controller at " + target
-                            + " is of an earlier version, which does not know this request. Upgrade the"
-                            + " voters first.",
+                            + " runs an older version that does not support this request. Upgrade the voters first.",
                     e);
         } else {
             throw new MusterException(ErrorStatus.codeOf(e), CallFailure.description(e.getStatus()), e);

@@ -115,13 +115,13 @@ final class ControllerSearch {
         if (!cluster.isMember(node, reply)) {
             failures.put(node, who + " belongs to another cluster");
         } else if (!cluster.noteOffset(reply)) {
-            failures.put(node, who + " belongs to the quorum of before its recovery, or has not caught up with it");
+            failures.put(node, who + " belongs to the pre-recovery quorum, or has not caught up with the recovery");
         } else if (reply.getControllerId() >= 0 && reply.getControllerId() == reply.getNodeId()) {
             return true;
         } else if (reply.getController().isBlank()) {
             failures.put(node, who + " knows no controller");
         } else {
-            failures.put(node, who + " names " + OneLine.of(reply.getController()) + " as the controller");
+            failures.put(node, who + " reports " + OneLine.of(reply.getController()) + " as the controller");
             next.addFirst(HostPort.parse(reply.getController()));
         }
         return false;
@@ -163,9 +163,8 @@ final class ControllerSearch {
         if (!everAnswered && tooSlow) {
             return new MusterException(
                     ErrorCode.TIMED_OUT,
-                    "No node named the controller within " + Lengths.words(timeout) + " (" + tried
-                            + "). If these are Muster nodes, they are overloaded or hang. Check their logs, or try a "
-                            + "longer --timeout.");
+                    "No node reported a controller within " + Lengths.words(timeout) + " (" + tried
+                            + "). If these are Muster nodes, they are overloaded or hung. Check their logs, or try a longer --timeout.");
         }
         return everAnswered
                 ? new MusterException(
@@ -177,7 +176,7 @@ final class ControllerSearch {
                         ErrorCode.UNAVAILABLE,
                         "Cannot connect to " + tried
                                 + (refused
-                                        ? ". It may be revoked, have expired, or be from another authority. The logs of the nodes say why."
+                                        ? ". It may be revoked, expired, or issued by another CA. Check the node logs for the reason."
                                         : ControllerCall.GIVE_BOOTSTRAP));
     }
 }

@@ -26,10 +26,10 @@ public final class Reachability {
         }
         String met =
                 switch (state) {
-                    case ADDRESS_REFUSED -> "connections are refused";
-                    case ADDRESS_SILENT -> "there is no reply";
+                    case ADDRESS_REFUSED -> "connection refused";
+                    case ADDRESS_SILENT -> "no response";
                     case ADDRESS_UNRESOLVED -> "its host name cannot be resolved";
-                    default -> "another process answers, or one that does not identify itself";
+                    default -> "the responding process is a different one, or does not identify itself";
                 };
         return "The controller cannot reach broker " + broker + " at its advertised address " + endpoint + ": " + met
                 + ". If the broker dies, failover takes the session timeout. Correct its advertised.listener, or the "

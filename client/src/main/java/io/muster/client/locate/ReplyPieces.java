@@ -81,7 +81,7 @@ final class ReplyPieces<T> implements ClientResponseObserver<Object, T>, AutoClo
     @Override
     public void close() {
         if (call != null) {
-            call.cancel("nobody reads on", null);
+            call.cancel("cancelled by the reader", null);
         }
     }
 }

@@ -47,7 +47,8 @@ final class SilenceWatch implements ClientInterceptor {
 
     private final class Watched<Q, A> extends SimpleForwardingClientCall<Q, A> {
         private final Context.CancellableContext context;
-        private final Periodic checks = new Periodic("the check for a silent controller", this::check, () -> PAUSE_MS);
+        private final Periodic checks =
+                new Periodic("the check for an unresponsive controller", this::check, () -> PAUSE_MS);
         private final long startedNs = System.nanoTime();
         private volatile boolean awaitsReply = true;
         private volatile boolean hasAnsweredPing = true;

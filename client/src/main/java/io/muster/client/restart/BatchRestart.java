@@ -144,7 +144,7 @@ final class BatchRestart {
                             + " before its brokers were restarted.");
         }
         int left = operation.getTotal() - operation.getDone() - operation.getStaying();
-        return left > 0 ? left + " of " + operation.getTotal() + " leaderships have not left" : whatForbidsStop();
+        return left > 0 ? left + " of " + operation.getTotal() + " leaderships have not moved" : whatForbidsStop();
     }
 
     private void restartAll() throws InterruptedException {
@@ -171,7 +171,7 @@ final class BatchRestart {
             if (!isNew(broker)) {
                 return broker.getState() == BrokerState.UNFENCED
                         ? "broker " + id + " still runs its old process"
-                        : "broker " + id + " has not started again";
+                        : "broker " + id + " has not restarted";
             }
             if (broker.getState() != BrokerState.UNFENCED) {
                 return "broker " + id + " is " + RestartPlan.stateOf(broker);
@@ -232,7 +232,7 @@ final class BatchRestart {
             if (away == 0 || cluster.isLate()) {
                 return;
             }
-            listener.onProgress(RestartStep.TAKE_BACK, ids, away + " leaderships are still with other brokers");
+            listener.onProgress(RestartStep.TAKE_BACK, ids, away + " leaderships are still on other brokers");
             pause(beganNs);
         }
     }

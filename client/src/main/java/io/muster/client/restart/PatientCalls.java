@@ -136,7 +136,7 @@ final class PatientCalls {
                 }
                 if (isLate()) {
                     throw new MusterException(
-                            failure.code(), "The cluster did not answer in time: " + firstLine(failure), failure);
+                            failure.code(), "The cluster did not respond in time: " + firstLine(failure), failure);
                 }
             }
             Thread.sleep(PAUSE_MS);

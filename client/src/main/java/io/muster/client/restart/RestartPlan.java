@@ -94,7 +94,7 @@ public record RestartPlan(List<List<BrokerInfo>> batches, List<String> problems,
         if (!unknown.isEmpty()) {
             throw new MusterException(
                     ErrorCode.NOT_FOUND,
-                    "There is no broker " + unknown.first() + "; 'muster brokers list' shows all that are known.");
+                    "There is no broker " + unknown.first() + "; 'muster brokers list' shows the known brokers.");
         }
     }
 
@@ -102,24 +102,26 @@ public record RestartPlan(List<List<BrokerInfo>> batches, List<String> problems,
             List<List<BrokerInfo>> batches, ListBrokersReply cluster, DescribeQuorumReply quorum) {
         List<BrokerInfo> planned = batches.stream().flatMap(List::stream).toList();
         if (planned.size() == 1 && cluster.getBrokersCount() == 1) {
-            return List.of("Broker " + planned.get(0).getId()
-                    + " is the only one, so nobody can take its work while it restarts: stop and start it by hand.");
+            return List.of(
+                    "Broker " + planned.get(0).getId()
+                            + " is the only broker, so its partitions cannot move while it restarts: stop and start it manually.");
         }
         List<String> problems = new ArrayList<>();
         int voters = quorum.getCurrentVotersCount();
         if (voters < VOTERS_MIN && planned.stream().anyMatch(BrokerInfo::getVoter)) {
             problems.add("The quorum has " + (voters == 1 ? "1 voter" : voters + " voters")
-                    + ", so it stands still while a voter restarts: stop and start the voters by hand.");
+                    + ", so it is unavailable while a voter restarts: stop and start the voters manually.");
         }
         planned.stream()
                 .filter(broker -> broker.getState() != BrokerState.UNFENCED)
                 .map(broker -> "Broker " + broker.getId() + " is " + stateOf(broker)
-                        + ": start it or wait for it first, or leave it out with --skip " + broker.getId() + ".")
+                        + ": start it or wait for it first, or exclude it with --skip " + broker.getId() + ".")
                 .forEach(problems::add);
         planned.stream()
                 .filter(BrokerInfo::hasOperation)
-                .map(broker -> "Broker " + broker.getId() + " takes part in operation " + broker.getOperation()
-                        + ": wait until that has ended, or leave the broker out with --skip " + broker.getId() + ".")
+                .map(broker -> "Broker " + broker.getId() + " is part of operation " + broker.getOperation()
+                        + ": wait for the operation to finish, or exclude the broker with --skip " + broker.getId()
+                        + ".")
                 .forEach(problems::add);
         return problems;
     }

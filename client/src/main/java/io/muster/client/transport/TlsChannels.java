@@ -27,7 +27,7 @@ final class TlsChannels implements Channels {
                             .trustManager(identity.trustManager())
                             .build());
         } catch (SSLException e) {
-            throw new IllegalStateException("The JVM offers no TLS: " + e, e);
+            throw new IllegalStateException("The JVM does not support TLS: " + e, e);
         }
     }
 

@@ -144,7 +144,7 @@ class RestartPlanTest {
         assertThat(plan(RestartScope.ALL).problems())
                 .singleElement()
                 .asString()
-                .contains("Broker 1 is the only one", "by hand");
+                .contains("Broker 1 is the only broker", "manually");
     }
 
     @Test

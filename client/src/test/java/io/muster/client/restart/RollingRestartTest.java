@@ -110,7 +110,7 @@ class RollingRestartTest {
         });
 
         assertThat(report.end()).isEqualTo(End.NOT_BACK);
-        assertThat(report.reason()).isEqualTo("After 300 ms, broker 2 has not started again.");
+        assertThat(report.reason()).isEqualTo("After 300 ms, broker 2 has not restarted.");
         assertThat(report.restarted()).containsExactly(1, 2);
         assertThat(report.missing()).containsExactly(2);
         assertThat(report.maintenance()).map(OperationInfo::getId).hasValue(58L);
