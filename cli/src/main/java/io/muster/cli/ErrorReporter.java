@@ -1,6 +1,7 @@
 package io.muster.cli;
 
 import com.google.gson.JsonObject;
+import io.muster.cli.cluster.ConnectionAdvice;
 import io.muster.cli.command.Subcommands;
 import io.muster.cli.output.ExitCodes;
 import io.muster.error.ErrorCode;
@@ -40,7 +41,8 @@ final class ErrorReporter implements IExecutionExceptionHandler, IParameterExcep
         PrintWriter err = command.getErr();
         int code;
         if (e instanceof MusterException known) {
-            code = report(err, known.code().name(), String.valueOf(known.getMessage()), ExitCodes.of(known.code()));
+            String message = ConnectionAdvice.forClient(String.valueOf(known.getMessage()));
+            code = report(err, known.code().name(), message, ExitCodes.of(known.code()));
         } else if (e instanceof InterruptedException) {
             code = report(err, "INTERRUPTED", "interrupted", ExitCodes.INTERRUPTED);
         } else {

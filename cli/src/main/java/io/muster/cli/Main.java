@@ -1,6 +1,7 @@
 package io.muster.cli;
 
 import io.muster.cli.command.Listing;
+import io.muster.cli.input.NodeIds;
 import io.muster.cli.input.WholeNumber;
 import io.muster.cli.output.OutputFormat;
 import io.muster.cli.output.Screen;
@@ -49,6 +50,7 @@ public final class Main {
                 .registerConverter(int.class, new WholeNumber<>(Integer::valueOf))
                 .registerConverter(Long.class, new WholeNumber<>(Long::valueOf))
                 .registerConverter(long.class, new WholeNumber<>(Long::valueOf))
+                .registerConverter(NodeIds.class, NodeIds::parse)
                 .setOut(out)
                 .setErr(err)
                 .setColorScheme(Help.defaultColorScheme(Screen.of(out).hasColour() ? Help.Ansi.ON : Help.Ansi.OFF))

@@ -56,14 +56,14 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:ok",
             "1:the operation failed",
-            "2:wrong usage, or a bad config file or argument",
+            "2:invalid usage, config file or argument",
             "3:cannot connect",
             "4:the cluster is unhealthy or did not converge",
             "5:timed out; nothing was changed",
             "6:outcome unknown, the change may have been applied: repeat the command with the --request-id that was "
                     + "printed",
             "130:interrupted",
-            "141:nobody reads the output any more"
+            "141:stdout was closed"
         })
 public final class MusterCommand implements Runnable {
     /** The commands by name, in the order of the help text. */
@@ -79,32 +79,33 @@ public final class MusterCommand implements Runnable {
         add("config", ConfigCommand.class, "Check a config file");
         add("cert", CertCommand.class, "Create certificates");
         add("node", NodeCommand.class, "Run a node");
-        add("context", ContextCommand.class, "Give a cluster a name");
-        heading("Find out what is wrong");
-        add("health", HealthCommand.class, "Say what is wrong and what to do");
+        add("context", ContextCommand.class, "Manage named cluster connections");
+        heading("Diagnose");
+        add("health", HealthCommand.class, "Report problems and suggest fixes");
+        add("status", HealthCommand.class, "Same as health");
         add("top", TopCommand.class, "Watch the cluster live");
-        add("nodes", NodesCommand.class, "Ask each node how it is");
-        add("history", HistoryCommand.class, "Show what was decided, by whom and why");
+        add("nodes", NodesCommand.class, "Show the status of each node");
+        add("history", HistoryCommand.class, "Show changes, their actors and causes");
         add("log", LogCommand.class, "Read the log of a node from its disk");
-        add("debug", DebugCommand.class, "Collect a report of all nodes");
-        heading("Place the work");
+        add("debug", DebugCommand.class, "Collect diagnostics from all nodes");
+        heading("Manage partitions");
         add("resources", ResourcesCommand.class, "Create, change and delete sets of partitions");
-        add("partitions", PartitionsCommand.class, "Ask why a partition is there, or move it");
-        add("routes", RoutesCommand.class, "Show who leads what");
-        add("balance", BalanceCommand.class, "See or pause automatic moves");
-        add("what-if", WhatIfCommand.class, "Ask what a loss or a setting would change");
+        add("partitions", PartitionsCommand.class, "List, explain or move partitions");
+        add("routes", RoutesCommand.class, "Show partition leaders and their addresses");
+        add("balance", BalanceCommand.class, "Show or pause automatic balancing");
+        add("what-if", WhatIfCommand.class, "Preview a failure or a setting change");
         heading("Maintain the cluster");
         add("brokers", BrokersCommand.class, "List, drain, replace or remove brokers");
         add("quorum", QuorumCommand.class, "Show, change or recover the voters");
-        add("restart", RestartCommand.class, "Restart all nodes, one after the other");
-        add("operations", OperationsCommand.class, "Follow, pause or cancel what goes on");
+        add("restart", RestartCommand.class, "Run a rolling restart");
+        add("operations", OperationsCommand.class, "Watch, pause or cancel operations");
         add("plan", PlanCommand.class, "Apply a saved dry run");
         add("settings", SettingsCommand.class, "Change settings without a restart");
         add("features", FeaturesCommand.class, "Finish an upgrade");
         add("access", AccessCommand.class, "Revoke certificates");
-        add("backup", BackupCommand.class, "Save the state of the cluster");
+        add("backup", BackupCommand.class, "Create or verify a backup");
         heading("Test");
-        add("simulate", SimulateCommand.class, "Run simulated clusters that break");
+        add("simulate", SimulateCommand.class, "Simulate clusters with injected faults");
         add("torment", TormentCommand.class, "Test your own program with real faults");
         add("witness", WitnessCommand.class, "Check that no partition has two owners");
     }
@@ -135,7 +136,7 @@ public final class MusterCommand implements Runnable {
         help.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
         help.put(
                 UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
-                all -> TASKS + "\nEach command explains itself, as in 'muster brokers drain --help'.\n");
+                all -> TASKS + "\nUse --help with any command, as in 'muster brokers drain --help'.\n");
         line.getCommandSpec().usageMessage().sectionMap(help);
         return line;
     }

@@ -79,6 +79,7 @@ final class FakeNode implements AutoCloseable {
     private final Server server;
     final List<CreateResourceRequest> created = new CopyOnWriteArrayList<>();
     final List<MovePartitionRequest> moved = new CopyOnWriteArrayList<>();
+    final List<BrokerInfo> brokers = new CopyOnWriteArrayList<>();
     volatile int controllerId;
     volatile String controller = "";
     volatile boolean silent;
@@ -189,6 +190,12 @@ final class FakeNode implements AutoCloseable {
 
         @Override
         public void listBrokers(ListBrokersRequest request, StreamObserver<ListBrokersReply> observer) {
+            if (!brokers.isEmpty()) {
+                answer(
+                        observer,
+                        ListBrokersReply.newBuilder().addAllBrokers(brokers).build());
+                return;
+            }
             if (!refuses(observer)) {
                 answer(
                         observer,

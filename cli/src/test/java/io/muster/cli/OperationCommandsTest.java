@@ -5,11 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.muster.cli.output.ExitCodes;
+import io.muster.cli.output.Screen;
+import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationState;
+import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.StartOperationRequest;
+import io.muster.rpc.v1.Supposition;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -113,8 +120,8 @@ class OperationCommandsTest extends ControllerCommandTest {
         assertThat(outcome.code()).as(outcome.err()).isZero();
         assertThat(outcome.out().lines())
                 .last()
-                .isEqualTo("8 of 10 moved. 2 stay, because nobody else can lead them. Maintenance ends in 29m0s;"
-                        + " end it before with 'muster operations cancel 71'.");
+                .isEqualTo("8 of 10 moved. 2 stay, because no other broker can lead them. Maintenance expires in 29m0s;"
+                        + " cancel it earlier with 'muster operations cancel 71'.");
         assertThat(asked().getDurationMs()).isEqualTo(1_800_000);
     }
 
@@ -206,5 +213,61 @@ class OperationCommandsTest extends ControllerCommandTest {
         assertThat(outcome.code()).as(outcome.err()).isEqualTo(ExitCodes.USAGE);
         assertThat(outcome.err()).startsWith("muster: ").doesNotContain("Exception");
         assertThat(controller.started).isEmpty();
+    }
+
+    @Test
+    void idsAreSeparatedByCommasOrSpaces() {
+        looks(look(OperationKind.DRAIN, OperationState.DONE, 10));
+        for (String command : List.of("drain", "decommission", "remove", "maintenance --for 1m")) {
+            assertThat(muster("brokers " + command + " 1,2 4").code()).isZero();
+            assertThat(asked().getBrokersList()).containsExactly(1, 2, 4);
+        }
+        assertThat(muster("brokers can-stop 1,2")).isEqualTo(muster("brokers can-stop 1 2"));
+        assertThat(muster("restart plan 1,2")).isEqualTo(muster("restart plan 1 2"));
+        assertThat(muster("restart plan ,").code()).isEqualTo(ExitCodes.USAGE);
+        assertThat(muster("brokers drain 1,x").err()).contains("'x' is not a whole number");
+        muster("what-if --lose broker=1,2");
+        assertThat(controller.forecasts.get(0).getSuppositionsList())
+                .extracting(Supposition::getLostBroker)
+                .containsExactly(1, 2);
+    }
+
+    @Test
+    void theProgressBarFitsTheTerminal() {
+        looks(look(OperationKind.DRAIN, OperationState.RUNNING, 5), look(OperationKind.DRAIN, OperationState.DONE, 10));
+        StringWriter out = new StringWriter();
+        System.setProperty(Screen.COLUMNS, "40");
+        try {
+            Main.run(
+                    Screen.of(out, true, Map.of()),
+                    new PrintWriter(out),
+                    ("operations watch 71 --bootstrap " + controller.address()).split(" "));
+        } finally {
+            System.clearProperty(Screen.COLUMNS);
+        }
+
+        assertThat(out.toString()).startsWith("\r[###...] 5 of 10 moved").contains("is DONE.");
+        assertThat(out.toString().lines()).allMatch(line -> line.length() < 40);
+    }
+
+    @Test
+    void theStateOfABrokerNamesItsOperation() {
+        looks(look(OperationKind.DRAIN, OperationState.RUNNING, 3));
+        BrokerInfo.Builder broker =
+                BrokerInfo.newBuilder().setState(BrokerState.UNFENCED).setCordoned(true);
+        controller.brokers.add(broker.setId(2).build());
+        controller.brokers.add(broker.setId(3).setOperation(70).build());
+        controller.brokers.add(broker.setId(4).setOperation(71).build());
+        controller.brokers.add(broker.setId(5).setState(BrokerState.FENCED).build());
+
+        assertThat(muster("brokers list").out())
+                .contains(
+                        "2  cordoned",
+                        "3  UNFENCED (operation 70)",
+                        "4  draining (operation 71)",
+                        "5  FENCED, draining (operation 71)");
+        assertThat(muster("brokers list -o json").out())
+                .contains("\"UNFENCED\"")
+                .doesNotContain("draining");
     }
 }

@@ -64,7 +64,9 @@ class OperatorToolsTest {
 
     @Test
     void fromAHealthyClusterToNone() throws IOException {
-        assertThat(muster("health --wait 1m").out()).startsWith("HEALTHY").contains("1 of 3 voters may fail");
+        assertThat(muster("health --wait 1m").out())
+                .startsWith("HEALTHY")
+                .contains("3 of 3 voters up; tolerates 1 more failure;");
         assertThat(fieldsInCallbacks).containsOnly("orders/0 true", "orders/1 true");
         assertThat(muster("nodes -o name").out()).isEqualTo("1\n2\n3\n");
         assertThat(muster("partitions list -o name").out()).isEqualTo("orders/0\norders/1\n");
@@ -91,7 +93,9 @@ class OperatorToolsTest {
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(muster("health").out())
                         .startsWith("WARNING")
-                        .contains("muster history --broker 3 --bootstrap "));
+                        .contains(
+                                "2 of 3 voters up; tolerates 0 more failures;",
+                                "muster history --broker 3 --bootstrap "));
         assertThat(muster("health --wait 1s").code()).isEqualTo(4);
         assertThat(bundle("part.zip"))
                 .contains("node-2/config.txt", "node at 127.0.0.1")

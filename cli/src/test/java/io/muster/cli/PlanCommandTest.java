@@ -200,6 +200,6 @@ class PlanCommandTest extends ControllerCommandTest {
     void aFileThatCannotBeReadIsRefusedInOneSentence() throws IOException {
         assertRefused(muster("plan apply " + dir.resolve("none")), ExitCodes.USAGE, "There is no file ");
         assertRefused(muster("plan apply " + dir), ExitCodes.USAGE, "Cannot read " + dir);
-        assertRefused(muster("plan apply " + file("[".repeat(100_000))), ExitCodes.USAGE, "holds no plan");
+        assertRefused(muster("plan apply " + file("[".repeat(100_000))), ExitCodes.USAGE, "contains no plan");
     }
 }

@@ -36,6 +36,7 @@ class RestoreCommandTest {
     private final FakeNode broker = new FakeNode(2, -1);
 
     private int restores;
+    private String extraConfig = "";
 
     @BeforeEach
     void writeBackup() throws IOException {
@@ -75,6 +76,7 @@ class RestoreCommandTest {
                 String.join(
                         "\n",
                         "node.id=1",
+                        extraConfig,
                         "process.roles=controller",
                         "listener=127.0.0.1:7001",
                         "quorum.listener=127.0.0.1:7101",
@@ -123,7 +125,7 @@ class RestoreCommandTest {
 
     @Test
     void aBrokerWithABlankDiskKnowsOfNoGeneration() throws IOException {
-        assertThat(restore().err()).contains("Warning: 0 of 1 other nodes answered", "--after-generation");
+        assertThat(restore().err()).contains("Warning: 0 of 1 other nodes responded", "--after-generation");
         assertThat(restore("--after-generation", "0").err()).contains("Warning");
     }
 
@@ -148,7 +150,7 @@ class RestoreCommandTest {
     void withoutAnAnswerItNamesTheOption() throws IOException {
         broker.clusterId = "another";
         broker.newestGeneration = HIGH;
-        assertThat(restore().err()).contains("0 of 1 other nodes answered", "--after-generation N");
+        assertThat(restore().err()).contains("0 of 1 other nodes responded", "--after-generation N");
         assertThat(generation()).isLessThan(HIGH);
 
         assertThat(restore("--after-generation", Long.toString(HIGH)).err()).doesNotContain("Warning");
@@ -171,5 +173,32 @@ class RestoreCommandTest {
     void aCopyLeavesNoNote() throws IOException {
         assertThat(restore("--new-cluster-id").err()).doesNotContain("Warning");
         assertThat(note()).doesNotExist();
+    }
+
+    @Test
+    void verifyPrintsOkOnlyForAnIntactBackup() throws IOException {
+        Path backup = dir.resolve("backup");
+        assertThat(Outcome.muster("backup", "verify", backup.toString()).out()).endsWith("OK: the backup is intact.\n");
+        assertThat(Outcome.muster("backup", "verify", backup.toString(), "-o", "json")
+                        .out())
+                .endsWith("}\n");
+
+        Files.writeString(backup, "damaged");
+        assertThat(Outcome.muster("backup", "verify", backup.toString()).out()).isEmpty();
+    }
+
+    @Test
+    void restoreAndRecoverDoNotRecommendBootstrap() throws IOException {
+        extraConfig = "controller.quorum.bootstrap.servers=" + broker.address();
+        broker.close();
+
+        Outcome restored = restore();
+        Outcome recovered =
+                Outcome.muster("quorum", "recover", "-c", config().toString(), "--i-accept-that-changes-may-be-lost");
+
+        assertThat(List.of(restored, recovered))
+                .allSatisfy(outcome -> assertThat(outcome.out() + outcome.err())
+                        .contains("No quorum leader found")
+                        .doesNotContain("--bootstrap"));
     }
 }

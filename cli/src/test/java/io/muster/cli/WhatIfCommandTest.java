@@ -27,7 +27,7 @@ class WhatIfCommandTest extends ControllerCommandTest {
 
         assertThat(outcome.code()).as(outcome.err()).isZero();
         assertThat(outcome.out())
-                .contains("At most 5 move at once.", "once it has been away for 90 s.")
+                .contains("At most 5 move at once.", "once it has been down for 90 s.")
                 .endsWith("balance.interval.ms has no influence here: because.\n");
         assertThat(controller.forecasts.get(0).getSuppositionsList())
                 .extracting(supposition -> supposition.getWhatCase())
@@ -68,20 +68,20 @@ class WhatIfCommandTest extends ControllerCommandTest {
         assertThat(outcome.code()).as(outcome.err()).isZero();
         assertThat(outcome.out().lines())
                 .containsExactly(
-                        "Nothing was changed. What the log shows from 2026-01-01T00:00:00Z to 2026-01-01T01:00:00Z, and"
-                                + " what would have been:",
+                        "Nothing was changed. Replay of the log from 2026-01-01T00:00:00Z to 2026-01-01T01:00:00Z, actual and"
+                                + " simulated:",
                         "",
-                        "                                              WAS  WOULD BE",
-                        "times that a broker was fenced                  3         2",
-                        "replicas moved because a broker stayed away    40         0",
-                        "partition-seconds behind a silent leader     12.0      15.5",
+                        "                                                WAS  WOULD BE",
+                        "broker fencings                                   3         2",
+                        "replicas moved because a broker stayed down      40         0",
+                        "partition-seconds with an unresponsive leader  12.0      15.5",
                         "",
                         "FENCED AT             BROKER  CAUSE            BACK AFTER  WOULD BE     MOVED  WOULD BE",
                         "2026-01-01T00:00:00Z       2  SESSION_TIMEOUT       1.50s  not fenced       0         0",
                         "2026-01-01T00:00:00Z       3  SESSION_TIMEOUT           -  3.00s later     40         0",
                         "and 1 more ('-o json' lists the first 1,000)",
                         "",
-                        "What the log cannot tell:",
+                        "Limits of the replay:",
                         "- How many is not known.");
         assertThat(controller.replays.get(0).getSinceMs()).isEqualTo(1_767_225_600_000L);
         assertThat(controller.replays.get(0).getSettings(0).getValue()).isEqualTo("6000");

@@ -62,7 +62,7 @@ public final class CertificateAuthority {
         if (!Files.exists(dir.resolve(KEY))) {
             throw new MusterException(
                     ErrorCode.NOT_FOUND,
-                    "There is no authority in " + dir.toAbsolutePath().normalize() + " (no " + KEY
+                    "No certificate authority found in " + dir.toAbsolutePath().normalize() + " (no " + KEY
                             + "). Create one with 'muster cert ca', or name its directory with --ca.");
         }
         return new CertificateAuthority(
@@ -131,8 +131,7 @@ public final class CertificateAuthority {
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,
                     "The file " + file
-                            + " is the certificate of an authority, which cannot be renewed. Replace the authority"
-                            + " in the three steps of docs/security.md.");
+                            + " is a CA certificate, which cannot be renewed. Replace the CA in the three steps of docs/security.md.");
         }
         Duration lasts = valid.orElseGet(() -> Duration.between(
                 old.getNotBefore().toInstant(), old.getNotAfter().toInstant()));

@@ -68,7 +68,7 @@ final class CertificateMaker {
         if (!domain.matches("[a-z0-9._-]{1,200}")) {
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,
-                    "'" + domain + "' is no trust domain: use lower-case letters, digits, dots and hyphens.");
+                    "'" + domain + "' is not a valid trust domain: use lower-case letters, digits, dots and hyphens.");
         }
         return domain;
     }
@@ -84,13 +84,11 @@ final class CertificateMaker {
                 }
             }
         } catch (CertificateParsingException e) {
-            throw new MusterException(
-                    ErrorCode.INVALID_ARGUMENT, "The certificate of the authority cannot be read: " + e + ".", e);
+            throw new MusterException(ErrorCode.INVALID_ARGUMENT, "Cannot read the CA certificate: " + e + ".", e);
         }
         throw new MusterException(
                 ErrorCode.INVALID_ARGUMENT,
-                "The certificate of the authority names no trust domain. 'muster cert' issues certificates only for "
-                        + "authorities that 'muster cert ca' has created.");
+                "The CA certificate has no trust domain. 'muster cert' requires a CA created by 'muster cert ca'.");
     }
 
     static X509Certificate issue(
@@ -112,7 +110,9 @@ final class CertificateMaker {
             return new GeneralName(isAddress ? GeneralName.iPAddress : GeneralName.dNSName, host);
         } catch (IllegalArgumentException e) {
             throw new MusterException(
-                    ErrorCode.INVALID_ARGUMENT, "'" + host + "' is no host name and no address: " + e.getMessage(), e);
+                    ErrorCode.INVALID_ARGUMENT,
+                    "'" + host + "' is not a valid host name or address: " + e.getMessage(),
+                    e);
         }
     }
 

@@ -20,25 +20,25 @@ public final class BootstrapOption {
             paramLabel = "HOST:PORT[,HOST:PORT...]",
             converter = Addresses.Converter.class,
             description = {
-                "gRPC addresses of one or more nodes. Any node will do: it tells the command where the controller is.",
-                "Default: $MUSTER_BOOTSTRAP, else the context in use, else 127.0.0.1:9090."
+                "gRPC addresses of one or more nodes. Any node can direct the command to the controller.",
+                "Default: $MUSTER_BOOTSTRAP, else the current context, else 127.0.0.1:9090."
             })
     private @Nullable Addresses bootstrap;
 
     @Option(
-            names = "--config",
+            names = {"-c", "--config"},
             paramLabel = "FILE",
             description = {
-                "Connect with TLS, and the certificate that this file names: the one that 'muster cert user' has written, "
-                        + "or the config file of a node.",
-                "Default: $MUSTER_CONFIG, else as the context says, else without TLS."
+                "Connect with TLS, using the certificate configured in this file: the .properties file from 'muster cert "
+                        + "user', or a node's config file.",
+                "Default: $MUSTER_CONFIG, else the context's file, else no TLS."
             })
     private @Nullable Path config;
 
     @Option(
             names = "--context",
             paramLabel = "NAME",
-            description = "The cluster that 'muster context set' has given this name. Wins over the environment.")
+            description = "A context saved with 'muster context set'. Overrides the environment.")
     private @Nullable String context;
 
     /** @param timeout how long each call may take, including elections */
@@ -65,7 +65,7 @@ public final class BootstrapOption {
             return new Target(addresses.joined(), config == null ? base.config() : config);
         } catch (TypeConversionException e) {
             throw new MusterException(
-                    ErrorCode.INVALID_ARGUMENT, "MUSTER_BOOTSTRAP or the context is wrong: " + e.getMessage(), e);
+                    ErrorCode.INVALID_ARGUMENT, "MUSTER_BOOTSTRAP or the context is invalid: " + e.getMessage(), e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.muster.cli.cluster;
 
 import io.muster.cli.input.DurationConverter;
 import io.muster.cli.output.OutputFormat;
+import io.muster.cli.output.OutputOption;
 import io.muster.client.MusterAdmin;
 import io.muster.client.MusterClient;
 import java.time.Duration;
@@ -13,26 +14,21 @@ public final class ClusterOptions {
     @Mixin
     private BootstrapOption bootstrap = new BootstrapOption();
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            defaultValue = "table",
-            description =
-                    "table or json; for lists also wide, which has more columns, and name. Default: ${DEFAULT-VALUE}.")
-    private OutputFormat output = OutputFormat.table;
+    @Mixin
+    private OutputOption output = new OutputOption();
 
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
             converter = DurationConverter.class,
             defaultValue = "10s",
-            description = "How long the command may take in total, including a leader election: 10s, 500ms, 2m. "
-                    + "Where the reply arrives in pieces, how long each piece may take. "
-                    + "Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Timeout for the whole command, including a leader election: 10s, 500ms, 2m. For a streamed reply, the "
+                            + "timeout for each chunk. Default: ${DEFAULT-VALUE}.")
     private Duration timeout = Duration.ofSeconds(10);
 
     public OutputFormat output() {
-        return output;
+        return output.format();
     }
 
     /** Opens the client that this command uses for its one call. */

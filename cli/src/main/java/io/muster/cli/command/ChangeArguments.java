@@ -15,9 +15,10 @@ public final class ChangeArguments {
     @Option(
             names = "--request-id",
             paramLabel = "ID",
-            description = "Makes it safe to repeat a change. If a change with this id was already applied, its earlier "
-                    + "result is returned and nothing is applied again. A different change with the same id "
-                    + "is refused. Default: a new id, which is printed if the outcome is unknown.")
+            description =
+                    "Makes a change safe to retry. If a change with this id was already applied, its original result is "
+                            + "returned. A different change with the same id is rejected. Default: a new id, which is printed if the "
+                            + "outcome is unknown.")
     private @Nullable String requestId;
 
     @Option(

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code muster context}. */
 @Command(
-        description = "Give clusters names, so that commands need no --bootstrap and no --config.",
+        description = "Manage named cluster connections, which replace --bootstrap and --config.",
         subcommands = {
             ContextCommand.Define.class,
             ContextCommand.Use.class,
@@ -52,9 +52,9 @@ public final class ContextCommand extends GroupCommand {
         private Addresses bootstrap = new Addresses(List.of());
 
         @Option(
-                names = "--config",
+                names = {"-c", "--config"},
                 paramLabel = "FILE",
-                description = "For TLS: the file that 'muster cert user' has written.")
+                description = "For TLS: the .properties file from 'muster cert user'.")
         private @Nullable Path config;
 
         @Override
@@ -75,11 +75,11 @@ public final class ContextCommand extends GroupCommand {
             boolean isHidden =
                     !System.getenv().getOrDefault("MUSTER_BOOTSTRAP", "").isEmpty();
             return "Context " + name + " is the default."
-                    + (isHidden ? " In this shell MUSTER_BOOTSTRAP wins over it: run 'unset MUSTER_BOOTSTRAP'." : "");
+                    + (isHidden ? " In this shell MUSTER_BOOTSTRAP overrides it: run 'unset MUSTER_BOOTSTRAP'." : "");
         }
     }
 
-    @Command(name = "delete", description = "Forget a context. The cluster is not changed.")
+    @Command(name = "delete", description = "Delete a context. The cluster is not changed.")
     static final class Delete extends Change {
         @Override
         protected String change(Contexts contexts) {

@@ -36,7 +36,7 @@ public final class ForecastPrinter {
     }
 
     public static void print(ForecastReply forecast, PrintWriter out) {
-        out.println("Nothing was changed. What would happen:");
+        out.println("Nothing was changed. Expected result:");
         out.println();
         printMoves(forecast, out);
         new Table<BrokerLoad>()
@@ -74,10 +74,10 @@ public final class ForecastPrinter {
         out.println("Replicas that move: " + forecast.getMoveCount() + ", at least " + forecast.getLeastMoves()
                 + " for this result. At most " + forecast.getMovesAtOnce() + " move at once.");
         if (forecast.getReplacementDelayMs() > 0) {
-            out.println("Replicas of a lost broker move once it has been away for "
+            out.println("Replicas of a lost broker move once it has been down for "
                     + Lengths.words(Duration.ofMillis(forecast.getReplacementDelayMs())) + ".");
         }
-        out.println("Partitions that get another leader: " + forecast.getLeaderChanges() + ".");
+        out.println("Leader changes: " + forecast.getLeaderChanges() + ".");
         out.println();
     }
 }

@@ -76,13 +76,14 @@ public final class PartitionPrinter {
     static String waits(PartitionInfo p) {
         return switch (p.getWaitsFor()) {
             case READY_REPLICA ->
-                "waits for broker " + awaited(p)
+                "waiting for broker " + awaited(p)
                         + (p.getWaitsForBrokersCount() == 1 ? ", the last ready replica" : ", the last ready replicas");
-            case READY_REPORT -> "waits for broker " + awaited(p) + " to report its replica ready; no replica is ready";
+            case READY_REPORT ->
+                "waiting for broker " + awaited(p) + " to report its replica ready; no replica is ready";
             case UNCLEAN_ELECTION ->
                 "no replica is known to have its data; choose one with 'muster partitions elect --unclean --to'";
-            case NEW_HOST -> "waits for an eligible broker to join";
-            case PLACEMENT -> "waits a few seconds for broker " + awaited(p) + ", then moves to another broker";
+            case NEW_HOST -> "waiting for an eligible broker to join";
+            case PLACEMENT -> "waiting a few seconds for broker " + awaited(p) + ", then moving to another broker";
             case RESUMPTION -> "its resource is paused";
             case WAITS_FOR_NOTHING, RELEASE_OF_OWNER, RELEASE_BY_OPERATOR, UNRECOGNIZED -> "";
         };

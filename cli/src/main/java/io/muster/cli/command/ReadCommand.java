@@ -17,7 +17,7 @@ public abstract class ReadCommand<T extends MessageOrBuilder> extends ClusterCom
     @Option(
             names = {"-w", "--watch"},
             description =
-                    "Ask every second and show each new answer, until Ctrl-C. Goes on while the cluster does not answer.")
+                    "Poll every second and show each new result, until Ctrl-C. Retries while the cluster is unavailable.")
     private boolean watch;
 
     @Override

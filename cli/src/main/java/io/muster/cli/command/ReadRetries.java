@@ -3,11 +3,11 @@ package io.muster.cli.command;
 import io.muster.error.MusterException;
 import java.util.concurrent.TimeUnit;
 
-/** Asks a cluster again. Stateless. */
+/** Retry policy for read-only calls. Stateless. */
 public final class ReadRetries {
     private ReadRetries() {}
 
-    /** True for an outage, as opposed to a refusal. */
+    /** True for a transient failure, false for a rejected request. */
     public static boolean mayPass(MusterException failure) {
         return switch (failure.code()) {
             case UNAVAILABLE, NOT_CONTROLLER, TIMED_OUT, OVERLOADED -> true;

@@ -19,7 +19,7 @@ public final class WaitOption {
             fallbackValue = "5m",
             converter = DurationConverter.class,
             description =
-                    "Ask again until the answer is good, also while no node answers, for this long at most; 5m without a value.")
+                    "Retry until the check passes or this timeout expires, even while no node responds; 5m without a value.")
     private Duration limit = Duration.ZERO;
 
     /** The first good answer, or the last one when the time is over. */

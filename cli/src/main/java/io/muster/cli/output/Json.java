@@ -44,7 +44,7 @@ public final class Json {
         try {
             return printer.print(message);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("a message that JSON cannot show: " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot convert the message to JSON: " + e.getMessage(), e);
         }
     }
 

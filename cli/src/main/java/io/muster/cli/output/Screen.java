@@ -16,6 +16,9 @@ public final class Screen extends PrintWriter {
     /** The system property that the launcher sets to true if the standard input is a terminal too. */
     public static final String KEYBOARD = "muster.terminal.keyboard";
 
+    /** The system property that the launcher sets to the terminal's width. */
+    public static final String COLUMNS = "muster.terminal.columns";
+
     private static final String ESCAPE = "\033[";
     private static final Map<String, String> COLOURS = Map.of(
             "UNFENCED",
@@ -85,6 +88,10 @@ public final class Screen extends PrintWriter {
         return Optional.ofNullable(keyboard);
     }
 
+    public boolean isTerminal() {
+        return isTerminal;
+    }
+
     public boolean hasColour() {
         return hasColour;
     }
@@ -113,5 +120,13 @@ public final class Screen extends PrintWriter {
         print(ESCAPE + "H" + ESCAPE + "?7l");
         text.lines().limit(Math.max(1, Integer.getInteger(ROWS, 24) - 1)).forEach(line -> println(line + ESCAPE + "K"));
         print(ESCAPE + "J" + ESCAPE + "?7h");
+    }
+
+    /** Turns line wrapping back on, in case a frame was interrupted. */
+    public void restoreWrapping() {
+        if (isTerminal) {
+            print(ESCAPE + "?7h");
+            flush();
+        }
     }
 }

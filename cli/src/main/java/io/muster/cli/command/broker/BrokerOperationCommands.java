@@ -6,6 +6,7 @@ import io.muster.cli.command.ReasonArgument;
 import io.muster.cli.command.WaitOption;
 import io.muster.cli.command.operation.StartOperationCommand;
 import io.muster.cli.input.DurationConverter;
+import io.muster.cli.input.NodeIds;
 import io.muster.cli.output.ExitCodes;
 import io.muster.client.MusterAdmin;
 import io.muster.log.v1.OperationKind;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The subcommands of {@code muster brokers} for planned work: what is taken out, replaced, restarted. */
+/** The {@code muster brokers} subcommands for planned changes, such as drain, maintenance and replace. */
 final class BrokerOperationCommands {
     private BrokerOperationCommands() {}
 
@@ -66,14 +67,14 @@ final class BrokerOperationCommands {
         }
     }
 
-    @Command(name = "cordon", description = "Cordon a broker: it keeps what it has and gets nothing new.")
+    @Command(name = "cordon", description = "Cordon a broker: it keeps its partitions and is assigned no new ones.")
     static final class Cordon extends SetCordon {
         Cordon() {
             super(true);
         }
     }
 
-    @Command(name = "uncordon", description = "Let a cordoned or drained broker get work again.")
+    @Command(name = "uncordon", description = "Make a cordoned or drained broker eligible for partitions again.")
     static final class Uncordon extends SetCordon {
         Uncordon() {
             super(false);
@@ -82,12 +83,15 @@ final class BrokerOperationCommands {
 
     /** An operation on some brokers that gives their work to others. */
     abstract static class Leave extends StartOperationCommand {
-        @Parameters(paramLabel = "ID", arity = "1..*", description = "The brokers' node ids.")
-        private List<Integer> ids = List.of();
+        @Parameters(
+                paramLabel = "ID",
+                arity = "1..*",
+                description = "The brokers' node ids, separated by spaces or commas.")
+        private List<NodeIds> ids = List.of();
 
         @Option(
                 names = "--as-far-as-possible",
-                description = "Begin although the other brokers cannot take everything; the rest stays.")
+                description = "Start even if the other brokers cannot take all partitions; the rest stay.")
         private boolean asFarAsPossible;
 
         abstract OperationKind kind();
@@ -96,7 +100,7 @@ final class BrokerOperationCommands {
         protected StartOperationRequest.Builder request() {
             return StartOperationRequest.newBuilder()
                     .setKind(kind())
-                    .addAllBrokers(ids)
+                    .addAllBrokers(NodeIds.flatten(ids))
                     .setAsFarAsPossible(asFarAsPossible);
         }
     }
@@ -104,7 +108,7 @@ final class BrokerOperationCommands {
     @Command(
             name = "drain",
             description =
-                    "Move everything away from brokers, a few partitions at a time. They stay in the cluster, cordoned.")
+                    "Move all partitions off brokers, a few at a time. The brokers stay in the cluster, cordoned.")
     static final class Drain extends Leave {
         @Option(names = "--leaders-only", description = "Move only the leaderships; replicas stay.")
         private boolean leadersOnly;
@@ -115,9 +119,7 @@ final class BrokerOperationCommands {
         }
     }
 
-    @Command(
-            name = "decommission",
-            description = "Move everything away from brokers, then remove them from the cluster for good.")
+    @Command(name = "decommission", description = "Drain brokers, then remove them from the cluster permanently.")
     static final class Decommission extends Leave {
         @Override
         protected OperationKind kind() {
@@ -125,13 +127,11 @@ final class BrokerOperationCommands {
         }
     }
 
-    @Command(
-            name = "remove",
-            description = "Remove dead brokers that will not come back. Their replicas are replaced at once.")
+    @Command(name = "remove", description = "Remove dead brokers permanently. Their replicas are replaced immediately.")
     static final class Remove extends Leave {
         @Option(
                 names = "--accept-loss",
-                description = "Give up durable partitions of which only these brokers have the data.")
+                description = "Accept data loss for durable partitions whose only copies are on these brokers.")
         private boolean acceptLoss;
 
         @Override
@@ -148,9 +148,9 @@ final class BrokerOperationCommands {
     @Command(
             name = "replace-now",
             description = {
-                "Give the replicas of dead brokers to others at once, without waiting for replacement.delay.ms.",
-                "The brokers stay in the cluster and get work again when they are back. Durable partitions of which only they"
-                        + " have the data stay."
+                "Reassign the replicas of dead brokers immediately, without waiting for replacement.delay.ms.",
+                "The brokers stay in the cluster and are assigned partitions again when they return. Durable partitions "
+                        + "whose only copies are on them are not moved."
             })
     static final class ReplaceNow extends Leave {
         @Override
@@ -161,12 +161,12 @@ final class BrokerOperationCommands {
 
     @Command(
             name = "replace",
-            description = "Let one broker take the place of another, partition by partition. Nothing else moves.")
+            description = "Replace one broker with another, partition by partition. Nothing else moves.")
     static final class Replace extends StartOperationCommand {
-        @Parameters(paramLabel = "OLD", description = "The broker whose place is taken.")
+        @Parameters(paramLabel = "OLD", description = "The broker to replace.")
         private int old;
 
-        @Option(names = "--with", paramLabel = "ID", required = true, description = "The broker that takes its place.")
+        @Option(names = "--with", paramLabel = "ID", required = true, description = "The replacement broker.")
         private int with;
 
         @Option(
@@ -189,36 +189,41 @@ final class BrokerOperationCommands {
     @Command(
             name = "maintenance",
             description =
-                    "Take the leaderships from brokers for a limited time. Their replicas stay, and are not replaced while they "
-                            + "are away.")
+                    "Move leaderships off brokers for a limited time. Their replicas stay, and are not replaced while the "
+                            + "brokers are down.")
     static final class Maintenance extends StartOperationCommand {
-        @Parameters(paramLabel = "ID", arity = "1..*", description = "The brokers' node ids.")
-        private List<Integer> ids = List.of();
+        @Parameters(
+                paramLabel = "ID",
+                arity = "1..*",
+                description = "The brokers' node ids, separated by spaces or commas.")
+        private List<NodeIds> ids = List.of();
 
         @Option(
                 names = "--for",
                 paramLabel = "DURATION",
                 converter = DurationConverter.class,
                 required = true,
-                description = "How long, at most 30 days: 30m, 2h.")
+                description = "Duration, at most 30 days: 30m, 2h.")
         private Duration duration = Duration.ofHours(1);
 
         @Override
         protected StartOperationRequest.Builder request() {
             return StartOperationRequest.newBuilder()
                     .setKind(OperationKind.MAINTENANCE)
-                    .addAllBrokers(ids)
+                    .addAllBrokers(NodeIds.flatten(ids))
                     .setDurationMs(duration.toMillis());
         }
     }
 
     @Command(
             name = "can-stop",
-            description =
-                    "Say whether brokers can be stopped now, all together, without harm. Exit code 0 if so, else 4.")
+            description = "Check whether brokers can safely be stopped together now. Exit code 0 if so, else 4.")
     static final class CanStop extends ReadCommand<CanStopReply> {
-        @Parameters(paramLabel = "ID", arity = "1..*", description = "The brokers' node ids.")
-        private List<Integer> ids = List.of();
+        @Parameters(
+                paramLabel = "ID",
+                arity = "1..*",
+                description = "The brokers' node ids, separated by spaces or commas.")
+        private List<NodeIds> ids = List.of();
 
         @Mixin
         private WaitOption wait = new WaitOption();
@@ -231,7 +236,7 @@ final class BrokerOperationCommands {
         @Override
         protected CompletionStage<CanStopReply> ask(MusterAdmin admin) {
             return admin.canStop(CanStopRequest.newBuilder()
-                    .addAllBrokers(ids)
+                    .addAllBrokers(NodeIds.flatten(ids))
                     .setStrict(true)
                     .build());
         }
@@ -254,7 +259,7 @@ final class BrokerOperationCommands {
 
     @Command(
             name = "free-id",
-            description = "Let a new broker use the node id of one that was removed. The old log.dir stays refused.")
+            description = "Allow a new broker to use the node id of a removed one. The old log.dir is still rejected.")
     static final class FreeId extends ChangeCommand {
         @Parameters(paramLabel = "ID", description = "The node id.")
         private int id;

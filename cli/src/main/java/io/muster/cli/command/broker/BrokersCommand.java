@@ -11,8 +11,11 @@ import io.muster.cli.input.DurationConverter;
 import io.muster.cli.output.Facts;
 import io.muster.cli.output.Table;
 import io.muster.cli.output.Times;
+import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.locate.Reachability;
+import io.muster.log.v1.BrokerState;
+import io.muster.log.v1.OperationState;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.DescribeBrokerReply;
@@ -22,10 +25,14 @@ import io.muster.rpc.v1.ExplainBrokerRequest;
 import io.muster.rpc.v1.LiftFencingHoldRequest;
 import io.muster.rpc.v1.ListBrokersReply;
 import io.muster.rpc.v1.ListBrokersRequest;
+import io.muster.rpc.v1.ListOperationsRequest;
+import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +41,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code muster brokers}. */
 @Command(
-        description = "List and inspect brokers, take them out, replace them, fence them.",
+        description = "List, inspect, drain, replace, remove and fence brokers.",
         subcommands = {
             BrokersCommand.ListAll.class,
             BrokersCommand.Describe.class,
@@ -55,14 +62,46 @@ import picocli.CommandLine.Parameters;
             SetTraitsCommand.class
         })
 public final class BrokersCommand extends GroupCommand {
-    public static String state(BrokerInfo broker) {
-        String plan =
-                broker.hasOperation() ? ",OPERATION-" + broker.getOperation() : broker.getCordoned() ? ",CORDONED" : "";
-        return broker.getState() + plan;
+    /** For example "UNFENCED", "draining (operation 59)" or "FENCED, cordoned". */
+    public static String state(BrokerInfo broker, List<OperationInfo> operations) {
+        String prefix = broker.getState() == BrokerState.UNFENCED ? "" : broker.getState() + ", ";
+        if (!broker.hasOperation()) {
+            return broker.getCordoned()
+                    ? prefix + "cordoned"
+                    : broker.getState().name();
+        }
+        return operations.stream()
+                        .filter(operation -> operation.getId() == broker.getOperation())
+                        .findFirst()
+                        .map(operation -> prefix
+                                + activity(broker, operation)
+                                + (operation.getState() == OperationState.PAUSED ? ", paused" : ""))
+                        .orElse(broker.getState().name())
+                + " (operation " + broker.getOperation() + ")";
+    }
+
+    private static String activity(BrokerInfo broker, OperationInfo operation) {
+        return switch (operation.getKind()) {
+            case DRAIN -> "draining";
+            case DRAIN_LEADERS -> "draining leaders";
+            case DECOMMISSION -> "decommissioning";
+            case REMOVE -> "being removed";
+            case REPLACE -> operation.getBrokersList().contains(broker.getId()) ? "being replaced" : "taking over";
+            case MAINTENANCE -> "in maintenance";
+            default -> "busy";
+        };
+    }
+
+    /** Fetches the operations only if one of {@code brokers} takes part in one. */
+    private static List<OperationInfo> operationsOf(List<BrokerInfo> brokers, MusterAdmin admin) {
+        return brokers.stream().anyMatch(BrokerInfo::hasOperation)
+                ? Answers.await(admin.listOperations(ListOperationsRequest.getDefaultInstance()))
+                        .getOperationsList()
+                : List.of();
     }
 
     private static String ordered(boolean isOrdered) {
-        return isOrdered ? " (set by 'muster brokers set', not as configured)" : "";
+        return isOrdered ? " (set by 'muster brokers set', overriding the config)" : "";
     }
 
     private static String since(BrokerInfo broker) {
@@ -94,16 +133,20 @@ public final class BrokersCommand extends GroupCommand {
                         + "its last heartbeat from the broker. Both are reset when another controller takes over."
             })
     static final class ListAll extends ReadCommand<ListBrokersReply> implements Listing {
+        private List<OperationInfo> operations = List.of();
+
         @Override
         protected CompletionStage<ListBrokersReply> ask(MusterAdmin admin) {
-            return admin.listBrokers(ListBrokersRequest.getDefaultInstance());
+            ListBrokersReply reply = Answers.await(admin.listBrokers(ListBrokersRequest.getDefaultInstance()));
+            operations = operationsOf(reply.getBrokersList(), admin);
+            return CompletableFuture.completedStage(reply);
         }
 
         @Override
         protected void print(ListBrokersReply reply, PrintWriter out) {
             new Table<BrokerInfo>()
                     .number("ID", BrokerInfo::getId)
-                    .text("STATE", BrokersCommand::state)
+                    .text("STATE", broker -> state(broker, operations))
                     .text("SINCE", BrokersCommand::since)
                     .number("AGE", BrokersCommand::age)
                     .number("LEADS", BrokerInfo::getLeaders)
@@ -130,22 +173,26 @@ public final class BrokersCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "explain", description = "Explain why a broker has the work that it has, and what is coming to it.")
+    @Command(name = "explain", description = "Explain a broker's current and pending assignments.")
     static final class Explain extends ReadCommand<ExplainBrokerReply> {
         @Parameters(paramLabel = "ID", description = "The broker's node id.")
         private int id;
 
+        private List<OperationInfo> operations = List.of();
+
         @Override
         protected CompletionStage<ExplainBrokerReply> ask(MusterAdmin admin) {
-            return admin.explainBroker(
-                    ExplainBrokerRequest.newBuilder().setId(id).build());
+            ExplainBrokerReply reply = Answers.await(admin.explainBroker(
+                    ExplainBrokerRequest.newBuilder().setId(id).build()));
+            operations = operationsOf(List.of(reply.getBroker()), admin);
+            return CompletableFuture.completedStage(reply);
         }
 
         @Override
         protected void print(ExplainBrokerReply reply, PrintWriter out) {
             BrokerInfo broker = reply.getBroker();
-            out.println("Broker " + broker.getId() + " is " + state(broker) + ", leads " + broker.getLeaders()
-                    + " partitions and holds " + broker.getReplicas() + " replicas.");
+            out.println("Broker " + broker.getId() + " is " + state(broker, operations) + ", leads "
+                    + broker.getLeaders() + " partitions and holds " + broker.getReplicas() + " replicas.");
             reply.getReasonsList().forEach(out::println);
         }
     }

@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set",
         description =
-                "Set the capacity, rack or tags of a broker instead of its config, without a restart. Balance moves what "
-                        + "has to move.")
+                "Override the configured capacity, rack or tags of a broker, without a restart. Partitions are rebalanced "
+                        + "as required.")
 final class SetTraitsCommand extends ChangeCommand {
     @Parameters(paramLabel = "ID", description = "The broker's node id.")
     private int id;
@@ -36,10 +36,10 @@ final class SetTraitsCommand extends ChangeCommand {
             names = "--tags",
             paramLabel = "KEY=VALUE",
             split = ",",
-            description = "Its tags; they replace the ones that it has.")
+            description = "Its tags; they replace the current ones.")
     private @Nullable Map<String, String> tags;
 
-    @Option(names = "--reset", description = "Forget what was set before; the config counts again.")
+    @Option(names = "--reset", description = "Remove earlier overrides and use the configured values.")
     private boolean reset;
 
     @Mixin

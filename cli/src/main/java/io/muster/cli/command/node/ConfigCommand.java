@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import io.muster.cli.command.GroupCommand;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
-import io.muster.cli.output.OutputFormat;
+import io.muster.cli.output.OutputOption;
 import io.muster.cli.output.Table;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,8 +31,9 @@ public final class ConfigCommand extends GroupCommand {
     @Command(
             name = "check",
             description =
-                    "Read a config file as a node would. Print all problems, or, if there are none, every "
-                            + "effective value and its source. Warn if the certificates, the token or the storage directory on this machine would be refused.")
+                    "Validate a config file as a node would. Print all problems, or, if there are none, every effective value "
+                            + "and its source. Warn if the certificates, the token or the storage directory on this machine would be "
+                            + "rejected.")
     static final class Check implements Callable<Integer> {
         @Spec
         private CommandSpec spec = CommandSpec.create();
@@ -39,12 +41,8 @@ public final class ConfigCommand extends GroupCommand {
         @Parameters(paramLabel = "FILE", description = "The node's config file.")
         private Path file = Path.of("");
 
-        @Option(
-                names = {"-o", "--output"},
-                paramLabel = "table|json",
-                defaultValue = "table",
-                description = "Output format. Default: ${DEFAULT-VALUE}.")
-        private OutputFormat output = OutputFormat.table;
+        @Mixin
+        private OutputOption output = new OutputOption();
 
         @Option(names = "--strict", description = "Fail instead of warning about the files on this machine.")
         private boolean isStrict;
@@ -61,7 +59,7 @@ public final class ConfigCommand extends GroupCommand {
             warnings.forEach(warning -> err.println("warning: " + warning));
             err.flush();
             PrintWriter out = spec.commandLine().getOut();
-            if (output == OutputFormat.json) {
+            if (output.isJson()) {
                 out.println(Json.of(toJson(config)));
             } else {
                 new Table<EffectiveValue>()
@@ -69,10 +67,10 @@ public final class ConfigCommand extends GroupCommand {
                         .text("VALUE", EffectiveValue::value)
                         .text("SOURCE", EffectiveValue::source)
                         .print(out, config.effective());
-                out.println("With these values, leases survive one lost heartbeat if the round trip between hosts is "
-                        + "at most " + RoundTrips.bearableMs(config)
-                        + " ms. With a longer round trip, one lost heartbeat ends the broker's ownership of all its "
-                        + "partitions.");
+                out.println(
+                        "With these values, leases survive one lost heartbeat if the round trip between hosts is "
+                                + "at most " + RoundTrips.bearableMs(config)
+                                + " ms. With a longer round trip, one lost heartbeat costs the broker the ownership of all its partitions.");
             }
             out.flush();
             return ExitCodes.OK;

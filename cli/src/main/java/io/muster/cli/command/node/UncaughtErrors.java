@@ -5,8 +5,7 @@ import io.muster.text.OneLine;
 import java.lang.Thread.UncaughtExceptionHandler;
 
 /**
- * Logs threads that ended with an uncaught exception. If a library's thread ends while the node stops, one line is
- * enough; if a thread of Muster ends, that is a defect and is logged with its stack trace. Created only when a node
+ * Logs uncaught exceptions: one line for a library's, a stack trace for Muster's own, which are bugs. Created only when a node
  * starts, because loading the logging library would take a third of a short command's run time.
  */
 final class UncaughtErrors implements UncaughtExceptionHandler {
@@ -17,9 +16,9 @@ final class UncaughtErrors implements UncaughtExceptionHandler {
         StackTraceElement[] trace = failure.getStackTrace();
         boolean ours = trace.length > 0 && trace[0].getClassName().startsWith("io.muster.");
         if (ours) {
-            LOG.error("Thread {} ended", thread.getName(), failure);
+            LOG.error("Uncaught exception in thread {}", thread.getName(), failure);
         } else {
-            LOG.warn("Thread {} ended: {}", thread.getName(), OneLine.of(failure.toString(), 400));
+            LOG.warn("Uncaught exception in thread {}: {}", thread.getName(), OneLine.of(failure.toString(), 400));
         }
     }
 }

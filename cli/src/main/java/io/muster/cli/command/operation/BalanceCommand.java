@@ -22,10 +22,10 @@ import picocli.CommandLine.Option;
 
 /** {@code muster balance}. */
 @Command(
-        description = "Show what balance does, pause it, let it go on.",
+        description = "Show, pause or resume automatic balancing.",
         subcommands = {BalanceCommand.Status.class, BalanceCommand.Pause.class, BalanceCommand.Resume.class})
 public final class BalanceCommand extends GroupCommand {
-    @Command(name = "status", description = "Show how much is on the way and how much is left to even out.")
+    @Command(name = "status", description = "Show the moves in progress and the remaining imbalance.")
     static final class Status extends ReadCommand<DescribeBalanceReply> {
         @Override
         protected CompletionStage<DescribeBalanceReply> ask(MusterAdmin admin) {
@@ -34,14 +34,12 @@ public final class BalanceCommand extends GroupCommand {
 
         @Override
         protected void print(DescribeBalanceReply reply, PrintWriter out) {
-            String idle = reply.getWaitingCount() == 0 ? "nothing to do" : "nothing that can be done now";
+            String idle = reply.getWaitingCount() == 0 ? "nothing to do" : "no move is possible now";
             new Facts()
                     .add("Paused", reply.getPausedMs() == 0 ? "no" : "for another " + Times.age(0, reply.getPausedMs()))
                     .add("Moving", reply.getMoving() + " partitions, at most " + reply.getMovesAtOnce())
                     .add("NotReady", reply.getNotReady() + " partitions")
-                    .add(
-                            "NotPreferred",
-                            reply.getNotPreferred() + " partitions are led by another than their preferred broker")
+                    .add("NotPreferred", reply.getNotPreferred() + " partitions are not led by their preferred broker")
                     .add("Next", reply.getNextChanges() == 0 ? idle : reply.getNextChanges() + " partitions")
                     .print(out);
             reply.getWaitingList().forEach(sentence -> out.println("Waiting: " + OneLine.of(sentence)));
@@ -68,15 +66,15 @@ public final class BalanceCommand extends GroupCommand {
     @Command(
             name = "pause",
             description =
-                    "Move nothing only to even out the load or to return to its preferred broker. Lost replicas are "
-                            + "replaced, and operations go on.")
+                    "Pause load balancing and moves to preferred brokers. Lost replicas are still replaced, and operations "
+                            + "continue.")
     static final class Pause extends Change {
         @Option(
                 names = "--for",
                 paramLabel = "DURATION",
                 converter = DurationConverter.class,
                 defaultValue = "1h",
-                description = "How long, at most 30 days. Default: ${DEFAULT-VALUE}.")
+                description = "Duration, at most 30 days. Default: ${DEFAULT-VALUE}.")
         private Duration duration = Duration.ofHours(1);
 
         @Override
@@ -85,7 +83,7 @@ public final class BalanceCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "resume", description = "End a pause.")
+    @Command(name = "resume", description = "Resume automatic balancing.")
     static final class Resume extends Change {
         @Override
         protected Duration duration() {

@@ -3,6 +3,7 @@ package io.muster.cli.command.operation;
 import io.muster.cli.command.Signals;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
+import io.muster.cli.output.Screen;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.error.ErrorCode;
@@ -23,7 +24,7 @@ import picocli.CommandLine;
 final class OperationWatch {
     private static final long LOOK_MS = 300;
     private static final long LINE_NS = 5_000_000_000L;
-    /** Calls in a row that may fail: an election takes less. */
+    /** Consecutive failures to retry; enough to outlast an election. */
     private static final int FAILURES_MAX = 3;
 
     private static final int BAR = 24;
@@ -32,7 +33,11 @@ final class OperationWatch {
     private final PrintWriter out;
     private final PrintWriter err;
     private final boolean asJson;
-    private final boolean isTerminal = System.console() != null;
+    private final boolean isTerminal;
+
+    /** Leaves the last column empty, because writing to it wraps the line on some terminals. */
+    private final int width = Math.max(4, Integer.getInteger(Screen.COLUMNS, 80) - 1);
+
     private final CountDownLatch interrupted = new CountDownLatch(1);
     private String last = "";
     private long lastNs;
@@ -43,6 +48,7 @@ final class OperationWatch {
         this.out = command.getOut();
         this.err = command.getErr();
         this.asJson = asJson;
+        this.isTerminal = Screen.of(out).isTerminal();
     }
 
     /** Returns the exit code: 0 if the operation reached its end, 1 if it was cancelled. */
@@ -57,7 +63,8 @@ final class OperationWatch {
             show(now, false);
             if (interrupted.await(LOOK_MS, TimeUnit.MILLISECONDS)) {
                 newLine();
-                err.println("Operation " + id + " goes on. Watch it again with 'muster operations watch " + id + "'.");
+                err.println("Operation " + id + " is still in progress. Watch it again with 'muster operations watch "
+                        + id + "'.");
                 err.flush();
                 return ExitCodes.INTERRUPTED;
             }
@@ -119,24 +126,27 @@ final class OperationWatch {
         if (!isLast) {
             String left = OperationTable.left(operation);
             boolean isPlanned = operation.getKind() == OperationKind.MAINTENANCE;
-            return bar(operation) + moved + (left.isEmpty() || isPlanned ? "" : ", about " + left + " left") + ". "
+            String status = moved + (left.isEmpty() || isPlanned ? "" : ", about " + left + " left") + ". "
                     + operation.getWaitsFor() + ".";
+            return isTerminal ? withBar(operation, status) : status;
         }
         String stays = operation.getStaying() == 0
                 ? ""
-                : " " + operation.getStaying() + " stay, because nobody else can lead them.";
+                : " " + operation.getStaying() + " stay, because no other broker can lead them.";
         if (operation.getKind() == OperationKind.MAINTENANCE && operation.getState() == OperationState.RUNNING) {
-            return moved + "." + stays + " Maintenance ends in " + OperationTable.left(operation)
-                    + "; end it before with 'muster operations cancel " + operation.getId() + "'.";
+            return moved + "." + stays + " Maintenance expires in " + OperationTable.left(operation)
+                    + "; cancel it earlier with 'muster operations cancel " + operation.getId() + "'.";
         }
         return moved + "; operation " + operation.getId() + " is " + operation.getState() + "." + stays;
     }
 
-    private String bar(OperationInfo operation) {
-        if (!isTerminal) {
-            return "";
-        }
-        int full = operation.getTotal() == 0 ? BAR : (int) ((long) BAR * operation.getDone() / operation.getTotal());
-        return "[" + "#".repeat(full) + ".".repeat(BAR - full) + "] ";
+    /** Truncated to one terminal line, because a wrapped line cannot be overwritten. */
+    private String withBar(OperationInfo operation, String status) {
+        int size = Math.min(BAR, width / 6);
+        int full = operation.getDone() >= operation.getTotal()
+                ? size
+                : (int) ((long) size * operation.getDone() / operation.getTotal());
+        String line = "[" + "#".repeat(full) + ".".repeat(size - full) + "] " + status;
+        return line.length() <= width ? line : line.substring(0, width - 3) + "...";
     }
 }

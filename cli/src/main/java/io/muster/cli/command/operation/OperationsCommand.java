@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
             OperationsCommand.Cancel.class
         })
 public final class OperationsCommand extends GroupCommand {
-    @Command(name = "list", description = "List the operations that go on, and the last ones that have ended.")
+    @Command(name = "list", description = "List active and recently finished operations.")
     static final class ListAll extends ReadCommand<ListOperationsReply> implements Listing {
         @Override
         protected CompletionStage<ListOperationsReply> ask(MusterAdmin admin) {
@@ -47,7 +47,7 @@ public final class OperationsCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "show", description = "Show one operation: how far it is, and what it waits for.")
+    @Command(name = "show", description = "Show the progress of one operation and any reason for waiting.")
     static final class Show extends ReadCommand<ListOperationsReply> {
         @Parameters(paramLabel = "ID", description = "The operation.")
         private long id;
@@ -66,7 +66,7 @@ public final class OperationsCommand extends GroupCommand {
 
     @Command(
             name = "watch",
-            description = "Follow an operation until it has ended. Ctrl-C ends the watching, not the operation.")
+            description = "Watch an operation until it finishes. Ctrl-C stops watching; the operation continues.")
     static final class Watch implements Callable<Integer> {
         @Spec
         private CommandSpec spec = CommandSpec.create();
@@ -117,14 +117,15 @@ public final class OperationsCommand extends GroupCommand {
 
     @Command(
             name = "pause",
-            description = "Pause an operation. Its brokers keep what they have left and get nothing new.")
+            description =
+                    "Pause an operation. Its brokers keep their remaining partitions and are assigned no new ones.")
     static final class Pause extends Change {
         Pause() {
             super(OperationAction.PAUSE);
         }
     }
 
-    @Command(name = "resume", description = "Let a paused operation go on.")
+    @Command(name = "resume", description = "Resume a paused operation.")
     static final class Resume extends Change {
         Resume() {
             super(OperationAction.RESUME);
@@ -133,7 +134,8 @@ public final class OperationsCommand extends GroupCommand {
 
     @Command(
             name = "cancel",
-            description = "End an operation where it is. What has moved stays there, and balance goes on from that.")
+            description =
+                    "Cancel an operation. Completed moves are not rolled back; balancing continues from the current placement.")
     static final class Cancel extends Change {
         Cancel() {
             super(OperationAction.CANCEL);

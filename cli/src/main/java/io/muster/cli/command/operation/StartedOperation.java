@@ -8,26 +8,26 @@ import java.io.PrintWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
-/** What a command does after it has begun an operation: it follows it to its end, or not. */
+/** Reports a newly started operation and watches it, unless {@code --detach} is given. */
 public final class StartedOperation {
     @Option(
             names = "--detach",
-            description = "Return when the operation has begun. 'muster operations watch' follows it.")
+            description = "Return once the operation has started. Follow it with 'muster operations watch'.")
     private boolean detach;
 
-    /** Prints what was done, and follows the operation unless it is to go on by itself. Returns the exit code. */
+    /** Prints the reply and, unless detached, waits for the operation to finish. Returns the exit code. */
     public int follow(OperationReply reply, MusterAdmin admin, CommandLine command, boolean asJson)
             throws InterruptedException {
         PrintWriter out = command.getOut();
-        boolean hasBegun = reply.getOffset() >= 0;
-        if (asJson && (detach || !hasBegun)) {
+        boolean hasStarted = reply.getOffset() >= 0;
+        if (asJson && (detach || !hasStarted)) {
             out.println(Json.of(reply));
         } else if (!asJson) {
             out.println(reply.getMessage()
-                    + (hasBegun ? " (operation " + reply.getOperation().getId() + ")" : ""));
+                    + (hasStarted ? " (operation " + reply.getOperation().getId() + ")" : ""));
         }
         out.flush();
-        return detach || !hasBegun
+        return detach || !hasStarted
                 ? ExitCodes.OK
                 : new OperationWatch(admin, command, asJson)
                         .follow(reply.getOperation().getId());

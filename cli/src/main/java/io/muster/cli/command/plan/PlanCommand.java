@@ -22,16 +22,14 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code muster plan}. */
-@Command(
-        description = "Carry out what a change with '--dry-run -o json' has shown.",
-        subcommands = PlanCommand.Apply.class)
+@Command(description = "Apply a plan saved with '--dry-run -o json'.", subcommands = PlanCommand.Apply.class)
 public final class PlanCommand extends GroupCommand {
     @Command(
             name = "apply",
             description = {
-                "Make the change that a plan holds, if the same would still come of it. Otherwise nothing is changed.",
-                "A plan is what a change prints with '--dry-run -o json'. The reason that was given there is recorded. With"
-                        + " --dry-run, only check the plan, and show it as of now."
+                "Apply a plan if its result would still be the same. Otherwise nothing is changed.",
+                "A plan is the output of a change run with '--dry-run -o json'. The reason given there is recorded. With "
+                        + "--dry-run, only validate the plan and show its current result."
             })
     static final class Apply implements Callable<Integer> {
         @Spec

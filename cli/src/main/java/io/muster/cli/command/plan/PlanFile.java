@@ -35,10 +35,10 @@ final class PlanFile {
         ForecastReply.Builder plan = ForecastReply.newBuilder();
         try {
             if (bytes.length > BYTES_MAX || !Json.read(SavedText.decode(bytes), plan)) {
-                throw refused(source + " holds no plan");
+                throw refused(source + " contains no plan");
             }
         } catch (SavedText.Malformed e) {
-            throw refused(source + " holds no plan (" + e.getMessage() + ")");
+            throw refused(source + " contains no plan (" + e.getMessage() + ")");
         }
         return plan.build();
     }
@@ -56,6 +56,6 @@ final class PlanFile {
     private static MusterException refused(String what) {
         return new MusterException(
                 ErrorCode.INVALID_ARGUMENT,
-                what + "; save what a change prints with '--dry-run -o json', and name that file.");
+                what + "; save the output of a change run with '--dry-run -o json', and pass that file.");
     }
 }

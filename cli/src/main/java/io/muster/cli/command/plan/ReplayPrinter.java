@@ -22,8 +22,8 @@ final class ReplayPrinter {
     private record Sum(String what, String was, String wouldBe) {}
 
     static void print(ReplayHistoryReply replay, PrintWriter out) {
-        out.println("Nothing was changed. What the log shows from " + Times.toTheSecond(replay.getFromMs()) + " to "
-                + Times.toTheSecond(replay.getUntilMs()) + ", and what would have been:");
+        out.println("Nothing was changed. Replay of the log from " + Times.toTheSecond(replay.getFromMs()) + " to "
+                + Times.toTheSecond(replay.getUntilMs()) + ", actual and simulated:");
         out.println();
         new Table<Sum>()
                 .text("", Sum::what)
@@ -34,27 +34,24 @@ final class ReplayPrinter {
         printOutages(replay, out);
         if (replay.getUnknownCount() > 0) {
             out.println();
-            out.println("What the log cannot tell:");
+            out.println("Limits of the replay:");
             replay.getUnknownList().forEach(sentence -> out.println("- " + sentence));
         }
     }
 
     private static List<Sum> sums(ReplayHistoryReply replay) {
         List<Sum> sums = new ArrayList<>();
-        sums.add(sum(replay, "times that a broker was fenced", totals -> String.valueOf(totals.getFencings())));
+        sums.add(sum(replay, "broker fencings", totals -> String.valueOf(totals.getFencings())));
         sums.add(sum(
                 replay,
-                "replicas moved because a broker stayed away",
+                "replicas moved because a broker stayed down",
                 totals -> String.valueOf(totals.getReplicasMoved())));
         sums.add(sum(
                 replay,
-                "partition-seconds behind a silent leader",
+                "partition-seconds with an unresponsive leader",
                 totals -> String.format(Locale.ROOT, "%.1f", totals.getLeaderlessMs() / 1000.0)));
         if (waits(replay.getWas(), replay.getWouldBe())) {
-            sums.add(sum(
-                    replay,
-                    "waits of brokers that were lost too often",
-                    totals -> Times.seconds(totals.getFlapWaitMs())));
+            sums.add(sum(replay, "back-offs of flapping brokers", totals -> Times.seconds(totals.getFlapWaitMs())));
         }
         return sums;
     }

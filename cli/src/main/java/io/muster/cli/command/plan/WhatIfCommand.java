@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.muster.cli.command.ClusterCommand;
 import io.muster.cli.command.ForecastPrinter;
 import io.muster.cli.command.quorum.SettingsCommand;
+import io.muster.cli.input.NodeIds;
 import io.muster.cli.input.SinceConverter;
 import io.muster.client.MusterAdmin;
 import io.muster.rpc.v1.ForecastReply;
@@ -30,10 +31,10 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code muster what-if}. */
 @Command(
         description = {
-            "Show what would happen if brokers were lost or added, or if settings were different. Nothing is changed.",
-            "The controller decides it on a copy of the cluster as it is now. Commands that move work show the same "
-                    + "with --dry-run.",
-            "With --replay, the controller reads its log and shows what would have been different in the past."
+            "Preview the effect of losing or adding brokers, or of changing settings. Nothing is changed.",
+            "The controller simulates it on a copy of the current cluster state. Commands that move partitions show "
+                    + "the same preview with --dry-run.",
+            "With --replay, the controller replays its log with the given settings and shows the differences."
         })
 public final class WhatIfCommand extends ClusterCommand<Message> {
     @Spec
@@ -43,29 +44,29 @@ public final class WhatIfCommand extends ClusterCommand<Message> {
             names = "--lose",
             paramLabel = "broker=ID|rack=NAME",
             converter = Loss.class,
-            description = "This broker, or every broker of this rack, dies and stays away. May be repeated.")
-    private List<Supposition> losses = List.of();
+            description = "These brokers (broker=1,2), or all brokers of this rack, fail permanently. May be repeated.")
+    private List<Losses> losses = List.of();
 
     @Option(
             names = "--add",
             paramLabel = "rack=NAME,capacity=N",
             converter = Joining.class,
-            description =
-                    "A broker joins, in this rack and with this capacity; either may be left out. May be repeated.")
+            description = "A broker joins, in this rack and with this capacity; both are optional. May be repeated.")
     private List<Supposition> joining = List.of();
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
             converter = SettingsCommand.Assignment.class,
-            description = "This setting of the cluster is in force; 'muster settings list' shows all. May be repeated.")
+            description = "This cluster setting is in effect; 'muster settings list' shows all. May be repeated.")
     private List<SettingChange> settings = List.of();
 
     @Option(
             names = "--replay",
-            description = "Look at the past: which brokers would not have been fenced, or earlier or later, and which "
-                    + "replicas would not have moved, with the settings of --set. These may be "
-                    + "broker.session.timeout.ms, replacement.delay.ms and fencing.flap.*.")
+            description =
+                    "Replay the log with the settings of --set: show which brokers would have been fenced earlier, later or "
+                            + "not at all, and which replicas would not have moved. Supports broker.session.timeout.ms, "
+                            + "replacement.delay.ms and fencing.flap.*.")
     private boolean replay;
 
     @Option(
@@ -73,8 +74,8 @@ public final class WhatIfCommand extends ClusterCommand<Message> {
             paramLabel = "AGO|TIME",
             converter = SinceConverter.class,
             description =
-                    "With --replay: from this time on, 30s, 15m, 2h, 1d ago, or 2026-03-01T12:00:00Z. Default: as "
-                            + "far back as the log goes.")
+                    "With --replay: the start time, 30s, 15m, 2h, 1d ago, or 2026-03-01T12:00:00Z. Default: the start of the "
+                            + "log.")
     private @Nullable Instant since;
 
     @Override
@@ -85,8 +86,8 @@ public final class WhatIfCommand extends ClusterCommand<Message> {
     }
 
     private ReplayHistoryRequest past() {
-        refuse(!losses.isEmpty() || !joining.isEmpty(), "--replay looks at the past: leave out --lose and --add");
-        refuse(settings.isEmpty(), "--replay needs a setting that is supposed: use --set");
+        refuse(!losses.isEmpty() || !joining.isEmpty(), "--replay cannot be combined with --lose or --add");
+        refuse(settings.isEmpty(), "--replay requires a setting: use --set");
         return ReplayHistoryRequest.newBuilder()
                 .addAllSettings(settings)
                 .setSinceMs(since == null ? 0 : Math.max(0, since.toEpochMilli()))
@@ -94,16 +95,17 @@ public final class WhatIfCommand extends ClusterCommand<Message> {
     }
 
     private ForecastRequest future() {
-        refuse(since != null, "--since belongs to --replay");
+        refuse(since != null, "--since requires --replay");
         refuse(
                 losses.isEmpty() && joining.isEmpty() && settings.isEmpty(),
-                "nothing is supposed: use --lose, --add or --set");
+                "nothing to simulate: use --lose, --add or --set");
         ForecastRequest.Builder request = ForecastRequest.newBuilder();
         if (!settings.isEmpty()) {
             request.addSuppositions(Supposition.newBuilder()
                     .setSettings(SetSettingsRequest.newBuilder().addAllChanges(settings)));
         }
-        return request.addAllSuppositions(losses).addAllSuppositions(joining).build();
+        losses.forEach(loss -> request.addAllSuppositions(loss.values()));
+        return request.addAllSuppositions(joining).build();
     }
 
     private void refuse(boolean wrong, String sentence) {
@@ -122,15 +124,18 @@ public final class WhatIfCommand extends ClusterCommand<Message> {
     }
 
     /** "broker=3" or "rack=a". */
-    static final class Loss implements ITypeConverter<Supposition> {
+    static final class Loss implements ITypeConverter<Losses> {
         @Override
-        public Supposition convert(String text) {
+        public Losses convert(String text) {
             String value = text.substring(text.indexOf('=') + 1);
             if (text.startsWith("broker=")) {
-                return Supposition.newBuilder().setLostBroker(number(value)).build();
+                return new Losses(NodeIds.parse(value).values().stream()
+                        .map(id -> Supposition.newBuilder().setLostBroker(id).build())
+                        .toList());
             }
             if (text.startsWith("rack=") && !value.isEmpty()) {
-                return Supposition.newBuilder().setLostRack(value).build();
+                return new Losses(
+                        List.of(Supposition.newBuilder().setLostRack(value).build()));
             }
             throw new TypeConversionException("'" + text + "' is neither broker=ID nor rack=NAME");
         }
@@ -162,4 +167,7 @@ public final class WhatIfCommand extends ClusterCommand<Message> {
             throw new TypeConversionException("'" + text + "' is not a whole number");
         }
     }
+
+    /** The value of one {@code --lose}. */
+    record Losses(List<Supposition> values) {}
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code muster features}. */
 @Command(
-        description = "Show the versions of all nodes, and put in force what a new version brings.",
+        description = "Show the versions of all nodes, and enable the features of a new version.",
         subcommands = {FeaturesCommand.Describe.class, FeaturesCommand.Finalize.class})
 public final class FeaturesCommand extends GroupCommand {
     private static String roles(NodeSoftware node) {
@@ -35,9 +35,9 @@ public final class FeaturesCommand extends GroupCommand {
     @Command(
             name = "describe",
             description = {
-                "Show the format level of the metadata log, what each level brings, and which version runs on each node.",
-                "READS are the format levels that a node can read. A new version writes as the old one did until its level is "
-                        + "put in force with 'muster features finalize'. Until then, the old version can be started again."
+                "Show the format level of the metadata log, the features of each level, and the version of each node.",
+                "READS lists the format levels that a node can read. A new version writes the old format until its level "
+                        + "is enabled with 'muster features finalize'. Until then, you can roll back."
             })
     static final class Describe extends ReadCommand<DescribeFeaturesReply> {
         @Override
@@ -56,7 +56,7 @@ public final class FeaturesCommand extends GroupCommand {
             out.println();
             new Table<FeatureInfo>()
                     .number("LEVEL", FeatureInfo::getFormatLevel)
-                    .text("IN FORCE", feature -> feature.getFormatLevel() <= now ? "yes" : "no")
+                    .text("IN EFFECT", feature -> feature.getFormatLevel() <= now ? "yes" : "no")
                     .text("BRINGS", FeatureInfo::getMeaning)
                     .print(out, reply.getFeaturesList());
             out.println();
@@ -69,10 +69,9 @@ public final class FeaturesCommand extends GroupCommand {
             if (now < newest) {
                 out.println();
                 if (reply.getObstaclesCount() == 0) {
-                    out.println(
-                            "Every node can read level " + newest + ". 'muster features finalize' puts it in force.");
+                    out.println("Every node can read level " + newest + ". 'muster features finalize' enables it.");
                 } else {
-                    out.println("Level " + newest + " must wait:");
+                    out.println("Level " + newest + " cannot be enabled yet:");
                     reply.getObstaclesList().forEach(obstacle -> out.println("  " + obstacle));
                 }
             }
@@ -82,8 +81,8 @@ public final class FeaturesCommand extends GroupCommand {
     @Command(
             name = "finalize",
             description =
-                    "Put a format level in force, and with it what it brings. Older versions can then no longer join, and there "
-                            + "is no way back. Refused while a node cannot read the level.")
+                    "Enable a format level and its features. This is irreversible, and older versions can no longer join. "
+                            + "Rejected if any node cannot read the level.")
     static final class Finalize extends ChangeCommand {
         @Parameters(
                 paramLabel = "LEVEL",

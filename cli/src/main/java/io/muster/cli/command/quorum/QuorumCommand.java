@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
  * {@code muster quorum}. Field names match those of kafka-metadata-quorum, so existing scripts and habits still work.
  */
 @Command(
-        description = "Show and change the voters, and how far the metadata log is replicated.",
+        description = "Show and change the voters, and show the replication of the metadata log.",
         subcommands = {
             QuorumCommand.Status.class,
             QuorumCommand.Replication.class,
@@ -131,16 +131,16 @@ public final class QuorumCommand extends GroupCommand {
                 names = "--listener",
                 paramLabel = "HOST:PORT",
                 defaultValue = "",
-                description = "The gRPC listener of the new voter. Only needed if it is no broker.")
+                description = "The gRPC listener of the new voter. Required only if it is not a broker.")
         private String listener = "";
     }
 
     @Command(
             name = "add-voter",
             description = {
-                "Let a node vote. It must run with the controller role, without controller.quorum.voters in its config.",
-                "It first catches up, and counts only then. If the node votes already with another directory, because its "
-                        + "disk was lost, the new one takes the place."
+                "Add a voter. The node must run with the controller role, without controller.quorum.voters in its config.",
+                "It counts towards the quorum once it has caught up. If the node is already a voter and has lost its disk,"
+                        + " the new directory replaces the old one."
             })
     static final class AddVoter extends ChangeVoters {
         @Parameters(paramLabel = "NODE", description = "The node id of the new voter.")
@@ -158,8 +158,8 @@ public final class QuorumCommand extends GroupCommand {
     @Command(
             name = "remove-voter",
             description = {
-                "Let a node vote no longer. Refused if the other voters could then decide nothing.",
-                "The node ends. To go on as a broker, start it with process.roles=broker."
+                "Remove a voter. Rejected if the remaining voters would have no quorum.",
+                "The node exits. To keep it as a broker, start it with process.roles=broker."
             })
     static final class RemoveVoter extends ChangeVoters {
         @Parameters(paramLabel = "NODE", description = "The node id of the voter.")
@@ -171,9 +171,9 @@ public final class QuorumCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "replace-voter", description = "Let one node vote instead of another, in one step.")
+    @Command(name = "replace-voter", description = "Replace one voter with another in one step.")
     static final class ReplaceVoter extends ChangeVoters {
-        @Parameters(index = "0", paramLabel = "OLD", description = "The node id of the voter that goes.")
+        @Parameters(index = "0", paramLabel = "OLD", description = "The node id of the voter to remove.")
         private int old;
 
         @Parameters(index = "1", paramLabel = "NEW", description = "The node id of the new voter.")
@@ -191,8 +191,8 @@ public final class QuorumCommand extends GroupCommand {
     @Command(
             name = "cancel-change",
             description = {
-                "End a change of the voters that does not get on, for example because the new voter does not catch up.",
-                "The controller gives up its leadership for that, and the voters elect another one."
+                "Cancel a stalled voter change, for example when the new voter does not catch up.",
+                "The controller steps down, and the voters elect a new one."
             })
     static final class CancelChange extends ChangeCommand {
         @Override
@@ -205,7 +205,7 @@ public final class QuorumCommand extends GroupCommand {
 
     @Command(
             name = "transfer",
-            description = "Hand the leadership, and with it the role of the controller, to another voter.")
+            description = "Transfer the quorum leadership, and with it the controller role, to another voter.")
     static final class Transfer extends ChangeCommand {
         @Override
         protected CompletionStage<ChangeReply> ask(MusterAdmin admin) {

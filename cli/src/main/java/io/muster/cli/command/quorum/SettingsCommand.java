@@ -27,7 +27,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** {@code muster settings}. */
 @Command(
-        description = "Show and change the settings that belong to the whole cluster.",
+        description = "Show and change cluster-wide settings.",
         subcommands = {
             SettingsCommand.ListAll.class,
             SettingsCommand.Describe.class,
@@ -50,9 +50,8 @@ public final class SettingsCommand extends GroupCommand {
     @Command(
             name = "list",
             description =
-                    "List the settings of the cluster with the values in force. SOURCE says where a value comes from: "
-                            + "cluster (set with 'muster settings set'), file (the configuration of the node that is the "
-                            + "controller now), or default.")
+                    "List the cluster settings with their effective values. SOURCE is cluster (set with 'muster settings "
+                            + "set'), file (the config of the current controller), or default.")
     static final class ListAll extends ReadCommand<ListSettingsReply> implements Listing {
         @Override
         protected CompletionStage<ListSettingsReply> ask(MusterAdmin admin) {
@@ -69,7 +68,7 @@ public final class SettingsCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "describe", description = "Show one setting: what it means, who set it, when and why.")
+    @Command(name = "describe", description = "Show one setting: its description, and who set it, when and why.")
     static final class Describe extends ReadCommand<ListSettingsReply> {
         @Parameters(paramLabel = "KEY", description = "The setting.")
         private String key = "";
@@ -126,8 +125,8 @@ public final class SettingsCommand extends GroupCommand {
     @Command(
             name = "set",
             description =
-                    "Set values for the whole cluster. They are in force at once, without a restart, and win over "
-                            + "the config files of the nodes. Several values are checked together, and set together or not at all.")
+                    "Set cluster-wide values. They take effect immediately, without a restart, and override the nodes' config "
+                            + "files. Several values are validated and applied atomically.")
     static final class Set extends Change {
         @Parameters(
                 paramLabel = "KEY=VALUE",

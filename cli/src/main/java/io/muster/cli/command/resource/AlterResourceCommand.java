@@ -25,9 +25,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "alter",
         description = {
-            "Change a resource; what is not named stays as it is.",
-            "New partitions are led at once, and those that exist stay where they are. Replicas are added, dropped and moved step by"
-                    + " step, at the pace of balance; 'muster resources describe' shows how far they are."
+            "Change a resource. Omitted options keep their values.",
+            "New partitions get leaders immediately, and existing ones do not move. Replicas are added, removed and "
+                    + "moved gradually, within the balancing limits; 'muster resources describe' shows the progress."
         })
 public final class AlterResourceCommand extends ClusterCommand<CreateResourceReply> {
     @Parameters(paramLabel = "NAME", description = "The resource.")
@@ -36,10 +36,10 @@ public final class AlterResourceCommand extends ClusterCommand<CreateResourceRep
     @Option(
             names = "--partitions",
             paramLabel = "P",
-            description = "Number of partitions afterwards; it cannot become smaller. Change it alone.")
+            description = "New number of partitions; it cannot decrease. Cannot be combined with other changes.")
     private @Nullable Integer partitions;
 
-    @Option(names = "--replicas", paramLabel = "R", description = "Replicas of each partition afterwards.")
+    @Option(names = "--replicas", paramLabel = "R", description = "New number of replicas per partition.")
     private @Nullable Integer replicas;
 
     /** Other tags, or none. */
@@ -48,8 +48,7 @@ public final class AlterResourceCommand extends ClusterCommand<CreateResourceRep
                 names = "--tags",
                 paramLabel = "KEY=VALUE",
                 split = ",",
-                description =
-                        "Place replicas only on brokers with these tags; they replace the ones that it asks for now.")
+                description = "Place replicas only on brokers with these tags; they replace the current ones.")
         private Map<String, String> wanted = new LinkedHashMap<>();
 
         @Option(names = "--no-tags", description = "Place replicas on any broker.")
@@ -62,7 +61,7 @@ public final class AlterResourceCommand extends ClusterCommand<CreateResourceRep
     @Option(
             names = "--property",
             paramLabel = "NAME=VALUE",
-            description = "Give a property of your application another value; may be repeated.")
+            description = "Set an application property; may be repeated.")
     private Map<String, String> properties = new LinkedHashMap<>();
 
     @Option(names = "--remove-property", paramLabel = "NAME", description = "Remove a property; may be repeated.")
@@ -71,13 +70,13 @@ public final class AlterResourceCommand extends ClusterCommand<CreateResourceRep
     @Option(
             names = "--weight",
             paramLabel = "W",
-            description = "How heavy one of its partitions is, in hundredths, beside those of other resources.")
+            description = "Weight of each partition relative to those of other resources, in hundredths.")
     private @Nullable Integer weight;
 
     @Option(
             names = "--proof-of-death",
             paramLabel = "cluster|never",
-            description = "Whether its partitions get a new owner at once when the last one is proved dead.")
+            description = "Whether its partitions fail over immediately when their owner is proved dead.")
     private @Nullable Proof proof;
 
     /** Another resource to go with, or none. */
@@ -86,11 +85,10 @@ public final class AlterResourceCommand extends ClusterCommand<CreateResourceRep
                 names = "--colocate-with",
                 paramLabel = "OTHER",
                 description =
-                        "Put each partition on the brokers of the partition with the same number of OTHER, and let"
-                                + " the same one lead.")
+                        "Co-locate each partition with the same-numbered partition of OTHER: same brokers, same leader.")
         private String other = "";
 
-        @Option(names = "--no-colocation", description = "Place its partitions on their own again.")
+        @Option(names = "--no-colocation", description = "Remove the co-location rule.")
         private boolean none;
     }
 
@@ -102,11 +100,11 @@ public final class AlterResourceCommand extends ClusterCommand<CreateResourceRep
         @Option(
                 names = "--apart-from",
                 paramLabel = "OTHER",
-                description = "Keep each partition off the brokers of the partition with the same number of OTHER, if"
-                        + " there are enough brokers.")
+                description =
+                        "Keep each partition off the brokers of the same-numbered partition of OTHER, if there are enough brokers.")
         private String other = "";
 
-        @Option(names = "--no-separation", description = "Let its partitions be on any broker again.")
+        @Option(names = "--no-separation", description = "Remove the anti-affinity rule.")
         private boolean none;
     }
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "elect",
         description = {
-            "Hand the leadership of a partition to its preferred replica now.",
+            "Transfer the leadership of a partition to its preferred replica now.",
             "With --unclean, choose the copy that durable partitions continue from, when no running broker is known"
                     + " to have their data: after the loss of their last ready replica, a restore or a recovery."
         })
@@ -39,8 +39,9 @@ final class ElectCommand extends ChangeCommand {
 
     @Option(
             names = "--unclean",
-            description = "Let a broker lead that is not known to have the data of a durable partition. Data that only"
-                    + " other brokers have is given up.")
+            description =
+                    "Elect a broker that is not known to have the data of a durable partition. Data that only other brokers "
+                            + "have is lost.")
     private boolean unclean;
 
     @Option(

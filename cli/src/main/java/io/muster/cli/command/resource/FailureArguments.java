@@ -21,9 +21,8 @@ final class FailureArguments {
             names = "--replacement-delay",
             paramLabel = "TIME|cluster",
             converter = Delay.class,
-            description =
-                    "How long a lost broker is waited for before others get its replicas: 30s, 10m, 0. cluster: follow"
-                            + " replacement.delay.ms.")
+            description = "Delay before the replicas of a lost broker are reassigned: 30s, 10m, 0. cluster: follow "
+                    + "replacement.delay.ms.")
     private @Nullable Long replacementDelayMs;
 
     @Option(
@@ -31,8 +30,8 @@ final class FailureArguments {
             paramLabel = "N|default",
             converter = Count.class,
             description =
-                    "Ready replicas that each partition must keep when 'muster brokers can-stop' says yes, and that a write to a replicated resource needs. default: of a"
-                            + " durable resource all but one, at most 2; of others 0.")
+                    "Minimum ready replicas per partition, required by 'muster brokers can-stop' and by writes to a replicated"
+                            + " resource. default: for a durable resource all but one, at most 2; otherwise 0.")
     private @Nullable Integer minReady;
 
     /** The value of an option that is on or off. */
@@ -53,9 +52,8 @@ final class FailureArguments {
             names = "--release-timeout",
             paramLabel = "TIME|cluster",
             converter = Delay.class,
-            description =
-                    "How long the next owner waits for the last one to release a partition: 30s, 5m; at most 1h. cluster:"
-                            + " follow broker.release.timeout.ms.")
+            description = "Timeout for the previous owner to release a partition: 30s, 5m; at most 1h. cluster: follow "
+                    + "broker.release.timeout.ms.")
     private @Nullable Long releaseTimeoutMs;
 
     @Option(
@@ -84,7 +82,8 @@ final class FailureArguments {
                 return AS_THE_CLUSTER;
             }
             if (!value.matches("\\d{1,2}")) {
-                throw new TypeConversionException("'" + value + "' is no number of replicas: write 0, 1, 2 or default");
+                throw new TypeConversionException(
+                        "'" + value + "' is not a number of replicas: write 0, 1, 2 or default");
             }
             return Integer.valueOf(value);
         }
@@ -119,14 +118,14 @@ final class FailureArguments {
                         "ReplacementDelay",
                         policy.hasReplacementDelayMs()
                                 ? Lengths.words(Duration.ofMillis(policy.getReplacementDelayMs()))
-                                : "as the cluster (replacement.delay.ms)")
+                                : "cluster default (replacement.delay.ms)")
                 .add("MinReady", policy.hasMinReady() ? policy.getMinReady() : "default")
                 .add("UncleanElection", policy.getUncleanElection() ? "on" : "off")
                 .add(
                         "ReleaseTimeout",
                         policy.hasReleaseTimeoutMs()
                                 ? Lengths.words(Duration.ofMillis(policy.getReleaseTimeoutMs()))
-                                : "as the cluster (broker.release.timeout.ms)")
+                                : "cluster default (broker.release.timeout.ms)")
                 .add("ServeWithoutQuorum", policy.getServeWithoutQuorum() ? "on" : "off");
     }
 }

@@ -39,15 +39,15 @@ final class PartitionPins {
     @Command(
             name = "reassign",
             description =
-                    "Place a partition on these brokers and pin it there. New replicas are made ready before old ones go. "
-                            + "It then leaves them only if one is lost, stopped or drained, and returns.")
+                    "Pin a partition to these brokers. New replicas become ready before old ones are removed. The partition "
+                            + "moves only if one of the brokers is lost, stopped or drained, and returns afterwards.")
     static final class Reassign extends Change {
         @Option(
                 names = "--replicas",
                 paramLabel = "ID",
                 split = ",",
                 required = true,
-                description = "The brokers, as many as it has replicas; the first one is the preferred leader.")
+                description = "One broker per replica; the first is the preferred leader.")
         private List<Integer> replicas = List.of();
 
         @Override
@@ -56,7 +56,7 @@ final class PartitionPins {
         }
     }
 
-    @Command(name = "unpin", description = "Let a pinned partition move again.")
+    @Command(name = "unpin", description = "Unpin a partition, so that it can move again.")
     static final class Unpin extends Change {
         @Override
         protected List<Integer> replicas() {

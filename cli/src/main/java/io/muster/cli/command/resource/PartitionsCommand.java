@@ -52,7 +52,7 @@ import picocli.CommandLine.Parameters;
 public final class PartitionsCommand extends GroupCommand {
     @Command(
             name = "list",
-            description = "List partitions, all or filtered. They are printed as they arrive, however many they are.")
+            description = "List partitions, all or filtered. The output is streamed and has no size limit.")
     static final class ListSome extends StreamCommand<ListPartitionsReply> implements Listing {
         @Option(names = "--resource", paramLabel = "NAME", description = "Only partitions of this resource.")
         private @Nullable String resource;
@@ -190,10 +190,7 @@ public final class PartitionsCommand extends GroupCommand {
         }
     }
 
-    @Command(
-            name = "explain",
-            description =
-                    "Explain who leads a partition, why each broker holds it or does not, and why it does not move.")
+    @Command(name = "explain", description = "Explain a partition's leader and placement, and why it does not move.")
     static final class Explain extends ReadCommand<ExplainPartitionReply> {
         @Parameters(
                 paramLabel = "RESOURCE/NUMBER",
@@ -201,7 +198,7 @@ public final class PartitionsCommand extends GroupCommand {
                 description = "The partition, as in orders/3.")
         private PartitionName name = new PartitionName("", 0);
 
-        @Option(names = "--on", paramLabel = "ID", description = "Only what concerns this broker.")
+        @Option(names = "--on", paramLabel = "ID", description = "Explain only this broker.")
         private @Nullable Integer broker;
 
         @Override
@@ -219,7 +216,7 @@ public final class PartitionsCommand extends GroupCommand {
         protected void print(ExplainPartitionReply reply, PrintWriter out) {
             out.println(
                     reply.getLeaderReason().isEmpty()
-                            ? "Nobody leads it: " + PartitionPrinter.phase(reply.getPartition()) + "."
+                            ? "No leader: " + PartitionPrinter.phase(reply.getPartition()) + "."
                             : reply.getLeaderReason());
             out.println(reply.getMovement());
             out.println();
@@ -231,7 +228,7 @@ public final class PartitionsCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "move", description = "Hand the leadership of a partition to another of its replicas.")
+    @Command(name = "move", description = "Transfer the leadership of a partition to another of its replicas.")
     static final class Move extends ChangeCommand {
         @Parameters(
                 paramLabel = "RESOURCE/NUMBER",
@@ -255,8 +252,8 @@ public final class PartitionsCommand extends GroupCommand {
     @Command(
             name = "release",
             description =
-                    "Let a parked partition be led again. It was parked because several owners in a row failed to "
-                            + "lead it or died while taking it over. Fix the cause first.")
+                    "Allow a parked partition to have a leader again. It was parked because several consecutive owners failed "
+                            + "to lead it or died while taking it over. Fix the cause first.")
     static final class Release extends ChangeCommand {
         @Parameters(
                 paramLabel = "RESOURCE/NUMBER",

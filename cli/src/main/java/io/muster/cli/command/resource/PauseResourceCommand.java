@@ -41,14 +41,14 @@ abstract class PauseResourceCommand extends ClusterCommand<CreateResourceReply> 
 
     @Command(
             name = "pause",
-            description = "Let nobody lead a resource: its owners release its partitions in order, and replicas stay.")
+            description = "Pause a resource: its owners release its partitions gracefully, and replicas stay.")
     static final class Pause extends PauseResourceCommand {
         Pause() {
             super(true);
         }
     }
 
-    @Command(name = "resume", description = "Let a paused resource be led again.")
+    @Command(name = "resume", description = "Resume a paused resource.")
     static final class Resume extends PauseResourceCommand {
         Resume() {
             super(false);

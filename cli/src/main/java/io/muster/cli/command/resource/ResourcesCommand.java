@@ -125,9 +125,9 @@ public final class ResourcesCommand extends GroupCommand {
                 paramLabel = "leased|fenced",
                 defaultValue = "leased",
                 description =
-                        "leased: a partition gets a new owner only when the old one can no longer act. fenced: the "
-                                + "application's storage checks the leader epoch, so a new owner need not wait for "
-                                + "the old one's lease to end. Default: ${DEFAULT-VALUE}.")
+                        "leased: a partition gets a new owner only when the old one can no longer act. fenced: the application's "
+                                + "storage checks the leader epoch, so a new owner need not wait for the old lease to expire. Default: "
+                                + "${DEFAULT-VALUE}.")
         private Ownership ownership = Ownership.leased;
 
         @Option(
@@ -135,9 +135,8 @@ public final class ResourcesCommand extends GroupCommand {
                 paramLabel = "cluster|never",
                 defaultValue = "cluster",
                 description =
-                        "never: after an owner dies, its partitions always wait until its lease has ended, even if "
-                                + "the death is proved. cluster: follow broker.proof.of.death.enabled. Default: "
-                                + "${DEFAULT-VALUE}.")
+                        "never: after an owner dies, its partitions always wait until its lease expires, even if the death is "
+                                + "proved. cluster: follow broker.proof.of.death.enabled. Default: ${DEFAULT-VALUE}.")
         private Proof proof = Proof.cluster;
 
         @Option(
@@ -150,7 +149,7 @@ public final class ResourcesCommand extends GroupCommand {
         @Option(
                 names = "--property",
                 paramLabel = "NAME=VALUE",
-                description = "Something that your application wants to know about it; may be repeated.")
+                description = "An application-defined property; may be repeated.")
         private Map<String, String> properties = new LinkedHashMap<>();
 
         @Option(
@@ -158,22 +157,23 @@ public final class ResourcesCommand extends GroupCommand {
                 paramLabel = "W",
                 defaultValue = "100",
                 description =
-                        "How heavy one of its partitions is, in hundredths, beside those of other resources. Default: "
-                                + "${DEFAULT-VALUE}.")
+                        "Weight of each partition relative to those of other resources, in hundredths. Default: ${DEFAULT-VALUE}.")
         private int weight;
 
         @Option(
                 names = "--colocate-with",
                 paramLabel = "OTHER",
-                description = "Put each partition on the brokers of the partition with the same number of the resource "
-                        + "OTHER, and let the same one lead.")
+                description =
+                        "Co-locate each partition with the same-numbered partition of the resource OTHER: same brokers, same "
+                                + "leader.")
         private String colocateWith = "";
 
         @Option(
                 names = "--apart-from",
                 paramLabel = "OTHER",
-                description = "Keep each partition off the brokers of the partition with the same number of the "
-                        + "resource OTHER, if there are enough brokers.")
+                description =
+                        "Keep each partition off the brokers of the same-numbered partition of the resource OTHER, if there are "
+                                + "enough brokers.")
         private String apartFrom = "";
 
         @Mixin
@@ -236,8 +236,8 @@ public final class ResourcesCommand extends GroupCommand {
                     .forEach(r -> out.println(underWay(r)));
             reply.getResourcesList().stream()
                     .filter(ResourceInfo::getPaused)
-                    .forEach(r -> out.println(r.getName() + " is paused; 'muster resources resume " + r.getName()
-                            + "' lets it be led again."));
+                    .forEach(r -> out.println(
+                            r.getName() + " is paused; 'muster resources resume " + r.getName() + "' resumes it."));
         }
     }
 

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code muster routes}. */
 @Command(
-        description = "Show who leads each partition and where its application listens, now or as it changes.",
+        description = "List or watch partition leaders and their application endpoints.",
         subcommands = {RoutesCommand.ListAll.class, RoutesCommand.Watch.class})
 public final class RoutesCommand extends GroupCommand {
     /** A command that follows the log of any voter and needs no controller. */
@@ -63,8 +63,8 @@ public final class RoutesCommand extends GroupCommand {
     @Command(
             name = "list",
             description = {
-                "List the partitions with their leaders, and the addresses of the application there.",
-                "Any voter answers, also while there is no controller."
+                "List partitions with their leaders and application endpoints.",
+                "Any voter can respond, even without a controller."
             })
     static final class ListAll extends Following {
         private record Row(String partition, Optional<Leader> leader) {
@@ -107,8 +107,8 @@ public final class RoutesCommand extends GroupCommand {
     @Command(
             name = "watch",
             description = {
-                "Print who leads what, and then each change, until Ctrl-C. Without RESOURCE, brokers are shown too.",
-                "With -o json, each line is an object with what has changed together. It survives restarts of all nodes."
+                "Print the current leaders, then each change, until Ctrl-C. Without RESOURCE, brokers are shown too.",
+                "With -o json, each line is one batch of changes. The watch survives restarts of all nodes."
             })
     static final class Watch extends Following {
         @Override

@@ -24,14 +24,14 @@ import picocli.CommandLine.Spec;
 
 /** {@code muster restart}. */
 @Command(
-        description = "Restart brokers batch by batch, while the others do their work.",
+        description = "Restart brokers in batches while the others keep serving.",
         subcommands = {RestartCommand.Plan.class, RestartCommand.Run.class})
 public final class RestartCommand extends GroupCommand {
     @Command(
             name = "plan",
             description = {
                 "Show the order in which 'muster restart run' restarts brokers, and change nothing.",
-                "Racks follow each other, and the broker that leads the quorum comes last."
+                "Racks restart one at a time, and the quorum leader restarts last."
             })
     static final class Plan implements Callable<Integer> {
         @Spec
@@ -63,10 +63,9 @@ public final class RestartCommand extends GroupCommand {
     @Command(
             name = "run",
             description = {
-                "Restart brokers with a command of yours. Each batch waits until its brokers can be stopped without "
-                        + "harm, and gives its leaderships to others before it stops. They return when the brokers "
-                        + "are back with all replicas ready.",
-                "Stops at the first broker that does not come back, and says how to go on. So does Ctrl-C."
+                "Restart brokers with your own command. Each batch waits until it can stop safely, and hands over its "
+                        + "leaderships first. They move back when the brokers have rejoined with all replicas ready.",
+                "Stops on Ctrl-C or at the first broker that does not rejoin, and prints the command to resume."
             })
     static final class Run implements Callable<Integer> {
         @Spec
@@ -91,8 +90,9 @@ public final class RestartCommand extends GroupCommand {
                 paramLabel = "TIME",
                 converter = DurationConverter.class,
                 defaultValue = "5m",
-                description = "How long to wait until a batch can be stopped, and then again until it is back: 90s, "
-                        + "10m. Default: ${DEFAULT-VALUE}.")
+                description =
+                        "Timeout for a batch to become safe to stop, and again for it to rejoin: 90s, 10m. Default: "
+                                + "${DEFAULT-VALUE}.")
         private Duration timeout = Duration.ofMinutes(5);
 
         @Override

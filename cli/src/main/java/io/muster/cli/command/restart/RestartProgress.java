@@ -50,7 +50,7 @@ final class RestartProgress implements RestartListener {
             case HAND_OVER -> "handing over leaderships";
             case RESTART -> "restarting";
             case WAIT_FOR_RETURN -> "";
-            case TAKE_BACK -> "back; leaderships return";
+            case TAKE_BACK -> "rejoined; restoring leaderships";
             case DONE -> "done in " + Times.age(0, (System.nanoTime() - beganNs) / 1_000_000);
         };
     }

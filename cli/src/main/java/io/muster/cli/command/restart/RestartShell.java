@@ -77,7 +77,7 @@ final class RestartShell implements BrokerRestarter {
             Thread.sleep(INTERRUPT_MS);
         }
         if (process.exitValue() != 0) {
-            throw new IOException("the command ended with exit code " + process.exitValue());
+            throw new IOException("the command failed with exit code " + process.exitValue());
         }
     }
 }

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Says how a rolling restart ended and, if that was early, what is to be done and which command goes on.
+ * Prints the result of a rolling restart and, if it stopped early, the steps and the command to resume it.
  *
  * @param plan what was to be done
  * @param report what was done
@@ -56,13 +56,13 @@ record RestartSummary(RestartPlan plan, RestartReport report, List<Integer> skip
         String left = OperationTable.left(operation);
         return "The replicas of " + named(operation.getBrokersList()) + " are not replaced "
                 + (left.isEmpty() ? "" : "for another " + left + ", ") + "until maintenance " + operation.getId()
-                + " ends. End it earlier, once all is well again, with 'muster operations cancel " + operation.getId()
+                + " expires. Once the cluster is healthy, cancel it with 'muster operations cancel " + operation.getId()
                 + "'.";
     }
 
     /** What is to be done next, one sentence with the command. */
     private String advice(int left) {
-        String start = report.missing().isEmpty() ? "" : "Start " + named(report.missing()) + " by hand";
+        String start = report.missing().isEmpty() ? "" : "Start " + named(report.missing()) + " manually";
         if (left == 0) {
             if (report.restarted().isEmpty()) {
                 return "No broker was restarted. Try again with: " + next();
@@ -72,7 +72,7 @@ record RestartSummary(RestartPlan plan, RestartReport report, List<Integer> skip
         if (report.restarted().isEmpty()) {
             return "No broker was restarted. Try again with: " + next();
         }
-        return (start.isEmpty() ? "Go on" : start + ", then go on") + " with the "
+        return (start.isEmpty() ? "Continue" : start + ", then continue") + " with the "
                 + (left == 1 ? "last broker: " : "other " + left + " brokers: ") + next();
     }
 

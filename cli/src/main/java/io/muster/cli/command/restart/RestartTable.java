@@ -31,8 +31,8 @@ final class RestartTable {
                 .number("LEADS", row -> row.broker().getLeaders())
                 .print(out, rows);
         out.println();
-        out.println("Leaderships that leave their broker and return to it, once each: " + plan.leaderships());
-        plan.problems().forEach(problem -> out.println("Cannot begin: " + problem));
+        out.println("Leaderships that move away and back, once each: " + plan.leaderships());
+        plan.problems().forEach(problem -> out.println("Cannot start: " + problem));
     }
 
     static JsonObject json(RestartPlan plan) {

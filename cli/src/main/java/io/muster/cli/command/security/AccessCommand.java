@@ -74,8 +74,8 @@ public final class AccessCommand extends GroupCommand {
     @Command(
             name = "revoke",
             description =
-                    "Refuse a certificate, or all of a holder, on every node. It takes effect within seconds, also for open "
-                            + "connections.")
+                    "Revoke one certificate, or all certificates of a holder, on every node. Takes effect within seconds, "
+                            + "including on open connections.")
     static final class Revoke extends Change {
         Revoke() {
             super(true);

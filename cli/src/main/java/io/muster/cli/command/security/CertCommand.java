@@ -10,7 +10,7 @@ import io.muster.cli.input.DurationConverter;
 import io.muster.cli.input.NodeIdConverter;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
-import io.muster.cli.output.OutputFormat;
+import io.muster.cli.output.OutputOption;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.storage.NodeId;
@@ -35,7 +35,8 @@ import picocli.CommandLine.Spec;
 /** {@code muster cert}. */
 @Command(
         description =
-                "Create and show the certificates of nodes and users, for clusters without an authority of their own.",
+                "Create and inspect node and user certificates, for clusters without an existing certificate authority "
+                        + "(CA).",
         subcommands = {
             CertCommand.Ca.class,
             CertCommand.Node.class,
@@ -63,7 +64,7 @@ public final class CertCommand extends GroupCommand {
     @Command(
             name = "ca",
             description = {
-                "Create an authority: ca.key, which signs certificates, and ca.pem, which every node and user needs.",
+                "Create a CA: ca.key, which signs certificates, and ca.pem, which every node and user needs.",
                 "Keep ca.key away from the nodes. Existing files are never overwritten."
             })
     static final class Ca extends Make {
@@ -87,7 +88,7 @@ public final class CertCommand extends GroupCommand {
                 paramLabel = "TIME",
                 converter = DurationConverter.class,
                 defaultValue = "3650d",
-                description = "How long the authority is valid: 3650d. Default: ${DEFAULT-VALUE}.")
+                description = "Validity period of the CA: 3650d. Default: ${DEFAULT-VALUE}.")
         private Duration valid = Duration.ofDays(3650);
 
         @Override
@@ -103,7 +104,7 @@ public final class CertCommand extends GroupCommand {
                 names = "--ca",
                 paramLabel = "DIR",
                 defaultValue = ".",
-                description = "Directory of the authority, with ca.key and ca.pem. Default: the working directory.")
+                description = "CA directory, with ca.key and ca.pem. Default: the working directory.")
         private Path dir = Path.of(".");
 
         CertificateAuthority open() {
@@ -174,7 +175,7 @@ public final class CertCommand extends GroupCommand {
                 paramLabel = "TIME",
                 converter = DurationConverter.class,
                 defaultValue = "365d",
-                description = "How long the certificate is valid. Default: ${DEFAULT-VALUE}.")
+                description = "Validity period. Default: ${DEFAULT-VALUE}.")
         private Duration valid = Duration.ofDays(365);
 
         @Override
@@ -203,7 +204,7 @@ public final class CertCommand extends GroupCommand {
             name = "user",
             description = {
                 "Issue the certificate of a person or a program: ROLE-NAME.key and ROLE-NAME.pem.",
-                "It also writes ROLE-NAME.properties, which names both; give it to commands with --config."
+                "Also writes ROLE-NAME.properties, which refers to both; pass it to commands with --config."
             })
     static final class User extends Issue {
         @Parameters(
@@ -223,7 +224,7 @@ public final class CertCommand extends GroupCommand {
                 paramLabel = "TIME",
                 converter = DurationConverter.class,
                 defaultValue = "30d",
-                description = "How long the certificate is valid: 12h, 30d. Default: ${DEFAULT-VALUE}.")
+                description = "Validity period: 12h, 30d. Default: ${DEFAULT-VALUE}.")
         private Duration valid = Duration.ofDays(30);
 
         @Override
@@ -238,7 +239,7 @@ public final class CertCommand extends GroupCommand {
     @Command(
             name = "renew",
             description = {
-                "Replace a certificate by one that lasts longer, with the same key, name and hosts.",
+                "Renew a certificate, keeping its key, name and hosts.",
                 "A running node uses it within ten seconds."
             })
     static final class Renew extends Make {
@@ -252,7 +253,7 @@ public final class CertCommand extends GroupCommand {
                 names = "--valid",
                 paramLabel = "TIME",
                 converter = DurationConverter.class,
-                description = "How long the new certificate is valid. Default: as long as the old one was.")
+                description = "Validity period. Default: that of the old certificate.")
         private @Nullable Duration valid;
 
         @Override
@@ -262,7 +263,7 @@ public final class CertCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "show", description = "Show whom certificates name, where they are valid, and until when.")
+    @Command(name = "show", description = "Show the subject, hosts and expiry of certificates.")
     static final class Show implements Callable<Integer> {
         @Spec
         private CommandSpec spec = CommandSpec.create();
@@ -270,12 +271,8 @@ public final class CertCommand extends GroupCommand {
         @Parameters(paramLabel = "FILE", arity = "1..*", description = "Files with certificates in PEM format.")
         private List<Path> files = new ArrayList<>();
 
-        @Option(
-                names = {"-o", "--output"},
-                paramLabel = "table|json",
-                defaultValue = "table",
-                description = "Output format. Default: ${DEFAULT-VALUE}.")
-        private OutputFormat output = OutputFormat.table;
+        @Mixin
+        private OutputOption output = new OutputOption();
 
         @Override
         public Integer call() {
@@ -284,14 +281,14 @@ public final class CertCommand extends GroupCommand {
             for (Path file : files) {
                 for (X509Certificate certificate : CertificateFiles.all(file)) {
                     CertificateFacts facts = CertificateFacts.of(file, certificate);
-                    if (output == OutputFormat.json) {
+                    if (output.isJson()) {
                         all.add(facts.toJson());
                     } else {
                         facts.print(out);
                     }
                 }
             }
-            if (output == OutputFormat.json) {
+            if (output.isJson()) {
                 JsonObject answer = new JsonObject();
                 answer.add("certificates", all);
                 out.println(Json.of(answer));

@@ -15,13 +15,14 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code muster debug}. */
-@Command(description = "Collect what is needed to look into a fault.", subcommands = DebugCommand.Bundle.class)
+@Command(description = "Collect diagnostics.", subcommands = DebugCommand.Bundle.class)
 public final class DebugCommand extends GroupCommand {
     @Command(
             name = "bundle",
             description = {
                 "Write a zip file with the state and history of the cluster, and the settings, metrics and threads of each node.",
-                "What cannot be had is listed in missing.txt. Values that look like secrets are replaced; host names and user names are not."
+                "Unavailable items are listed in missing.txt. Values that look like secrets are redacted; host names and "
+                        + "user names are not."
             })
     static final class Bundle implements Callable<Integer> {
         @Spec
@@ -39,7 +40,7 @@ public final class DebugCommand extends GroupCommand {
                 List<String> missing = DebugBundle.write(admin, file);
                 missing.forEach(line -> spec.commandLine().getErr().println("muster: missing " + OneLine.of(line)));
             }
-            spec.commandLine().getOut().println("Wrote " + file + ". Read it before you pass it on.");
+            spec.commandLine().getOut().println("Wrote " + file + ". Review it before sharing it.");
             return ExitCodes.OK;
         }
     }

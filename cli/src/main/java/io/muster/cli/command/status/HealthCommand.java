@@ -22,8 +22,8 @@ import picocli.CommandLine.Mixin;
 /** {@code muster health}. */
 @Command(
         description = {
-            "Say what is wrong with the cluster, and with which command to go on.",
-            "Exit code 0 if it is healthy, 4 if something needs attention, 3 if no node answers."
+            "Report cluster problems and suggest a command for each.",
+            "Exit code 0 if the cluster is healthy, 4 if it needs attention, 3 if no node responds."
         })
 public final class HealthCommand extends ReadCommand<StatusReport> {
     @Mixin
@@ -65,8 +65,10 @@ public final class HealthCommand extends ReadCommand<StatusReport> {
             long up = cluster.getBrokersList().stream()
                     .filter(broker -> broker.getState() == BrokerState.UNFENCED)
                     .count();
-            out.print(": node " + quorum.getLeaderId() + " is the controller; " + quorum.getFailuresLeft() + " of "
-                    + ResourcesCommand.count(quorum.getCurrentVotersCount(), "voter") + " may fail; " + up + " of "
+            out.print(": node " + quorum.getLeaderId() + " is the controller; "
+                    + (quorum.getCurrentVotersCount() - cluster.getSilentVotersCount()) + " of "
+                    + ResourcesCommand.count(quorum.getCurrentVotersCount(), "voter") + " up; tolerates "
+                    + ResourcesCommand.count(quorum.getFailuresLeft(), "more failure") + "; " + up + " of "
                     + ResourcesCommand.count(cluster.getBrokersCount(), "broker") + " up; "
                     + ResourcesCommand.count(cluster.getPartitions(), "partition"));
         }

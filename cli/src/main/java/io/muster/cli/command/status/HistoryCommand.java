@@ -30,8 +30,9 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code muster history}. */
 @Command(
         description = {
-            "Show what the controller decided and why, oldest first. Reads the metadata log on the controller's disk.",
-            "The last line says how far back the log goes. If there is no controller, use 'muster log dump'."
+            "Show the controller's decisions and their causes, oldest first. Reads the metadata log on the "
+                    + "controller's disk.",
+            "The last line shows the oldest retained offset. If there is no controller, use 'muster log dump'."
         })
 public final class HistoryCommand extends StreamCommand<ReadHistoryReply> {
     private static final int LIMIT_MAX = 10_000;
@@ -64,8 +65,8 @@ public final class HistoryCommand extends StreamCommand<ReadHistoryReply> {
             paramLabel = "NAME",
             defaultValue = "",
             description =
-                    "Only changes that this operator asked for: operator/anna if he has a certificate, otherwise the name of "
-                            + "his account. Or 'controller', or 'broker 3'.")
+                    "Only changes by this actor: operator/anna with a certificate, otherwise the account name. Or "
+                            + "'controller', or 'broker 3'.")
     private String actor = "";
 
     @Option(
@@ -100,7 +101,7 @@ public final class HistoryCommand extends StreamCommand<ReadHistoryReply> {
     @Option(
             names = {"-f", "--follow"},
             description =
-                    "Go on with each new change until Ctrl-C, also when the controller changes. With -o json, one change on each line.")
+                    "Stream new changes until Ctrl-C, across controller failovers. With -o json, one change per line.")
     private boolean follow;
 
     private long firstOffset;
@@ -194,7 +195,7 @@ public final class HistoryCommand extends StreamCommand<ReadHistoryReply> {
                     .filter(kind -> kind.name().equalsIgnoreCase(text.replace('-', '_')))
                     .findFirst()
                     .orElseThrow(() ->
-                            new TypeConversionException("'" + text + "' is no kind of change: use one of " + all));
+                            new TypeConversionException("'" + text + "' is not a kind of change: use one of " + all));
         }
     }
 }

@@ -15,8 +15,8 @@ import picocli.CommandLine.Command;
 /** {@code muster nodes}. */
 @Command(
         description = {
-            "Ask each node itself for its version, roles, applied offset and health. Works without a controller.",
-            "LAG counts the batches that a node is behind the one that is furthest."
+            "Query each node for its version, roles, applied offset and health. Works without a controller.",
+            "LAG is the number of batches that a node is behind the most up-to-date node."
         })
 public final class NodesCommand extends ReadCommand<NodeList> implements Listing {
     @Override

@@ -26,9 +26,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /** {@code muster top}. */
-@Command(
-        description =
-                "Show the cluster live, until Ctrl-C: what is wrong, what moves, the newest changes, and the brokers.")
+@Command(description = "Show problems, operations, recent changes and brokers live. Press q or Ctrl-C to quit.")
 public final class TopCommand extends ReadCommand<StatusReport> {
     private static final int CHANGES_SHOWN = 5;
 
@@ -36,6 +34,9 @@ public final class TopCommand extends ReadCommand<StatusReport> {
 
     @Override
     protected int run(MusterAdmin admin, Screen out) throws InterruptedException {
+        if (out.keyboard().isPresent()) {
+            QuitKey.install(out);
+        }
         return watch(admin, out);
     }
 
@@ -82,7 +83,7 @@ public final class TopCommand extends ReadCommand<StatusReport> {
         // Those that are not up come first: the terminal may have no room for all.
         new Table<BrokerInfo>()
                 .number("BROKER", BrokerInfo::getId)
-                .text("STATE", BrokersCommand::state)
+                .text("STATE", broker -> BrokersCommand.state(broker, cluster.getOperationsList()))
                 .number("FOR", broker -> Times.age(broker.getStateSinceMs(), cluster.getNowMs()))
                 .number("LEADS", BrokerInfo::getLeaders)
                 .number("HOLDS", BrokerInfo::getReplicas)

@@ -7,6 +7,7 @@ import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Facts;
 import io.muster.cli.output.Json;
 import io.muster.cli.output.OutputFormat;
+import io.muster.cli.output.OutputOption;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.error.ErrorCode;
@@ -22,13 +23,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code muster backup}. */
 @Command(
-        description = "Save the state of the cluster in a file, and check such a file.",
+        description = "Create and verify backups of the cluster state.",
         subcommands = {BackupCommand.Create.class, BackupCommand.Verify.class})
 public final class BackupCommand extends GroupCommand {
     /**
@@ -78,9 +78,9 @@ public final class BackupCommand extends GroupCommand {
     @Command(
             name = "create",
             description = {
-                "Save the state of the cluster in a new file, while it runs.",
-                "Every change that was acknowledged before is in it. It holds no keys and no certificates, and no data of the "
-                        + "application. 'muster storage restore' begins a cluster with it."
+                "Back up the state of a running cluster to a new file.",
+                "The backup includes every change acknowledged so far, but no keys, certificates or application data. "
+                        + "Restore it with 'muster storage restore'."
             })
     static final class Create implements Callable<Integer> {
         @Spec
@@ -108,24 +108,27 @@ public final class BackupCommand extends GroupCommand {
         }
     }
 
-    @Command(name = "verify", description = "Check that a backup is whole, and show what it holds. Needs no cluster.")
+    @Command(
+            name = "verify",
+            description = "Verify the integrity of a backup and summarise its contents. Works offline.")
     static final class Verify implements Callable<Integer> {
         @Spec
         private CommandSpec spec = CommandSpec.create();
 
-        @Parameters(paramLabel = "FILE", description = "The file that 'muster backup create' has written.")
+        @Parameters(paramLabel = "FILE", description = "A file written by 'muster backup create'.")
         private Path file = Path.of("");
 
-        @Option(
-                names = {"-o", "--output"},
-                paramLabel = "table|json",
-                defaultValue = "table",
-                description = "Output format. Default: ${DEFAULT-VALUE}.")
-        private OutputFormat output = OutputFormat.table;
+        @Mixin
+        private OutputOption output = new OutputOption();
 
         @Override
         public Integer call() {
-            print(file, read(file), output, spec.commandLine().getOut());
+            PrintWriter out = spec.commandLine().getOut();
+            print(file, read(file), output.format(), out);
+            if (!output.isJson()) {
+                out.println("OK: the backup is intact.");
+                out.flush();
+            }
             return ExitCodes.OK;
         }
     }

@@ -30,7 +30,7 @@ record GenerationNote(Path file) {
             return Generation.FIRST;
         }
         if (!text.matches("\\d{1,18}") || !Generation.isValid(Long.parseLong(text))) {
-            throw new IOException("it does not hold the number of a generation");
+            throw new IOException("it does not contain a generation number");
         }
         return Long.parseLong(text);
     }

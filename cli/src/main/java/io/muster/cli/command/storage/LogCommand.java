@@ -4,7 +4,7 @@ import io.muster.cli.command.ConfigFile;
 import io.muster.cli.command.GroupCommand;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
-import io.muster.cli.output.OutputFormat;
+import io.muster.cli.output.OutputOption;
 import io.muster.quorum.files.RatisLogReader;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -41,20 +41,15 @@ public final class LogCommand extends GroupCommand {
                 description = "Also show entries that have no offset: barriers and Raft's own " + "entries.")
         private boolean all;
 
-        @Option(
-                names = {"-o", "--output"},
-                paramLabel = "table|json",
-                defaultValue = "table",
-                description = "Output format. Default: ${DEFAULT-VALUE}.")
-        private OutputFormat output = OutputFormat.table;
+        @Mixin
+        private OutputOption output = new OutputOption();
 
         @Override
         public Integer call() {
             Path dir = file.read().logDir();
             PrintWriter out = spec.commandLine().getOut();
-            try (LogPrinter printer = output == OutputFormat.json
-                    ? new LogPrinter.AsJson(out, from, all)
-                    : new LogPrinter.AsText(out, from, all)) {
+            try (LogPrinter printer =
+                    output.isJson() ? new LogPrinter.AsJson(out, from, all) : new LogPrinter.AsText(out, from, all)) {
                 RatisLogReader.read(dir, printer);
                 printer.finish(spec.commandLine().getErr());
             }
@@ -78,18 +73,14 @@ public final class LogCommand extends GroupCommand {
         @Mixin
         private ConfigFile file = new ConfigFile();
 
-        @Option(
-                names = {"-o", "--output"},
-                paramLabel = "table|json",
-                defaultValue = "table",
-                description = "Output format. Default: ${DEFAULT-VALUE}.")
-        private OutputFormat output = OutputFormat.table;
+        @Mixin
+        private OutputOption output = new OutputOption();
 
         @Override
         public Integer call() {
             LogVerifier verifier = LogVerifier.verify(file.read().logDir());
             PrintWriter out = spec.commandLine().getOut();
-            if (output == OutputFormat.json) {
+            if (output.isJson()) {
                 out.println(Json.of(verifier.json()));
             } else {
                 verifier.print(out);

@@ -26,7 +26,7 @@ final class LogVerifier implements Consumer<Item> {
     /** Invariants that cannot be checked from a log alone, and why. */
     private static final Map<Integer, String> NOT_JUDGED = new TreeMap<>(Map.of(
             7, "deadlines exist only in the controller's memory",
-            11, "refused requests leave nothing in the log",
+            11, "rejected requests are not logged",
             12, "the log does not record which faults occurred",
             14, "the log does not record which voters were connected",
             15, "the log does not record the application's data",

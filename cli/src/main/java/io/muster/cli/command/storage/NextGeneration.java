@@ -36,8 +36,9 @@ final class NextGeneration {
             names = "--after-generation",
             paramLabel = "N",
             description =
-                    "The newest generation that this cluster has had; the new one is higher. Needed if the cluster was restored "
-                            + "or recovered before and no running node knows of that. It is in the file 'generation' of each node's log.dir.")
+                    "The newest generation that this cluster has had; the new one is higher. Required if the cluster was "
+                            + "restored or recovered before and no running node has a record of it. See the file 'generation' in each "
+                            + "node's log.dir.")
     private @Nullable Long given;
 
     /** For a copy under a new cluster id, which has no history beyond its backup. */
@@ -81,7 +82,7 @@ final class NextGeneration {
             err.println("Warning: "
                     + (others.isEmpty()
                             ? "there is no other node to ask"
-                            : answers.size() + " of " + others.size() + " other nodes answered with their history")
+                            : answers.size() + " of " + others.size() + " other nodes responded with their history")
                     + ", so generation " + known
                     + " may not be the newest one. If this cluster was restored or recovered since, and had"
                     + " generation " + next
@@ -107,7 +108,7 @@ final class NextGeneration {
         long next = Generation.after(known, Instant.now(), new SecureRandom());
         if (!Generation.isValid(next)) {
             throw new MusterException(
-                    ErrorCode.INVALID_ARGUMENT, "Generation " + known + " is the last that there can be.");
+                    ErrorCode.INVALID_ARGUMENT, "Generation " + known + " is the highest possible generation.");
         }
         return next;
     }

@@ -1,11 +1,12 @@
 package io.muster.cli.command.storage;
 
 import com.google.gson.JsonObject;
+import io.muster.cli.cluster.ConnectionAdvice;
 import io.muster.cli.command.ConfigFile;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Facts;
 import io.muster.cli.output.Json;
-import io.muster.cli.output.OutputFormat;
+import io.muster.cli.output.OutputOption;
 import io.muster.client.Answers;
 import io.muster.client.Credentials;
 import io.muster.client.MusterAdmin;
@@ -43,9 +44,9 @@ public final class RecoverCommand {
     @Command(
             name = "inspect",
             description = {
-                "Show what the disk of a stopped voter holds.",
-                "If the majority of the voters is lost for good, run this on each disk that is left. The one with the highest "
-                        + "LastTerm, and among equal ones the highest LastIndex, holds the most: run 'muster quorum recover' there."
+                "Show the state on the disk of a stopped voter.",
+                "If a majority of the voters is permanently lost, run this on each remaining disk. The one with the "
+                        + "highest LastTerm, then the highest LastIndex, is the most up to date: run 'muster quorum recover' there."
             })
     public static final class Inspect implements Callable<Integer> {
         @Spec
@@ -54,12 +55,8 @@ public final class RecoverCommand {
         @Mixin
         private ConfigFile file = new ConfigFile();
 
-        @Option(
-                names = {"-o", "--output"},
-                paramLabel = "table|json",
-                defaultValue = "table",
-                description = "Output format. Default: ${DEFAULT-VALUE}.")
-        private OutputFormat output = OutputFormat.table;
+        @Mixin
+        private OutputOption output = new OutputOption();
 
         @Override
         public Integer call() {
@@ -67,7 +64,7 @@ public final class RecoverCommand {
             PrintWriter out = spec.commandLine().getOut();
             try (StorageDirectory storage = StorageDirectory.open(config.logDir(), config.nodeId())) {
                 SurvivingLog log = SurvivingLog.read(storage);
-                if (output == OutputFormat.json) {
+                if (output.isJson()) {
                     out.println(Json.of(json(storage, log)));
                 } else {
                     new Facts()
@@ -121,9 +118,10 @@ public final class RecoverCommand {
     @Command(
             name = "recover",
             description = {
-                "Let the disk of one stopped voter go on alone, because the majority of the voters is lost for good.",
-                "Changes that only the lost voters held are lost. The others must not run: stop those that still do. Then start "
-                        + "this node, and add voters with 'muster quorum add-voter'. The runbook is docs/lost-majority.md."
+                "Recover the quorum from the disk of one stopped voter, after a majority of the voters is permanently "
+                        + "lost.",
+                "Changes stored only on the lost voters are lost. Stop all other voters first. Afterwards start this node,"
+                        + " and add voters with 'muster quorum add-voter'. The runbook is docs/lost-majority.md."
             })
     public static final class Recover implements Callable<Integer> {
         @Spec
@@ -138,7 +136,7 @@ public final class RecoverCommand {
         @Option(
                 names = "--i-accept-that-changes-may-be-lost",
                 required = true,
-                description = "Required, because it may be so.")
+                description = "Required: confirms that acknowledged changes may be lost.")
         private boolean accepted;
 
         @Override
@@ -148,8 +146,7 @@ public final class RecoverCommand {
                 throw new MusterException(
                         ErrorCode.INVALID_ARGUMENT,
                         "Node " + config.nodeId()
-                                + " is no voter: its process.roles lacks 'controller'. Run this on the"
-                                + " disk of a voter.");
+                                + " is not a voter: its process.roles lacks 'controller'. Run this on the disk of a voter.");
             }
             PrintWriter out = spec.commandLine().getOut();
             try (StorageDirectory storage = StorageDirectory.open(config.logDir(), config.nodeId())) {
@@ -157,10 +154,11 @@ public final class RecoverCommand {
                 if (log.image().nextOffset() == 0) {
                     throw new MusterException(
                             ErrorCode.FAILED_PRECONDITION,
-                            "The log in " + storage.path() + " is empty: there is nothing to go on with. See"
-                                    + " 'muster quorum inspect' on the other disks, or 'muster storage restore'.");
+                            "The log in " + storage.path()
+                                    + " is empty: there is nothing to recover. See 'muster quorum inspect' on the other disks, or 'muster "
+                                    + "storage restore'.");
                 }
-                log.damage().ifPresent(damage -> out.println("Another disk may hold more: " + damage));
+                log.damage().ifPresent(damage -> out.println("Another disk may be more up to date: " + damage));
                 awaitItsEnd(file, log.image(), out);
                 long generation = next.choose(
                         config,
@@ -169,7 +167,7 @@ public final class RecoverCommand {
                         spec.commandLine().getErr());
                 NewQuorum.begin(storage, config.quorumEndpoint().toString(), log.image(), log.reached(), generation);
                 out.println("Node " + config.nodeId() + " is the only voter of generation " + generation
-                        + " now. The last change that it holds is of " + lastChange(log.image()) + ".");
+                        + " now. Its last change was at " + lastChange(log.image()) + ".");
                 out.println("Start it, then add the others: 'muster quorum add-voter'.");
                 out.flush();
             }
@@ -189,7 +187,7 @@ public final class RecoverCommand {
         out.println(refuseIfItWorks(file));
         // The lost controller may have granted a lease that this disk knows nothing of.
         long waitMs = Math.max(image.longestSessionTimeoutMs(), config.get(BrokerKeys.SESSION_TIMEOUT_MS));
-        out.println("Waiting for " + waitMs + " ms, until every lease that the lost quorum granted is over.");
+        out.println("Waiting for " + waitMs + " ms, until all leases granted by the lost quorum have expired.");
         out.flush();
         Waits.uninterruptibly(new CountDownLatch(1), Waits.deadlineNs(Duration.ofMillis(waitMs)));
         refuseIfItWorks(file); // somebody may have been starting
@@ -200,7 +198,7 @@ public final class RecoverCommand {
         NodeConfig config = file.read();
         String others = config.otherServers().stream().map(HostPort::toString).collect(Collectors.joining(","));
         if (others.isEmpty()) {
-            return "The config names no other node, so none was asked whether the quorum still works.";
+            return "The config lists no other node, so the check for a running quorum was skipped.";
         }
         int leader;
         try (MusterAdmin admin = config.get(SecurityKeys.MODE) == SecurityMode.OFF
@@ -213,11 +211,11 @@ public final class RecoverCommand {
             if (e.code() != ErrorCode.UNAVAILABLE && e.code() != ErrorCode.NOT_CONTROLLER) {
                 throw e;
             }
-            return "Nobody leads the quorum: " + e.getMessage();
+            return "No quorum leader found: " + ConnectionAdvice.forNodeConfig(String.valueOf(e.getMessage()));
         }
         throw new MusterException(
                 ErrorCode.FAILED_PRECONDITION,
-                "The quorum works: node " + leader
+                "The quorum is available: node " + leader
                         + " leads it. Nothing was changed. To replace the disk of one voter, see 'muster"
                         + " quorum add-voter'.");
     }

@@ -6,7 +6,7 @@ import io.muster.cli.command.GroupCommand;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Facts;
 import io.muster.cli.output.Json;
-import io.muster.cli.output.OutputFormat;
+import io.muster.cli.output.OutputOption;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
@@ -59,19 +59,15 @@ public final class StorageCommand extends GroupCommand {
         @Mixin
         private ConfigFile file = new ConfigFile();
 
-        @Option(
-                names = {"-o", "--output"},
-                paramLabel = "table|json",
-                defaultValue = "table",
-                description = "Output format. Default: ${DEFAULT-VALUE}.")
-        private OutputFormat output = OutputFormat.table;
+        @Mixin
+        private OutputOption output = new OutputOption();
 
         @Override
         public final Integer call() {
             NodeConfig config = file.read();
             StorageIdentity identity = identity(config);
             PrintWriter out = spec.commandLine().getOut();
-            if (output == OutputFormat.json) {
+            if (output.isJson()) {
                 JsonObject answer = new JsonObject();
                 answer.addProperty("directory", config.logDir().toString());
                 answer.addProperty("clusterId", identity.clusterId());
@@ -163,23 +159,23 @@ public final class StorageCommand extends GroupCommand {
     @Command(
             name = "restore",
             description = {
-                "Begin a cluster with a backup, in the empty storage directory of one voter.",
-                "It becomes the only voter. Start it, then add the others with 'muster quorum add-voter'. What was changed after the "
-                        + "backup is lost. The nodes of the old cluster must not run as voters any more."
+                "Restore a cluster from a backup, into the empty storage directory of one voter.",
+                "That node becomes the only voter. Start it, then add the others with 'muster quorum add-voter'. Changes "
+                        + "made after the backup are lost. The nodes of the old cluster must no longer run as voters."
             })
     static final class Restore extends ShowIdentity {
         @Option(
                 names = "--from",
                 paramLabel = "FILE",
                 required = true,
-                description = "The file that 'muster backup create' has written.")
+                description = "A file written by 'muster backup create'.")
         private Path from = Path.of("");
 
         @Option(
                 names = "--new-cluster-id",
                 description =
-                        "Begin a copy, a cluster of its own, instead of going on with the old one. Its brokers must be formatted "
-                                + "with the id that this command prints.")
+                        "Restore as a separate cluster with a new id. Its brokers must be formatted with the id that this command "
+                                + "prints.")
         private boolean isCopy;
 
         @Mixin

@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import io.muster.cli.command.Signals;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
-import io.muster.cli.output.OutputFormat;
+import io.muster.cli.output.OutputOption;
 import io.muster.testkit.sim.run.Simulate;
 import io.muster.testkit.sim.run.SimulationFailed;
 import io.muster.testkit.sim.run.SimulationSummary;
@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -74,12 +75,8 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--trace", description = "Print every step of the simulation. Best with --seeds 1.")
     private boolean trace;
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "Output format. Default: ${DEFAULT-VALUE}.")
-    private OutputFormat output = OutputFormat.table;
+    @Mixin
+    private OutputOption output = new OutputOption();
 
     private final AtomicBoolean interrupted = new AtomicBoolean();
     private final Set<Long> toldSeeds = new HashSet<>();
@@ -95,7 +92,7 @@ public final class SimulateCommand implements Callable<Integer> {
         Duration each = Duration.ofMillis(Math.max(1, Math.round(hours * 3_600_000)));
         SimulationSummary summary = new Simulate(seed, seeds, each, (int) Math.min(threads, seeds))
                 .run(() -> true, () -> !interrupted.get(), this::tell, trace ? tracer(out) : null);
-        if (output == OutputFormat.json) {
+        if (output.isJson()) {
             out.println(Json.of(toJson(summary)));
         } else {
             summary.print(out);
@@ -114,7 +111,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private @Nullable Consumer<String> tracer(PrintWriter out) {
-        PrintWriter to = output == OutputFormat.json ? spec.commandLine().getErr() : out;
+        PrintWriter to = output.isJson() ? spec.commandLine().getErr() : out;
         return to::println;
     }
 

@@ -51,9 +51,9 @@ class RestartSummaryTest {
                 .containsExactly(
                         "muster: After 20 s, broker 2 is away.",
                         "Restarted so far: broker 1.",
-                        "The replicas of broker 2 are not replaced for another 50s, until maintenance 55 ends. End it"
-                                + " earlier, once all is well again, with 'muster operations cancel 55'.",
-                        "Start broker 2 by hand, then go on with the other 2 brokers: muster restart run --exec"
+                        "The replicas of broker 2 are not replaced for another 50s, until maintenance 55 expires."
+                                + " Once the cluster is healthy, cancel it with 'muster operations cancel 55'.",
+                        "Start broker 2 manually, then continue with the other 2 brokers: muster restart run --exec"
                                 + " 'it'\\''s {id}' --timeout 20s --skip 1,2,9");
     }
 
