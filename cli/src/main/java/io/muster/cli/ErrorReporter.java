@@ -41,7 +41,7 @@ final class ErrorReporter implements IExecutionExceptionHandler, IParameterExcep
         PrintWriter err = command.getErr();
         int code;
         if (e instanceof MusterException known) {
-            String message = ConnectionAdvice.forClient(String.valueOf(known.getMessage()));
+            String message = ConnectionAdvice.forClient(known);
             code = report(err, known.code().name(), message, ExitCodes.of(known.code()));
         } else if (e instanceof InterruptedException) {
             code = report(err, "INTERRUPTED", "interrupted", ExitCodes.INTERRUPTED);
