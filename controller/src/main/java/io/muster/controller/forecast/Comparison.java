@@ -110,7 +110,7 @@ final class Comparison {
     private void addUnfinished() {
         for (OperationRecord operation : after.operations().open()) {
             OperationInfo info = OperationProgress.of(after, operation, clockMs);
-            int stays = info.getTotal() - info.getDone() - info.getStaying();
+            int stays = OperationProgress.left(after, operation) - info.getStaying();
             if (info.getStaying() > 0) {
                 reply.addProblems(Sentences.count(info.getStaying(), "leadership")
                         + " would stay, because nobody else can lead these partitions.");

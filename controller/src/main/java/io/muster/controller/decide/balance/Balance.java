@@ -5,7 +5,6 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.placement.FailingReplica;
-import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Suspect;
 import io.muster.metadata.image.broker.Broker;
@@ -76,10 +75,7 @@ public record Balance(
             return Decision.nothing(0);
         }
         int changed = round.size();
-        CauseKind kind = round.replaced() > 0 ? CauseKind.REPLACEMENT : CauseKind.BALANCE;
-        return new Decision<>(
-                        Decision.cause(kind, Decision.CONTROLLER, round.sentence()), round.records(), offset -> changed)
-                .withRest(!done, this);
+        return new Decision<>(round.cause(), round.records(), offset -> changed).withRest(!done, this);
     }
 
     /** The next time, on the cluster's clock, at which a broker's place is given to others, a suspicion is dropped or a pause ends; {@link Long#MAX_VALUE} if none. */

@@ -1,5 +1,7 @@
 package io.muster.controller.decide.balance;
 
+import io.muster.controller.decide.Attribution;
+import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
@@ -8,6 +10,8 @@ import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.ClusterPlan;
 import io.muster.controller.placement.MoveBudget;
+import io.muster.log.v1.Cause;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.PinRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
@@ -258,17 +262,21 @@ final class BalanceRound {
         return transitions.size() + cleared.size();
     }
 
-    int replaced() {
-        return replaced;
-    }
-
     List<Record> records() {
         List<Record> records = new ArrayList<>(transitions.records());
         records.addAll(cleared);
         return records;
     }
 
-    String sentence() {
+    Cause cause() {
+        Attribution attribution = transitions.attribution();
+        return attribution.cause(
+                replaced > 0 ? CauseKind.REPLACEMENT : CauseKind.BALANCE,
+                Decision.CONTROLLER,
+                attribution.title("balance") + ": " + summary());
+    }
+
+    private String summary() {
         List<String> parts = new ArrayList<>();
         add(parts, replaced, "replica", "replaced");
         add(parts, added, "replica", "added");
@@ -282,7 +290,7 @@ final class BalanceRound {
         add(parts, reordered, "preferred leader", "changed");
         add(parts, cleared.size(), "partition", "no longer suspected");
         return Sentences.join(
-                "Balance: " + (parts.isEmpty() ? "moves continued" : String.join(", ", parts)),
+                parts.isEmpty() ? "moves continued" : String.join(", ", parts),
                 transitions.tally().uncleanElections());
     }
 

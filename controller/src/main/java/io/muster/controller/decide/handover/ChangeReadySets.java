@@ -6,6 +6,7 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
 import io.muster.error.ErrorCode;
+import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
@@ -67,10 +68,11 @@ public record ChangeReadySets(int id, long epoch, List<ReadyChange> changes)
             return Decision.nothing(refusals);
         }
         String sentence = Sentences.join(summary.toString(), transitions.summary());
-        return new Decision<>(
-                        Decision.cause(CauseKind.READY_CHANGE, Decision.actor(id), sentence),
-                        transitions.records(),
-                        offset -> refusals)
+        // An eviction is a fault, not a step of an operation.
+        Cause cause = changes.stream().anyMatch(change -> change.getEvictedCount() > 0)
+                ? Decision.cause(CauseKind.READY_CHANGE, Decision.actor(id), sentence)
+                : transitions.attribution().cause(CauseKind.READY_CHANGE, Decision.actor(id), sentence);
+        return new Decision<>(cause, transitions.records(), offset -> refusals)
                 .withRest(done < changes.size(), new ChangeReadySets(id, epoch, changes.subList(done, changes.size())));
     }
 

@@ -2,6 +2,7 @@ package io.muster.controller.decide.handover;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
+import io.muster.controller.decide.Attribution;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
@@ -85,6 +86,11 @@ public final class PartitionTransitions {
     private PartitionState protect(PartitionState next) {
         PartitionState before = changes.get(next.slot());
         return EligibleReplicas.remember(image, before, LastCopy.protect(image, before, next));
+    }
+
+    /** The operations that the changes so far advance. */
+    public Attribution attribution() {
+        return new Attribution(image, image.operations().open().isEmpty() ? List.of() : changes.states());
     }
 
     /** Partitions that changed. */

@@ -8,6 +8,7 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.Blocker;
+import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
@@ -66,10 +67,11 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
             return Decision.nothing(false);
         }
         String sentence = Sentences.join(head(count[0], count[1]), transitions.summary());
-        return new Decision<>(
-                        Decision.cause(CauseKind.READY_CHANGE, Decision.actor(id), sentence),
-                        transitions.records(),
-                        offset -> true)
+        // A lost replica is a fault, not a step of an operation.
+        Cause cause = count[1] > 0
+                ? Decision.cause(CauseKind.READY_CHANGE, Decision.actor(id), sentence)
+                : transitions.attribution().cause(CauseKind.READY_CHANGE, Decision.actor(id), sentence);
+        return new Decision<>(cause, transitions.records(), offset -> true)
                 .withRest(!done, allLost ? new ReportReady(id, epoch, ready, List.of()) : this);
     }
 

@@ -58,7 +58,7 @@ public record ReportReleased(int id, long epoch, List<Released> released) implem
         String sentence = Sentences.join(
                 "Broker " + id + " released " + Sentences.count(acks, "partition"), transitions.summary());
         return new Decision<>(
-                        Decision.cause(CauseKind.HAND_OVER, Decision.actor(id), sentence),
+                        transitions.attribution().cause(CauseKind.HAND_OVER, Decision.actor(id), sentence),
                         transitions.records(),
                         offset -> true)
                 .withRest(transitions.isFull(), this);

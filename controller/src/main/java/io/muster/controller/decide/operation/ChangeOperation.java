@@ -2,6 +2,7 @@ package io.muster.controller.decide.operation;
 
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.OperationNames;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;

@@ -21,15 +21,37 @@ import java.util.Optional;
 import java.util.PrimitiveIterator;
 import org.jspecify.annotations.Nullable;
 
-/** How far an operation is. It is counted from the image, so it cannot differ from what is. Stateless. */
+/** An operation's progress, computed from the image. Stateless. */
 public final class OperationProgress {
     /** Most brokers that are named as the reason why something stays. */
     private static final int NAMED = 5;
 
     private OperationProgress() {}
 
-    /** What the operation has still to move: replicas, or leaderships, up to their release, if only these move. */
-    static int left(MetadataImage image, OperationRecord operation) {
+    /**
+     * The remaining steps, in which progress is counted: {@link #left}, plus the leaderships that move separately from their replica.
+     *
+     * <p>Release 0.1.0 stored a total without those leaderships. Its operations show too little progress until the leaderships have moved,
+     * which balance does first.
+     */
+    static int stepsLeft(MetadataImage image, OperationRecord operation) {
+        int steps = left(image, operation);
+        if (movesLeadersOnly(operation) || operation.getKind() == OperationKind.REPLACE_NOW) {
+            return steps;
+        }
+        for (int id : operation.getBrokersList()) {
+            PrimitiveIterator.OfInt slots = image.work(id).iterator();
+            while (slots.hasNext()) {
+                PartitionState state = image.partitionAt(slots.nextInt());
+                boolean owns = state.leader() == id || state.releasing() == id;
+                steps += owns && state.resource().replicationFactor() > 1 ? 1 : 0;
+            }
+        }
+        return steps;
+    }
+
+    /** The remaining replicas; or the unreleased leaderships, if only these move. */
+    public static int left(MetadataImage image, OperationRecord operation) {
         int left = 0;
         for (int id : operation.getBrokersList()) {
             left += left(image, operation, id);
@@ -67,7 +89,7 @@ public final class OperationProgress {
             return info.setDone(operation.getState() == OperationState.DONE ? operation.getTotal() : 0)
                     .build();
         }
-        int left = left(image, operation);
+        int left = stepsLeft(image, operation);
         int done = Math.max(0, operation.getTotal() - left);
         long tookMs = clockMs - operation.getStartedClockMs();
         long leftMs = operation.getKind() == OperationKind.MAINTENANCE

@@ -1,7 +1,9 @@
 package io.muster.controller.decide.operation;
 
+import io.muster.controller.decide.Attribution;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.OperationNames;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.PartitionTransitions;
@@ -207,13 +209,13 @@ final class OperationRound {
         int changed = records.size() + transitions.size();
         List<Record> all = new ArrayList<>(transitions.records());
         all.addAll(records);
-        String sentence = Sentences.join(String.join(". ", sentences), transitions.summary());
+        Attribution attribution = transitions.attribution();
+        records.stream().filter(Record::hasOperation).map(Record::getOperation).forEach(attribution::add);
+        String moves = transitions.summary();
+        String sentence = sentences.isEmpty()
+                ? attribution.title("related moves") + ": " + (moves.isEmpty() ? "replicas started to move" : moves)
+                : Sentences.join(String.join(". ", sentences), moves);
         return new Decision<>(
-                Decision.cause(
-                        CauseKind.OPERATION,
-                        Decision.CONTROLLER,
-                        sentence.isEmpty() ? "Replicas of an operation started to move" : sentence),
-                all,
-                offset -> changed);
+                attribution.cause(CauseKind.OPERATION, Decision.CONTROLLER, sentence), all, offset -> changed);
     }
 }

@@ -3,6 +3,7 @@ package io.muster.controller.decide.operation;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
+import io.muster.controller.decide.OperationNames;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.request.AdminCommand;
@@ -103,8 +104,8 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         if (request.getKind() == OperationKind.MAINTENANCE) {
             record.setUntilClockMs(context.clockMs() + request.getDurationMs());
         }
-        OperationRecord begun =
-                record.setTotal(OperationProgress.left(image, record.build())).build();
+        OperationRecord begun = record.setTotal(OperationProgress.stepsLeft(image, record.build()))
+                .build();
         String why = begun.getReason().isEmpty() ? "" : ": " + begun.getReason();
         String sentence = "The " + OperationNames.of(begun) + " began" + forHowLong() + why;
         List<Record> records = new ArrayList<>();

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Voters;
+import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.SetFence;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.error.ErrorCode;
+import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
@@ -33,6 +35,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What operators do with brokers. {@link Decider#settle} plays the agents and lets balance and the operations go on until nothing changes. */
 class OperationsTest {
@@ -85,7 +89,9 @@ class OperationsTest {
         long id = start(of(OperationKind.DRAIN, 4));
         decider.settle();
         assertThat(operation(id).getState()).isEqualTo(OperationState.DONE);
-        assertThat(operation(id).getTotal()).isEqualTo(held);
+        assertThat(operation(id).getTotal())
+                .as("replicas, and leaderships of orders")
+                .isEqualTo(held + 15);
         assertThat(decider.replicas(4)).isZero();
         assertThat(decider.broker(4).isCordoned()).isTrue();
         Map<Integer, int[]> after = replicas();
@@ -100,6 +106,90 @@ class OperationsTest {
         cordon(4, false);
         decider.settle();
         assertThat(decider.replicas(4)).isEqualTo(held);
+    }
+
+    private OperationInfo progress(long id) {
+        return OperationProgress.of(decider.image(), operation(id), decider.wallMs());
+    }
+
+    /** With one move at a time, a drain moves one replica and then only leaderships. */
+    private void moveOneAtATime(int rounds) {
+        for (int round = 0; round < rounds; round++) {
+            decider.run(new Balance(1, Decider.DELAY_MS));
+            decider.agentsWork();
+            decider.advance(1000);
+        }
+    }
+
+    @Test
+    void drainProgressCountsLeaderships() {
+        decider.create("orders", 80, 3);
+        long id = start(of(OperationKind.DRAIN, 4));
+        moveOneAtATime(10);
+
+        assertThat(decider.replicas(4)).isEqualTo(59);
+        assertThat(decider.leaders(4)).isEqualTo(11);
+        assertThat(progress(id).getDone()).isEqualTo(10);
+        assertThat(progress(id).getTotal()).isEqualTo(60 + 20);
+        assertThat(progress(id).getLeftMs()).isEqualTo(70_000);
+    }
+
+    @Test
+    void aStoredTotalWithoutLeadershipsIsExactOnceTheyHaveMoved() {
+        decider.create("orders", 80, 3);
+        OperationRecord stored = operation(start(of(OperationKind.DRAIN, 4))).toBuilder()
+                .setTotal(60)
+                .build();
+        int done = 0;
+        for (int round = 0; round < 80; round++) {
+            moveOneAtATime(1);
+            int moved = 60 - decider.replicas(4);
+            int now = OperationProgress.of(decider.image(), stored, decider.wallMs())
+                    .getDone();
+            assertThat(now).isBetween(decider.leaders(4) == 0 ? moved : done, moved);
+            done = now;
+        }
+        assertThat(done).isEqualTo(60);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DRAIN", "DECOMMISSION", "DRAIN_LEADERS", "MAINTENANCE"})
+    void historyAttributesEveryStepToTheOperation(OperationKind kind) {
+        decider.create("orders", 400, 3);
+        decider.create("jobs", 12, 1);
+        decider.settle();
+        long id = start(of(kind, 4).setDurationMs(1000));
+        while (progress(id).getDone() < progress(id).getTotal()) {
+            assertThat(decider.balance() + decider.run(new AdvanceOperations(100)) + (decider.agentsWork() ? 1 : 0))
+                    .isPositive();
+        }
+        decider.advance(1000);
+        decider.run(new AdvanceOperations(100));
+
+        assertThat(operation(id).getState()).isEqualTo(OperationState.DONE);
+        assertThat(decider.since(id + 1))
+                .extracting(Batch::getCause)
+                .isNotEmpty()
+                .allSatisfy(cause -> {
+                    assertThat(cause.getActor()).isEqualTo("operation " + id);
+                    assertThat(cause.getSentence()).doesNotStartWith("Balance");
+                });
+    }
+
+    @Test
+    void aSharedBatchNamesEachOperationAndOtherBatchesNameNone() {
+        decider.create("orders", 40, 2);
+        long first = start(of(OperationKind.DRAIN, 3));
+        long second = start(of(OperationKind.DRAIN, 4));
+        decider.balance();
+        assertThat(decider.lastBatch().getCause().getActor()).isEqualTo("operation " + first + ", operation " + second);
+        decider.settle();
+
+        start(of(OperationKind.MAINTENANCE, 4).setDurationMs(1000));
+        decider.join(Decider.record(5));
+        decider.balance();
+        assertThat(decider.lastBatch().getCause().getActor()).isEqualTo("controller");
+        assertThat(decider.sentence()).startsWith("Balance: ");
     }
 
     @Test

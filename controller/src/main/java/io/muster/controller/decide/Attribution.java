@@ -1,0 +1,68 @@
+package io.muster.controller.decide;
+
+import io.muster.log.v1.Cause;
+import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.OperationRecord;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The operations that one batch advances. They become the actor of its cause, by which the history is filtered and grouped: "operation 59",
+ * or "operation 59, operation 61" for a shared batch. Not thread-safe.
+ */
+public final class Attribution {
+    private final Map<Long, OperationRecord> operations = new TreeMap<>();
+    private boolean hasOtherChanges;
+
+    /** Finds the open operations whose brokers lose a leadership or a replica through {@code changed}. */
+    public Attribution(MetadataImage image, List<PartitionState> changed) {
+        for (PartitionState after : changed) {
+            PartitionState before = image.partitionAt(after.slot());
+            boolean found = false;
+            for (OperationRecord operation : image.operations().open()) {
+                if (operation.getBrokersList().stream().anyMatch(id -> leaves(id, before, after))) {
+                    add(operation);
+                    found = true;
+                }
+            }
+            hasOtherChanges |= !found;
+        }
+    }
+
+    private static boolean leaves(int broker, PartitionState before, PartitionState after) {
+        return before.releasing() == broker
+                || (before.leader() == broker && after.leader() != broker)
+                || (before.indexOf(broker) == 0 && after.indexOf(broker) != 0)
+                || (before.hasReplica(broker) && !after.keeps(broker));
+    }
+
+    /** Adds an operation whose own record the batch changes. */
+    public void add(OperationRecord operation) {
+        operations.put(operation.getOperationId(), operation);
+    }
+
+    /** The batch's cause; {@code defaultActor} applies if it advances no operation. */
+    public Cause cause(CauseKind kind, String defaultActor, String sentence) {
+        String actor = operations.keySet().stream().map(id -> "operation " + id).collect(Collectors.joining(", "));
+        return Decision.cause(kind, actor.isEmpty() ? defaultActor : actor, sentence);
+    }
+
+    /**
+     * "Drain of broker 4", "Drain of broker 4 and balance" or "Balance".
+     *
+     * @param other the name for changes that belong to no operation
+     */
+    public String title(String other) {
+        if (operations.isEmpty()) {
+            return Sentences.begin(other);
+        }
+        String name = operations.size() == 1
+                ? OperationNames.of(operations.values().iterator().next())
+                : Sentences.count(operations.size(), "operation");
+        return Sentences.begin(hasOtherChanges ? name + " and " + other : name);
+    }
+}
