@@ -2,9 +2,9 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.it.lab.Places;
 import io.muster.security.Identity;
 import io.muster.security.SecurityFiles;
+import io.muster.testkit.process.NodeHosts;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,7 +23,7 @@ final class Certificates {
     }
 
     /** For the nodes 1 to {@code nodes}. */
-    static Certificates issue(Path dir, int nodes, Places places) {
+    static Certificates issue(Path dir, int nodes, NodeHosts places) {
         String at = dir.toString();
         muster("ca", "--dir", at);
         for (int id = 1; id <= nodes; id++) {

@@ -2,9 +2,9 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.it.lab.NetworkLab;
 import io.muster.it.lab.Skip;
 import io.muster.net.Loopback;
+import io.muster.testkit.process.NetworkLab;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,12 +1,13 @@
 package io.muster.it;
 
-import io.muster.it.lab.NetworkLab;
-import io.muster.it.lab.NetworkLab.Direction;
-import io.muster.it.lab.NetworkLab.Refusal;
 import io.muster.it.lab.WallClock;
 import io.muster.it.store.PrepareFault;
 import io.muster.it.store.StoreFiles;
 import io.muster.testkit.history.FaultPeriod;
+import io.muster.testkit.process.InjectedFault;
+import io.muster.testkit.process.NetworkLab;
+import io.muster.testkit.process.NetworkLab.Direction;
+import io.muster.testkit.process.NetworkLab.Refusal;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -26,10 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Does harm, one fault after the other, on three lanes at once: one for processes, their clocks and
- * directories, one for the network, one for the application. What
- * it does and for how long comes from the seed alone. It heals each of its faults itself. {@link #stop} and the counts may be
- * called by any thread.
+ * Schedules faults on three threads: processes (with their clocks and directories), network and application. The seed determines
+ * the faults and their durations. Every fault is reverted. {@link #stop} and the counts are thread-safe.
  */
 final class Nemesis {
     private static final int REST_MIN_MS = 300;
@@ -149,7 +148,7 @@ final class Nemesis {
                     while (!rest(REST_MIN_MS + random.nextInt(REST_MAX_MS - REST_MIN_MS))) {
                         FaultKind kind = kinds.get(random.nextInt(kinds.size()));
                         if (isPossible(kind)) {
-                            harm(kind, random);
+                            runFault(kind, random);
                         }
                     }
                 },
@@ -172,7 +171,7 @@ final class Nemesis {
         };
     }
 
-    /** Does no further harm, and returns when the last fault is healed and every node runs. */
+    /** Stops injecting faults, and returns when the last fault is healed and every node runs. */
     void stop() throws InterruptedException {
         stopped.countDown();
         for (Thread lane : lanes) {
@@ -203,12 +202,12 @@ final class Nemesis {
         return List.copyOf(periods);
     }
 
-    /** What was done and when, for people. */
+    /** A readable timeline of the faults. */
     List<String> diary() {
         return List.copyOf(diary);
     }
 
-    /** What nobody did and happened: a node that ended by itself, a fault that could not be made. */
+    /** Unexpected events, such as a node exit or a failed injection. */
     List<String> surprises() {
         return List.copyOf(surprises);
     }
@@ -231,7 +230,7 @@ final class Nemesis {
         }
     }
 
-    private void harm(FaultKind kind, Random random) {
+    private void runFault(FaultKind kind, Random random) {
         int holdMs = HOLD_MIN_MS + random.nextInt(HOLD_MAX_MS - HOLD_MIN_MS);
         NodeProcess node = victim(kind, random);
         List<Direction> links = links(kind, node.id(), random);
@@ -264,18 +263,19 @@ final class Nemesis {
     /** The directions in which a fault drops, refuses or delays packets. */
     private List<Direction> links(FaultKind kind, int id, Random random) {
         return switch (kind) {
-            case ISOLATE, FLAP, SLOW -> both(List.of(id), others(id));
-            case MUTE -> directions(List.of(id), others(id));
-            case DEAF -> directions(others(id), List.of(id));
+            case ISOLATE, FLAP, SLOW -> Direction.between(List.of(id), others(id));
+            case MUTE -> Direction.oneWay(List.of(id), others(id));
+            case DEAF -> Direction.oneWay(others(id), List.of(id));
             case SPLIT -> {
                 List<Integer> shuffled = new ArrayList<>(ids());
                 Collections.shuffle(shuffled, random);
                 int at = 1 + random.nextInt(shuffled.size() - 1);
-                yield both(shuffled.subList(0, at), shuffled.subList(at, shuffled.size()));
+                yield Direction.between(shuffled.subList(0, at), shuffled.subList(at, shuffled.size()));
             }
-            case PARTIAL -> both(List.of(id), List.of(other(id, random)));
-            case ONE_WAY -> directions(List.of(id), List.of(other(id, random)));
-            case REJECT_PORT -> directions(random.nextBoolean() ? others(id) : List.of(other(id, random)), List.of(id));
+            case PARTIAL -> Direction.between(List.of(id), List.of(other(id, random)));
+            case ONE_WAY -> Direction.oneWay(List.of(id), List.of(other(id, random)));
+            case REJECT_PORT ->
+                Direction.oneWay(random.nextBoolean() ? others(id) : List.of(other(id, random)), List.of(id));
             default -> List.of();
         };
     }
@@ -335,24 +335,12 @@ final class Nemesis {
         return others.get(random.nextInt(others.size()));
     }
 
-    private static List<Direction> directions(List<Integer> from, List<Integer> to) {
-        return from.stream()
-                .flatMap(a -> to.stream().map(b -> new Direction(a, b)))
-                .toList();
-    }
-
-    private static List<Direction> both(List<Integer> some, List<Integer> rest) {
-        List<Direction> all = new ArrayList<>(directions(some, rest));
-        all.addAll(directions(rest, some));
-        return all;
-    }
-
     // ---- processes
 
     void expectAlive(NodeProcess node) {
         if (!node.isAlive()) {
             surprises.add(
-                    "node " + node.id() + " ended by itself, exit code " + node.awaitExit(1) + "\n" + node.tail());
+                    "node " + node.id() + " exited unexpectedly, exit code " + node.awaitExit(1) + "\n" + node.tail());
             node.start();
         }
     }
@@ -360,9 +348,7 @@ final class Nemesis {
     private void kill(List<NodeProcess> victims, int holdMs) {
         victims.forEach(this::expectAlive);
         note("kill -9 of " + names(victims) + ", back after " + holdMs + " ms");
-        victims.forEach(NodeProcess::kill);
-        rest(holdMs);
-        victims.forEach(NodeProcess::start);
+        InjectedFault.kill(victims).during(() -> rest(holdMs));
         victims.forEach(this::awaitListening);
     }
 
@@ -389,7 +375,7 @@ final class Nemesis {
         note("SIGTERM to node " + node.id());
         int exit = node.stop();
         if (exit != 0 && exit != 143) {
-            surprises.add("node " + node.id() + " ended with code " + exit + " after SIGTERM\n" + node.tail());
+            surprises.add("node " + node.id() + " exited with code " + exit + " after SIGTERM\n" + node.tail());
         }
         note("node " + node.id() + " has stopped, and starts");
         node.start();
@@ -399,9 +385,7 @@ final class Nemesis {
     private void pause(NodeProcess node, int holdMs) {
         expectAlive(node);
         note("node " + node.id() + " is stopped for " + holdMs + " ms");
-        node.pause();
-        rest(holdMs);
-        node.resume();
+        InjectedFault.pause(node).during(() -> rest(holdMs));
     }
 
     private void stepClock(int id, int holdMs, Random random) {
@@ -436,12 +420,10 @@ final class Nemesis {
     private void cut(FaultKind kind, int holdMs, List<Direction> directions) {
         note(kind + " for " + holdMs + " ms: "
                 + directions.stream().map(d -> d.from() + ">" + d.to()).toList());
-        directions.forEach(lab::cut);
-        rest(holdMs);
-        directions.forEach(lab::heal);
+        InjectedFault.cut(lab, directions).during(() -> rest(holdMs));
     }
 
-    /** Never all that one node sends and hears: who can forge that can forge anybody's death. */
+    /** Rejects one port only: rejecting all of a node's traffic is indistinguishable from its death. */
     private void reject(NodeProcess node, List<Direction> directions, int holdMs, Random random) {
         boolean raft = cluster.isVoter(node.id()) && random.nextBoolean();
         int port = raft ? cluster.raftPort(node.id()) : node.rpcPort();
@@ -455,7 +437,7 @@ final class Nemesis {
                         askers,
                         refusal,
                         holdMs,
-                        breaks ? ", and what stands breaks" : ""));
+                        breaks ? ", and open connections are reset" : ""));
         directions.forEach(direction -> lab.reject(direction, port, refusal));
         if (breaks) {
             directions.forEach(direction -> lab.breakConnections(direction, port));
@@ -466,11 +448,9 @@ final class Nemesis {
 
     private void flap(int id, List<Direction> directions, Random random) {
         int times = 3 + random.nextInt(6);
-        note("the link of node " + id + " comes and goes " + times + " times");
+        note("the link of node " + id + " flaps " + times + " times");
         IntStream.range(0, times).forEach(i -> {
-            directions.forEach(lab::cut);
-            rest(50 + random.nextInt(300));
-            directions.forEach(lab::heal);
+            InjectedFault.cut(lab, directions).during(() -> rest(50 + random.nextInt(300)));
             rest(50 + random.nextInt(300));
         });
     }

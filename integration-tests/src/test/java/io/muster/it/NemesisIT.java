@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.client.transport.Channels;
 import io.muster.error.MusterException;
-import io.muster.it.lab.NetworkLab;
 import io.muster.it.lab.Skip;
 import io.muster.it.lab.WallClock;
 import io.muster.it.store.ReplicatedStore;
@@ -28,6 +27,7 @@ import io.muster.testkit.history.Outcome;
 import io.muster.testkit.history.Rule;
 import io.muster.testkit.history.RunSize;
 import io.muster.testkit.history.Violation;
+import io.muster.testkit.process.NetworkLab;
 import io.muster.testkit.witness.ServiceGap;
 import io.muster.testkit.witness.WitnessSink;
 import io.muster.testkit.witness.WitnessedPartition;

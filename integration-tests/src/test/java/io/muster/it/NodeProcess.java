@@ -1,52 +1,43 @@
 package io.muster.it;
 
-import io.muster.it.lab.Places;
+import io.muster.testkit.process.ManagedProcess;
+import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One node: its config file, its log, and the process that runs it. Not thread-safe. */
-final class NodeProcess {
+/** A node of a {@link ProcessCluster}. Timeouts fail the test. Not thread-safe. */
+final class NodeProcess extends ManagedProcess {
     /** A voter logs this when it begins to take part in elections. */
     static final String JOINED_QUORUM = "started in the quorum";
 
-    private final int id;
     private final Path config;
     private final Path dir;
-    private final Path log;
-    private final Places places;
+    private final NodeHosts hosts;
     private final int rpcPort;
     private final int httpPort;
     private final List<String> nodeArgs;
     private Map<String, String> environment = Map.of();
     private Path home = Distribution.home();
     private @Nullable Class<?> hostProgram;
-    private volatile @Nullable Process process;
 
-    NodeProcess(int id, Path dir, Path config, Places places, int rpcPort, int httpPort, List<String> nodeArgs) {
-        this.id = id;
+    NodeProcess(int id, Path dir, Path config, NodeHosts hosts, int rpcPort, int httpPort, List<String> nodeArgs) {
+        super(id, dir.resolveSibling(config.getFileName().toString().replace(".properties", ".log")), false);
         this.dir = dir;
         this.config = config;
-        this.log = dir.resolveSibling(config.getFileName().toString().replace(".properties", ".log"));
-        this.places = places;
+        this.hosts = hosts;
         this.rpcPort = rpcPort;
         this.httpPort = httpPort;
         this.nodeArgs = List.copyOf(nodeArgs);
-    }
-
-    int id() {
-        return id;
     }
 
     Path config() {
@@ -68,7 +59,7 @@ final class NodeProcess {
 
     /** IP address of its listeners. */
     String host() {
-        return places.address(id);
+        return hosts.address(id());
     }
 
     String endpoint() {
@@ -93,6 +84,11 @@ final class NodeProcess {
     /** From now on {@link #start} runs the node inside this program, unless it runs an earlier version. */
     void setHostProgram(Class<?> program) {
         hostProgram = program;
+    }
+
+    @Override
+    public void start() {
+        start(new String[0]);
     }
 
     void start(String... extra) {
@@ -143,116 +139,48 @@ final class NodeProcess {
     }
 
     private void run(List<String> words, Map<String, String> env) {
-        List<String> command = new ArrayList<>(places.launcher(id));
+        List<String> command = new ArrayList<>(hosts.launcher(id()));
         command.addAll(words);
-        try {
-            ProcessBuilder builder = new ProcessBuilder(command);
-            builder.environment().put("MUSTER_HEAP_OPTS", "-Xms64m -Xmx512m");
-            builder.environment().putAll(environment);
-            builder.environment().putAll(env);
-            builder.redirectErrorStream(true);
-            builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-            process = builder.start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Map<String, String> variables = new HashMap<>(Map.of("MUSTER_HEAP_OPTS", "-Xms64m -Xmx512m"));
+        variables.putAll(environment);
+        variables.putAll(env);
+        launch(command, variables);
     }
 
-    boolean isAlive() {
-        return process().isPresent();
+    @Override
+    public void kill() {
+        super.kill();
+        awaitExit(0);
     }
 
-    /** Its running process; empty while it is down. */
-    Optional<Process> process() {
-        return Optional.ofNullable(process).filter(Process::isAlive);
-    }
-
-    /** kill -9, and waits until the process is gone. */
-    void kill() {
-        Process p = running();
-        p.destroyForcibly();
-        await(p, 10);
-    }
-
-    /** SIGTERM, and waits for the end; returns the exit code. */
-    int stop() {
-        Process p = running();
-        p.destroy();
-        await(p, 30);
-        return p.exitValue();
-    }
-
-    /** SIGHUP, as when its terminal goes away. */
-    void hangUp() {
-        signal("-HUP");
-    }
-
-    /** Waits for the process to end by itself; returns the exit code. */
-    int awaitExit(int seconds) {
-        Process p = running();
-        await(p, seconds);
-        return p.exitValue();
-    }
-
-    void pause() {
-        signal("-STOP");
-    }
-
-    void resume() {
-        signal("-CONT");
-    }
-
-    private void signal(String signal) {
-        try {
-            Process kill = new ProcessBuilder(
-                            "kill", signal, Long.toString(running().pid()))
-                    .inheritIO()
-                    .start();
-            await(kill, 5);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
+    /** Kills the process if it is running. */
     void destroy() {
-        Process p = process;
-        if (p != null && p.isAlive()) {
-            p.destroyForcibly();
-            await(p, 10);
+        if (isAlive()) {
+            kill();
         }
     }
 
-    private Process running() {
-        Process p = process;
-        if (p == null) {
-            throw new IllegalStateException("node " + id + " was never started");
-        }
-        return p;
+    /** Sends SIGTERM and returns the exit code. */
+    int stop() {
+        terminate();
+        return awaitExit(30);
     }
 
-    private void await(Process p, int seconds) {
-        try {
-            if (!p.waitFor(seconds, TimeUnit.SECONDS)) {
-                throw new AssertionError("process of node " + id + " did not end within " + seconds + " s\n" + tail());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+    void hangUp() {
+        signal("HUP");
     }
 
-    /** Everything the node printed. */
-    String output() {
-        try {
-            return Files.exists(log) ? Files.readString(log, StandardCharsets.UTF_8) : "";
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    /** Returns the exit code. */
+    int awaitExit(int seconds) {
+        if (!awaitExit(Duration.ofSeconds(seconds))) {
+            throw new AssertionError("timed out waiting for node " + id() + " to exit\n" + tail());
         }
+        return exitCode().orElseThrow(() -> new IllegalStateException("node " + id() + " was never started"));
     }
 
     /** The length of {@link #output()} in bytes. Thread-safe. */
     long outputBytes() {
-        return log.toFile().length();
+        return log().toFile().length();
     }
 
     /** The output with one character for each byte, so that values of {@link #outputBytes} are indexes into it. */
@@ -262,12 +190,10 @@ final class NodeProcess {
 
     /** The last lines the node printed, for messages. */
     String tail() {
-        List<String> lines = output().lines().toList();
-        return "--- last lines of node " + id + "\n"
-                + String.join("\n", lines.subList(Math.max(0, lines.size() - 30), lines.size()));
+        return "--- last lines of node " + id() + "\n" + String.join("\n", lastLines(30));
     }
 
-    /** What it answers at {@code /metrics}. */
+    /** The response of {@code /metrics}. */
     String metrics() throws IOException {
         try (InputStream in = URI.create("http://" + host() + ":" + httpPort() + "/metrics")
                 .toURL()

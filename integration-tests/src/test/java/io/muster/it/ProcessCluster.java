@@ -7,7 +7,6 @@ import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.Channels;
 import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.FreePorts;
-import io.muster.it.lab.Places;
 import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.BrokerInfo;
@@ -20,6 +19,7 @@ import io.muster.rpc.v1.ListBrokersRequest;
 import io.muster.rpc.v1.ListPartitionsRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.rpc.v1.PartitionInfo;
+import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +56,7 @@ final class ProcessCluster implements AutoCloseable {
     private static final Duration CONVERGENCE = Duration.ofSeconds(45);
 
     private final Path root;
-    private final Places places;
+    private final NodeHosts hosts;
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final Map<Integer, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Map<Process, String> incarnations = new ConcurrentHashMap<>();
@@ -72,11 +72,11 @@ final class ProcessCluster implements AutoCloseable {
             int brokers,
             List<String> nodeArgs,
             Map<String, String> settings,
-            Places places) {
+            NodeHosts hosts) {
         this.root = root;
-        this.places = places;
+        this.hosts = hosts;
         this.nodeArgs = List.copyOf(nodeArgs);
-        this.layout = new ClusterLayout(root, voterCount, voterCount + brokers, places::address, ports::next);
+        this.layout = new ClusterLayout(root, voterCount, voterCount + brokers, hosts::address, ports::next);
         for (int id = 1; id <= voterCount + brokers; id++) {
             int http = ports.next();
             Map<String, String> config = layout.fileSettings(id, http);
@@ -85,7 +85,7 @@ final class ProcessCluster implements AutoCloseable {
             Path file = ClusterLayout.write(layout.configFile(id), config);
             layout.format(id, CLUSTER_ID);
             nodes.add(new NodeProcess(
-                    id, layout.dataDir(id), file, places, layout.listener(id).port(), http, nodeArgs));
+                    id, layout.dataDir(id), file, hosts, layout.listener(id).port(), http, nodeArgs));
         }
     }
 
@@ -118,13 +118,13 @@ final class ProcessCluster implements AutoCloseable {
     /** Formats, but starts nothing. */
     static ProcessCluster prepare(
             Path root, int voters, int brokers, List<String> nodeArgs, Map<String, String> settings) {
-        return prepare(root, voters, brokers, nodeArgs, settings, Places.LOOPBACK);
+        return prepare(root, voters, brokers, nodeArgs, settings, NodeHosts.LOOPBACK);
     }
 
     /** Formats, but starts nothing. */
     static ProcessCluster prepare(
-            Path root, int voters, int brokers, List<String> nodeArgs, Map<String, String> settings, Places places) {
-        return new ProcessCluster(root, voters, brokers, nodeArgs, settings, places);
+            Path root, int voters, int brokers, List<String> nodeArgs, Map<String, String> settings, NodeHosts hosts) {
+        return new ProcessCluster(root, voters, brokers, nodeArgs, settings, hosts);
     }
 
     void format(NodeProcess node) {
@@ -205,13 +205,13 @@ final class ProcessCluster implements AutoCloseable {
             int http = ports.next();
             Path dir = root.resolve(dirName);
             config.put("node.id", Integer.toString(id));
-            config.put("listener", places.address(id) + ":" + rpc);
-            config.put("http.listener", places.address(id) + ":" + http);
+            config.put("listener", hosts.address(id) + ":" + rpc);
+            config.put("http.listener", hosts.address(id) + ":" + http);
             config.put("log.dir", dir.toString());
             config.putAll(changes);
             config.values().removeIf(String::isEmpty);
             Path file = ClusterLayout.write(root.resolve(dirName + ".properties"), config);
-            NodeProcess node = new NodeProcess(id, dir, file, places, rpc, http, args);
+            NodeProcess node = new NodeProcess(id, dir, file, hosts, rpc, http, args);
             extras.add(node);
             return node;
         } catch (IOException e) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.muster.it.lab.Places;
+import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -36,8 +36,9 @@ class PrometheusIT {
         Script.require("prometheus");
         Path rules = Distribution.home().resolve("prometheus/muster-alerts.yml");
         // With certificates, so that their alerts have series too.
-        Map<String, String> settings = new HashMap<>(Certificates.issue(dir.resolve("certificates"), 3, Places.LOOPBACK)
-                .settings());
+        Map<String, String> settings =
+                new HashMap<>(Certificates.issue(dir.resolve("certificates"), 3, NodeHosts.LOOPBACK)
+                        .settings());
         settings.put("security.mode", "permissive");
         try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 0, List.of(), settings)) {
             api = "127.0.0.1:" + cluster.freePort();

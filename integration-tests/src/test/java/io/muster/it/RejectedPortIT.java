@@ -2,12 +2,12 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.it.lab.NetworkLab;
-import io.muster.it.lab.NetworkLab.Direction;
-import io.muster.it.lab.NetworkLab.Refusal;
 import io.muster.it.lab.Skip;
 import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.testkit.process.NetworkLab;
+import io.muster.testkit.process.NetworkLab.Direction;
+import io.muster.testkit.process.NetworkLab.Refusal;
 import io.muster.testkit.witness.WitnessSink;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.it.lab.Places;
+import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ class SharedClassesIT {
     @Test
     void theListHasNearlyAllClassesThatAreLoaded() throws IOException {
         Set<String> loaded = new TreeSet<>();
-        Certificates certificates = Certificates.issue(dir.resolve("certificates"), 3, Places.LOOPBACK);
+        Certificates certificates = Certificates.issue(dir.resolve("certificates"), 3, NodeHosts.LOOPBACK);
         Map<String, String> settings = new HashMap<>(certificates.required(ProcessCluster.PATIENT));
         settings.put("security.mode", "permissive");
         try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 0, List.of("--workload", "witness"), settings)) {

@@ -3,9 +3,9 @@ package io.muster.it;
 import static io.muster.it.ProcessCluster.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.it.lab.NetworkLab;
 import io.muster.it.lab.Skip;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
+import io.muster.testkit.process.NetworkLab;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

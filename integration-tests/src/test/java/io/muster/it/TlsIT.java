@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.client.transport.Channels;
-import io.muster.it.lab.Places;
 import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.CanStopReply;
@@ -12,6 +11,7 @@ import io.muster.rpc.v1.CanStopRequest;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.security.Identity;
 import io.muster.security.SecurityFiles;
+import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ class TlsIT {
     @Tag("trust-3")
     @Tag("trust-4")
     void onlyHoldersOfCertificatesGetInAndCertificatesAreReplacedWithoutARestart() throws Exception {
-        Certificates certificates = Certificates.issue(dir.resolve("certificates"), 3, Places.LOOPBACK);
+        Certificates certificates = Certificates.issue(dir.resolve("certificates"), 3, NodeHosts.LOOPBACK);
         try (Identity anna = certificates.identity(Certificates.ANNA);
                 ProcessCluster cluster =
                         ProcessCluster.prepare(dir, 3, 0, witness.nodeArgs(), certificates.required(Map.of()))) {
@@ -134,8 +134,8 @@ class TlsIT {
     @Test
     @Tag("trust-3")
     void authorityIsReplacedInThreeStepsWhileTheWorkGoesOn() throws Exception {
-        Certificates used = Certificates.issue(dir.resolve("used"), 3, Places.LOOPBACK);
-        Certificates next = Certificates.issue(dir.resolve("next"), 3, Places.LOOPBACK);
+        Certificates used = Certificates.issue(dir.resolve("used"), 3, NodeHosts.LOOPBACK);
+        Certificates next = Certificates.issue(dir.resolve("next"), 3, NodeHosts.LOOPBACK);
         String nextAuthority = Files.readString(next.file("ca.pem"));
         String both = Files.readString(used.file("ca.pem")) + nextAuthority;
         Files.writeString(next.file("ca.pem"), both);
@@ -230,7 +230,7 @@ class TlsIT {
     @Test
     @Tag("trust-5")
     void clusterChangesFromPlaintextToTlsNodeByNode() throws InterruptedException {
-        Certificates certificates = Certificates.issue(dir.resolve("certificates"), 3, Places.LOOPBACK);
+        Certificates certificates = Certificates.issue(dir.resolve("certificates"), 3, NodeHosts.LOOPBACK);
         try (Identity anna = certificates.identity(Certificates.ANNA);
                 ProcessCluster cluster = ProcessCluster.start(dir, 3, 0, witness.nodeArgs(), certificates.settings())) {
             cluster.create("orders", 6, 2);

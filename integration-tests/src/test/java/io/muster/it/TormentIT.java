@@ -63,6 +63,6 @@ class TormentIT {
 
         assertThat(result.exitCode()).as(result.all()).isEqualTo(1);
         assertThat(result.out()).contains("no-such-program: not found", "node-1.log");
-        assertThat(result.err()).contains("Node 1 ended with exit code 127").hasLineCount(1);
+        assertThat(result.err()).contains("Node 1 exited with code 127").hasLineCount(1);
     }
 }

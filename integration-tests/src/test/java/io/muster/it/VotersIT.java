@@ -4,9 +4,9 @@ import static io.muster.it.ProcessCluster.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.client.transport.Channels;
-import io.muster.it.lab.Places;
 import io.muster.metadata.storage.FileTree;
 import io.muster.security.Identity;
+import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ class VotersIT {
     @Test
     @Tag("trust-9")
     void oneVoterBecomesThreeAndEachOfThemCanBeReplaced() throws Exception {
-        Certificates certificates = Certificates.issue(dir.resolve("certificates"), 3, Places.LOOPBACK);
+        Certificates certificates = Certificates.issue(dir.resolve("certificates"), 3, NodeHosts.LOOPBACK);
         operator = Map.of("MUSTER_CONFIG", certificates.config(Certificates.ANNA));
         try (Identity anna = certificates.identity(Certificates.ANNA);
                 ProcessCluster cluster =

@@ -17,6 +17,9 @@ import io.muster.net.HostPort;
 import io.muster.net.Loopback;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.PartitionInfo;
+import io.muster.testkit.process.InjectedFault;
+import io.muster.testkit.process.NetworkLab;
+import io.muster.testkit.process.NetworkLab.Direction;
 import io.muster.testkit.witness.WitnessSink;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,7 +27,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -61,10 +64,10 @@ final class Demo {
                     "This machine has no IPv6 loopback address, [::1]; run the demo without --ipv6.");
         }
         boolean cuts = settings.fault() == Fault.partition && settings.victim() != Victim.none;
-        try (DemoNetwork network = cuts ? DemoNetwork.create(settings.nodes(), new Random()) : null;
+        try (NetworkLab network = cuts ? createNetwork() : null;
                 WitnessSink sink = network == null
                         ? WitnessSink.start()
-                        : WitnessSink.start(new InetSocketAddress(network.sinkHost(), 0))) {
+                        : WitnessSink.start(new InetSocketAddress(network.address(0), 0))) {
             // the network has a shutdown hook of its own
             LocalCluster cluster = LocalCluster.prepare(DemoNodes.plan(settings, sink.address(), network));
             boolean good = false;
@@ -85,7 +88,7 @@ final class Demo {
         }
     }
 
-    private Report tell(LocalCluster cluster, ClusterView view, WitnessSink sink, @Nullable DemoNetwork network)
+    private Report tell(LocalCluster cluster, ClusterView view, WitnessSink sink, @Nullable NetworkLab network)
             throws InterruptedException {
         start(cluster, view);
         create(cluster, view, sink);
@@ -119,15 +122,43 @@ final class Demo {
         LocalNode victim = cluster.node(settings.victim() == Victim.controller ? before : busiest(view, before));
         // two intervals without a heartbeat mean that one was lost
         long overdueMs = 2 * cluster.config().get(BrokerKeys.HEARTBEAT_INTERVAL_MS);
-        // an isolated node could not answer
+        // the victim is unreachable or has stale metadata
         List<HostPort> others = cluster.nodes().stream()
                 .filter(node -> node != victim)
                 .map(LocalNode::listener)
                 .toList();
         try (ClusterView survivors = new ClusterView(cluster.access(), others);
                 Failover failover = new Failover(cluster, settings.voters(), victim.id(), sink, overdueMs)) {
-            return fail(cluster, survivors, sink, victim, before, failover, Blow.of(settings.fault(), victim, network));
+            return fail(cluster, survivors, sink, victim, before, failover, fault(cluster, victim, network));
         }
+    }
+
+    private NetworkLab createNetwork() {
+        try {
+            return NetworkLab.create(settings.nodes());
+        } catch (IllegalStateException e) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "--fault partition creates network namespaces, which needs root and iproute2 on Linux; that failed ("
+                            + String.valueOf(e.getMessage()).replace('\n', ' ')
+                            + "). Run it as root, or use --fault pause, which needs neither.",
+                    e);
+        }
+    }
+
+    /** A partitioned node still reaches the witness sink, which runs in this process. */
+    private InjectedFault fault(LocalCluster cluster, LocalNode victim, @Nullable NetworkLab network) {
+        List<Integer> others = cluster.nodes().stream()
+                .map(LocalNode::id)
+                .filter(id -> id != victim.id())
+                .toList();
+        return switch (settings.fault()) {
+            case kill -> InjectedFault.kill(List.of(victim));
+            case pause -> InjectedFault.pause(victim);
+            case partition ->
+                InjectedFault.cut(Objects.requireNonNull(network), Direction.between(List.of(victim.id()), others));
+            case restart -> throw new IllegalArgumentException("a rolling restart has no victim");
+        };
     }
 
     private void start(LocalCluster cluster, ClusterView view) throws InterruptedException {
@@ -204,7 +235,7 @@ final class Demo {
             LocalNode victim,
             int before,
             Failover failover,
-            Blow blow)
+            InjectedFault fault)
             throws InterruptedException {
         long sessionMs = sessionTimeoutMs(cluster);
         Duration limit = FAILOVER_SLACK.plusMillis(sessionMs);
@@ -217,10 +248,16 @@ final class Demo {
                                 .orElse(0)
                         + 1,
                 view.controllerEpoch());
-        narrator.say(blow.name() + " node " + victim.id() + (victim.id() == before ? ", the controller," : ",")
+        String action =
+                switch (settings.fault()) {
+                    case kill, restart -> "kill -9 of";
+                    case pause -> "kill -STOP of";
+                    case partition -> "Disconnecting";
+                };
+        narrator.say(action + " node " + victim.id() + (victim.id() == before ? ", the controller," : ",")
                 + " which leads " + failover.led() + " partitions");
         long refusedBefore = sink.refusals(victim.id());
-        failover.strike(blow.strike());
+        failover.inject(fault.inject());
         if (!failover.awaitLed(view, limit)) {
             throw notConverged(
                     failover.unled() + " partitions had no new leader " + limit.toSeconds() + " s after the fault");
@@ -253,8 +290,13 @@ final class Demo {
         narrator.blank();
         long refusedAsleep = sink.refusals(victim.id());
         long restartedMs = failover.sinceFaultMs();
-        blow.undo().run();
-        narrator.say("Node " + victim.id() + " is " + blow.undone());
+        fault.revert().run();
+        narrator.say("Node " + victim.id()
+                + switch (settings.fault()) {
+                    case kill, restart -> " is restarting";
+                    case pause -> " is resumed";
+                    case partition -> " is reconnected";
+                });
         await(
                 WORK_LIMIT,
                 cluster,

@@ -3,6 +3,7 @@ package io.muster.cli.demo;
 import io.muster.cli.local.LocalPlan;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.testkit.process.NetworkLab;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,15 +23,15 @@ final class DemoNodes {
      * @param sink where the nodes' witness workloads send their messages, "host:port"
      * @param network the nodes' network; null for this machine's loopback interface
      */
-    static LocalPlan plan(DemoSettings settings, String sink, @Nullable DemoNetwork network) {
+    static LocalPlan plan(DemoSettings settings, String sink, @Nullable NetworkLab network) {
         String loopback = settings.ipv6() ? "::1" : "127.0.0.1";
         return new LocalPlan(
                 "demo",
                 settings.dir(),
                 settings.nodes(),
-                node -> network == null ? loopback : network.host(node),
+                node -> network == null ? loopback : network.address(node),
                 settings.settings(),
-                (node, config) -> command(network == null ? List.of() : network.inside(node), settings, config, sink),
+                (node, config) -> command(network == null ? List.of() : network.launcher(node), settings, config, sink),
                 false,
                 settings.tls());
     }

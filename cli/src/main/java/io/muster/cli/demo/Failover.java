@@ -76,7 +76,7 @@ final class Failover implements AutoCloseable {
     }
 
     /** Injects the fault. */
-    void strike(Runnable fault) {
+    void inject(Runnable fault) {
         faultNanos = System.nanoTime();
         fault.run();
     }

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Restarts every node in turn, cleanly. It goes on to the next node once the cluster has fully recovered. The witness
+ * Restarts every node in turn, cleanly. It continues with the next node once the cluster has fully recovered. The witness
  * measures how long each partition was not served. Used by one thread.
  */
 final class RollingRestart {
@@ -55,8 +55,8 @@ final class RollingRestart {
         boolean wasController = view.controller() == node.id();
         narrator.say("SIGTERM to node " + node.id() + (wasController ? ", the controller" : ""));
         long askedNanos = System.nanoTime();
-        node.askToStop();
-        if (!node.awaitEnded(STOP_LIMIT.toNanos())) {
+        node.terminate();
+        if (!node.awaitExit(STOP_LIMIT)) {
             throw notConverged("node " + node.id() + " had not stopped " + STOP_LIMIT.toSeconds() + " s after SIGTERM");
         }
         long stoppedNanos = System.nanoTime();

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +25,11 @@ import java.util.stream.Stream;
 
 /**
  * Nodes on this machine: writes a config file for each, formats its storage, starts and stops its process. However this
- * process ends, short of kill -9, it leaves no node behind. Used by one thread.
+ * process exits, short of kill -9, it leaves no node behind. Used by one thread.
  */
 public final class LocalCluster {
-    /** The last node that stops has nobody to hand over to, so it is not waited for. */
-    private static final long POLITE_NANOS = 3_000_000_000L;
+    /** Short, because the last node has no peer to hand over to. */
+    private static final long STOP_TIMEOUT_NANOS = 3_000_000_000L;
 
     private final LocalPlan plan;
     private final Path dir;
@@ -132,22 +133,26 @@ public final class LocalCluster {
     }
 
     /**
-     * Ends all nodes. After a success, they may stop by themselves first, and a temporary directory is deleted.
+     * Stops all nodes. After a success, they stop gracefully and a temporary directory is deleted.
      *
-     * @return true if the files are kept for people to read them, because something failed
+     * @return true if the files are kept for diagnosis
      */
     public boolean end(boolean success) {
         if (success) {
-            long deadlineNanos = System.nanoTime() + POLITE_NANOS;
-            nodes.forEach(LocalNode::askToStop);
-            nodes.forEach(node -> node.awaitStopped(deadlineNanos));
+            long deadlineNanos = System.nanoTime() + STOP_TIMEOUT_NANOS;
+            nodes.forEach(LocalNode::terminate);
+            for (LocalNode node : nodes) {
+                if (!node.awaitExit(Duration.ofNanos(deadlineNanos - System.nanoTime()))) {
+                    node.kill();
+                }
+            }
         } else {
             killAllNow();
         }
         try {
             Runtime.getRuntime().removeShutdownHook(cleanUp);
         } catch (IllegalStateException e) {
-            return false; // this process is being ended, and cleans up
+            return false; // the shutdown hook is running, and cleans up
         }
         if (success) {
             delete();
@@ -162,7 +167,7 @@ public final class LocalCluster {
 
     /** Kills all nodes without waiting; no node can be started afterwards. */
     private void killAllNow() {
-        nodes.forEach(LocalNode::killForGood);
+        nodes.forEach(LocalNode::killPermanently);
     }
 
     /** Deletes the directory, if it is a temporary one. */

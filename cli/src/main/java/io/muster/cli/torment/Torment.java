@@ -123,13 +123,13 @@ final class Torment {
     }
 
     private void torment(LocalCluster cluster, ClusterView view, WitnessJournal journal) throws InterruptedException {
-        Faults faults = new Faults(settings, cluster, view, narrator, ms -> rest(ms, journal));
+        FaultSchedule faults = new FaultSchedule(settings, cluster, view, narrator, ms -> rest(ms, journal));
         long endNanos = System.nanoTime() + settings.duration().toNanos();
         int leaders = settings.spec().partitions() >= settings.nodes() ? 1 : 0;
         // A pass must not vouch for a kind of fault that was never injected.
         for (int done = 0; done < settings.faults().size() || System.nanoTime() - endNanos < 0; done++) {
             journal.takeLongestGap();
-            FaultKind kind = faults.inflict();
+            FaultKind kind = faults.runNext();
             long repairedNanos = System.nanoTime();
             boolean recovered = await(
                     RECOVERY_LIMIT,

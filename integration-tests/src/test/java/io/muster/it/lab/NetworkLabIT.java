@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.muster.it.lab.NetworkLab.Direction;
-import io.muster.it.lab.NetworkLab.Refusal;
+import io.muster.testkit.process.NetworkLab;
+import io.muster.testkit.process.NetworkLab.Direction;
+import io.muster.testkit.process.NetworkLab.Refusal;
+import io.muster.testkit.process.Shell;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

@@ -2,6 +2,7 @@ package io.muster.it.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.testkit.process.Shell;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,5 +1,6 @@
 package io.muster.it.lab;
 
+import io.muster.testkit.process.Shell;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -1,11 +1,11 @@
-package io.muster.it.lab;
+package io.muster.testkit.process;
 
 import java.util.List;
 
 /** Where nodes run. */
-public interface Places {
+public interface NodeHosts {
     /** Every node on loopback. */
-    Places LOOPBACK = new Places() {
+    NodeHosts LOOPBACK = new NodeHosts() {
         @Override
         public String address(int node) {
             return "127.0.0.1";
@@ -20,6 +20,6 @@ public interface Places {
     /** The node's IP address; this process reaches it. */
     String address(int node);
 
-    /** What precedes the command that starts the node; it must become that command's process. */
+    /** The prefix of the node's start command. It must exec that command, so that the process id stays the same. */
     List<String> launcher(int node);
 }

@@ -1,5 +1,6 @@
-package io.muster.it.lab;
+package io.muster.testkit.process;
 
+import io.muster.testkit.process.NetworkLab.Refusal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,66 +9,52 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Ports that answer for whoever listens behind them: a filter in the hub says no in its name, as a firewall rule does, or a
- * proxy whose service has no endpoints. Not thread-safe.
- */
-final class Rejections {
-    /** What every packet to the port is answered with. */
-    enum Answer {
-        RESET("tcp reset"),
-        UNREACHABLE("icmp port-unreachable");
-
-        private final String words;
-
-        Answer(String words) {
-            this.words = words;
-        }
-    }
+/** Firewall rules in the hub that reject packets to ports of running nodes. Not thread-safe. */
+final class RejectRules {
 
     /** Packets of {@code from} to one TCP port of {@code to}; addresses. */
     record Port(String from, String to, int number) {}
 
     private final List<String> nft;
-    private final Map<Port, Answer> now = new LinkedHashMap<>();
-    private boolean made;
+    private final Map<Port, Refusal> rules = new LinkedHashMap<>();
+    private boolean tableExists;
 
-    /** @param launcher command words that run what follows where the filter is to be */
-    Rejections(List<String> launcher) {
+    /** @param launcher the command prefix that enters the namespace */
+    RejectRules(List<String> launcher) {
         this.nft = new ArrayList<>(launcher);
         nft.add("nft");
     }
 
-    /** Why ports cannot be made to refuse there; empty if they can. */
+    /** The reason why reject rules are unavailable, if they are. */
     Optional<String> impossible() {
         Shell.Result version = Shell.attempt(List.of("nft", "--version"));
         if (!version.ok()) {
-            return Optional.of("ports that refuse need the nft command (Debian package nftables)");
+            return Optional.of("reject rules need the nft command (Debian package nftables)");
         }
-        for (Answer answer : Answer.values()) {
+        for (Refusal refusal : Refusal.values()) {
             Shell.Result result =
-                    Shell.attempt(words("add table ip probe; add chain ip probe forward; add rule ip probe"
-                            + " forward tcp dport 9 reject with " + answer.words + "; delete table ip probe"));
+                    Shell.attempt(nftCommand("add table ip probe; add chain ip probe forward; add rule ip probe"
+                            + " forward tcp dport 9 reject with " + refusal.nft + "; delete table ip probe"));
             if (!result.ok()) {
-                return Optional.of("ports that refuse need nf_tables with reject in the kernel: " + result.output());
+                return Optional.of("reject rules need nf_tables with reject in the kernel: " + result.output());
             }
         }
         return Optional.empty();
     }
 
-    private List<String> words(String script) {
+    private List<String> nftCommand(String script) {
         List<String> command = new ArrayList<>(nft);
         command.add(script);
         return command;
     }
 
-    void put(Port port, Answer answer) {
-        now.put(port, answer);
+    void put(Port port, Refusal refusal) {
+        rules.put(port, refusal);
         apply();
     }
 
     void remove(Port port) {
-        if (now.remove(port) == null) {
+        if (rules.remove(port) == null) {
             throw new IllegalStateException(port + " does not refuse");
         }
         apply();
@@ -75,23 +62,20 @@ final class Rejections {
 
     private void apply() {
         var script = new StringBuilder();
-        if (!made) {
+        if (!tableExists) {
             script.append("add table ip lab; add chain ip lab forward { type filter hook forward priority 0; }; ");
-            made = true;
+            tableExists = true;
         }
         script.append("flush chain ip lab forward");
-        now.forEach((port, answer) -> script.append("; add rule ip lab forward ip saddr ")
+        rules.forEach((port, refusal) -> script.append("; add rule ip lab forward ip saddr ")
                 .append(port.from())
                 .append(" ip daddr ")
                 .append(port.to())
                 .append(" tcp dport ")
                 .append(port.number())
                 .append(" counter reject with ")
-                .append(answer.words));
-        Shell.Result result = Shell.attempt(words(script.toString()));
-        if (!result.ok()) {
-            throw new IllegalStateException(script + ": " + result.output());
-        }
+                .append(refusal.nft));
+        Shell.run(nftCommand(script.toString()));
     }
 
     /** Packets refused at the port since the last change to any. */

@@ -1,5 +1,6 @@
-package io.muster.it.lab;
+package io.muster.testkit.process;
 
+import io.muster.logging.SafeLogger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -12,38 +13,49 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Each node in a network namespace of its own, all joined by a hub namespace that routes between them, drops what it is told to
- * drop, and refuses in a node's name what it is told to refuse. Thread-safe.
+ * One network namespace per node, and a hub namespace that routes, drops or rejects their packets. Thread-safe.
  *
- * <p>A cut is one rule in the hub for one direction of one pair: packets vanish, nobody is told, as when a switch fails; so a
- * full, a partial and a one-way partition are each a set of such rules. This process is joined to the hub as well and reaches
- * every node whatever is cut. Everything made carries the prefix {@value #PREFIX} and the id of the process that made it;
- * what a process that is gone has left behind is removed by the next.
+ * <p>A cut silently drops one direction of one pair of nodes; full, partial and one-way partitions are sets of cuts. This process is
+ * node 0, so cuts between nodes do not affect it. The lab is removed when the JVM exits. Namespace names contain {@value #PREFIX} and
+ * the creator's process id, so that the next lab can remove the leftovers of a killed process.
  */
-public final class NetworkLab implements Places, AutoCloseable {
+public final class NetworkLab implements NodeHosts, AutoCloseable {
+    private static final SafeLogger LOG = SafeLogger.of(NetworkLab.class);
     private static final String PREFIX = "mlab";
     private static final Pattern LEFTOVER = Pattern.compile(PREFIX + "-(\\d+)-\\S+");
     private static final AtomicInteger LABS = new AtomicInteger();
-    /** 198.18.0.0/15 is set aside for tests of networks. */
+    /** 198.18.0.0/15 is reserved for network benchmarks. */
     private static final String NET = "198.18.";
 
     private static final int SUBNETS_TRIED = 20;
     private static final int MAX_NODES = 99;
 
     /** Packets from one node to another. */
-    public record Direction(int from, int to) {}
+    public record Direction(int from, int to) {
+        /** From each node of one group to each node of another. */
+        public static List<Direction> oneWay(List<Integer> from, List<Integer> to) {
+            return from.stream()
+                    .flatMap(a -> to.stream().map(b -> new Direction(a, b)))
+                    .toList();
+        }
 
-    /** How a port refuses in the name of a node that lives. */
+        public static List<Direction> between(List<Integer> some, List<Integer> others) {
+            return Stream.concat(oneWay(some, others).stream(), oneWay(others, some).stream())
+                    .toList();
+        }
+    }
+
+    /** The response to a rejected packet. */
     public enum Refusal {
         /** A TCP reset. */
-        RESET(Rejections.Answer.RESET),
-        /** "Port unreachable", by ICMP. */
-        ICMP(Rejections.Answer.UNREACHABLE);
+        RESET("tcp reset"),
+        /** ICMP "port unreachable". */
+        ICMP("icmp port-unreachable");
 
-        private final Rejections.Answer answer;
+        final String nft;
 
-        Refusal(Rejections.Answer answer) {
-            this.answer = answer;
+        Refusal(String nft) {
+            this.nft = nft;
         }
     }
 
@@ -51,7 +63,7 @@ public final class NetworkLab implements Places, AutoCloseable {
     private final String name;
     private final String outside;
     private final Map<Direction, Integer> cuts = new HashMap<>();
-    private final Rejections rejections;
+    private final RejectRules rejections;
     private String subnet = "";
 
     private NetworkLab(int nodes) {
@@ -60,10 +72,10 @@ public final class NetworkLab implements Places, AutoCloseable {
         int number = LABS.incrementAndGet();
         this.name = PREFIX + "-" + pid + "-" + number + "-";
         this.outside = "ml" + pid + "x" + number;
-        this.rejections = new Rejections(List.of("ip", "netns", "exec", hub()));
+        this.rejections = new RejectRules(List.of("ip", "netns", "exec", hub()));
     }
 
-    /** Why there can be no lab on this machine; empty if there can. */
+    /** The reason why this machine cannot run a lab, if it cannot. */
     public static Optional<String> impossible() {
         if (!Shell.attempt("ip -V").ok()) {
             return Optional.of("the network lab needs the ip command (Debian package iproute2)");
@@ -71,7 +83,8 @@ public final class NetworkLab implements Places, AutoCloseable {
         String probe = PREFIX + "-" + ProcessHandle.current().pid() + "-probe";
         Shell.Result made = Shell.attempt("ip netns add " + probe);
         if (!made.ok()) {
-            return Optional.of("the network lab needs the right to make network namespaces (root): " + made.output());
+            return Optional.of(
+                    "the network lab needs permission to create network namespaces (root): " + made.output());
         }
         try {
             return Stream.of(
@@ -86,7 +99,7 @@ public final class NetworkLab implements Places, AutoCloseable {
         }
     }
 
-    /** Makes places for nodes 1 to {@code nodes}. */
+    /** Creates namespaces for nodes 1 to {@code nodes}. */
     public static NetworkLab create(int nodes) {
         if (nodes < 1 || nodes > MAX_NODES) {
             throw new IllegalArgumentException(nodes + " nodes; the lab has room for 1 to " + MAX_NODES);
@@ -106,7 +119,7 @@ public final class NetworkLab implements Places, AutoCloseable {
         for (String line : Shell.run("ip netns list").lines().toList()) {
             Matcher made = LEFTOVER.matcher(line.split(" ", 2)[0]);
             if (made.matches() && !isRunning(Long.parseLong(made.group(1)))) {
-                System.out.println("network lab: removing " + made.group() + ", left behind by a process that is gone");
+                LOG.info("Removing network namespace {}, whose creator has exited", made.group());
                 remove(made.group());
             }
         }
@@ -116,7 +129,7 @@ public final class NetworkLab implements Places, AutoCloseable {
         return ProcessHandle.of(pid).isPresent();
     }
 
-    /** Ends what runs in a namespace, by process id, and removes it; its network devices go with it. */
+    /** Kills the processes in a namespace, and removes it with its devices. */
     private static void remove(String namespace) {
         Shell.attempt("ip netns pids " + namespace)
                 .output()
@@ -137,7 +150,9 @@ public final class NetworkLab implements Places, AutoCloseable {
         return name + "n" + node;
     }
 
-    private void build() {
+    /** Holds the lock, so that a shutdown during the build removes every namespace. */
+    private synchronized void build() {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close, "network-lab-clean-up"));
         Shell.run("ip netns add " + hub());
         Shell.run("ip -n " + hub() + " link set lo up");
         Shell.run("ip link add " + outside + " type veth peer name outside netns " + hub());
@@ -148,16 +163,16 @@ public final class NetworkLab implements Places, AutoCloseable {
         Shell.run("ip -n " + hub() + " route add " + address(0) + " dev outside");
         Shell.Result forwards = forward(hub());
         if (!forwards.ok()) {
-            throw new IllegalStateException("cannot switch on forwarding: " + forwards.output());
+            throw new IllegalStateException("cannot enable forwarding: " + forwards.output());
         }
-        // every refusal is said, not one a second
+        // send an ICMP error for every rejected packet
         Shell.attempt(in(hub(), "echo 0 > /proc/sys/net/ipv4/icmp_ratelimit"));
         for (int node = 1; node <= nodes; node++) {
             join(node);
         }
     }
 
-    /** Takes the first subnet that nobody uses; adding the route is the test for that. */
+    /** Takes the first unused subnet; adding the route fails if it is in use. */
     private void joinThisProcess() {
         long start = ProcessHandle.current().pid();
         Shell.Result last = new Shell.Result(1, "");
@@ -185,9 +200,8 @@ public final class NetworkLab implements Places, AutoCloseable {
         Shell.run(inside + " link set eth0 up");
         Shell.run(inside + " route add " + host(1) + " dev eth0");
         Shell.run(inside + " route add default via " + host(1));
-        // Packets arrive on another stack than that of the sender, as between hosts: "port unreachable" would come back
-        // while
-        // connect still holds the socket, and be noted only when the next SYN is sent, a second later.
+        // Deliver packets asynchronously, as between hosts. Otherwise "port unreachable" arrives while connect
+        // holds the socket, and is only noticed with the next SYN, a second later.
         Shell.attempt(in(namespace(node), "echo 1 > /sys/class/net/eth0/queues/rx-0/rps_cpus"));
         Shell.run(here + " link set n" + node + " up");
         Shell.run(here + " route add " + address(node) + " dev n" + node);
@@ -218,7 +232,7 @@ public final class NetworkLab implements Places, AutoCloseable {
 
     // ---- faults
 
-    /** Drops what {@code from} sends to {@code to}. Cuts add up: as many heals bring the direction back. */
+    /** Drops all packets in one direction. Cuts are counted: each needs its own {@link #heal}. */
     public synchronized void cut(Direction direction) {
         if (cuts.merge(direction, 1, Integer::sum) == 1) {
             Shell.run("ip -n " + hub() + " rule add from " + address(direction.from()) + " to "
@@ -239,20 +253,17 @@ public final class NetworkLab implements Places, AutoCloseable {
         return 1000 + direction.from() * 100 + direction.to();
     }
 
-    /** Why no port can be made to refuse on this machine; empty if one can. */
+    /** The reason why {@link #reject} is unavailable, if it is. */
     public Optional<String> cannotReject() {
         return rejections.impossible();
     }
 
-    /**
-     * Whatever {@code direction} carries to a TCP port is refused from now on, though the node behind it lives and listens. What
-     * the node sends from connections of its own is not touched.
-     */
+    /** Rejects packets to a TCP port of a running node. The node's outgoing connections are not affected. */
     public synchronized void reject(Direction direction, int port, Refusal refusal) {
-        rejections.put(rejected(direction, port), refusal.answer);
+        rejections.put(rejected(direction, port), refusal);
     }
 
-    /** Ends {@link #reject}. */
+    /** Reverts {@link #reject}. */
     public synchronized void accept(Direction direction, int port) {
         rejections.remove(rejected(direction, port));
     }
@@ -276,27 +287,24 @@ public final class NetworkLab implements Places, AutoCloseable {
                                     .formatted(
                                             hook, hook.equals("input") ? "saddr" : "daddr", address(0), address(node)));
         }
-        Shell.Result result = Shell.attempt(List.of("ip", "netns", "exec", namespace(node), "nft", script.toString()));
-        if (!result.ok()) {
-            throw new IllegalStateException(script + ": " + result.output());
-        }
+        Shell.run(List.of("ip", "netns", "exec", namespace(node), "nft", script.toString()));
     }
 
     public void removeFirewall(int node) {
         Shell.run("ip netns exec " + namespace(node) + " nft delete table ip wall");
     }
 
-    private Rejections.Port rejected(Direction direction, int port) {
-        return new Rejections.Port(address(direction.from()), address(direction.to()), port);
+    private RejectRules.Port rejected(Direction direction, int port) {
+        return new RejectRules.Port(address(direction.from()), address(direction.to()), port);
     }
 
-    /** Resets the connections that stand from one node to a port of another, as a device between them does that lost its state. */
+    /** Resets the established connections to a port, like a middlebox that lost its state. */
     public void breakConnections(Direction direction, int port) {
         Shell.run("ip netns exec " + namespace(direction.from()) + " ss -K -t dst " + address(direction.to())
                 + " dport = :" + port);
     }
 
-    /** True if the kernel can hold a link to a rate; delay and loss (netem) are not asked for. */
+    /** True if the kernel can limit a link's rate; netem is not required. */
     public boolean canSlowLinks() {
         boolean can = Shell.attempt(slow(1, 1000)).ok();
         if (can) {
@@ -305,7 +313,7 @@ public final class NetworkLab implements Places, AutoCloseable {
         return can;
     }
 
-    /** Lets the node send and receive at most {@code kbit} kilobits a second; what does not fit waits, up to two seconds. */
+    /** Lets the node send and receive at most {@code kbit} kilobits a second; excess packets are queued for up to two seconds. */
     public void slowDown(int node, int kbit) {
         Shell.run(slow(node, kbit));
         Shell.run("tc -n " + namespace(node) + " qdisc replace dev eth0 root tbf rate " + kbit
@@ -321,14 +329,14 @@ public final class NetworkLab implements Places, AutoCloseable {
         Shell.run("tc -n " + hub() + " qdisc del dev n" + node + " root");
     }
 
-    /** Ends {@link #slowDown}. */
+    /** Reverts {@link #slowDown}. */
     public void speedUp(int node) {
         fast(node);
         Shell.run("tc -n " + namespace(node) + " qdisc del dev eth0 root");
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         for (int node = 1; node <= nodes; node++) {
             if (exists(namespace(node))) {
                 remove(namespace(node));

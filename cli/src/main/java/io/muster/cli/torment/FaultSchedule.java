@@ -5,41 +5,44 @@ import io.muster.cli.local.LocalCluster;
 import io.muster.cli.local.LocalNode;
 import io.muster.cli.output.Narrator;
 import io.muster.config.BrokerKeys;
+import io.muster.testkit.process.InjectedFault;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Makes faults, one at a time, and repairs them. The seed determines them all. Used by one thread. */
-final class Faults {
+/** Chooses faults from the seed and runs them one at a time. Used by one thread. */
+final class FaultSchedule {
     private static final int HOLD_MIN_MS = 500;
     private static final int HOLD_MAX_MS = 4_000;
 
     /** Waits while the journal is read. */
     @FunctionalInterface
-    interface Rest {
-        void rest(long ms) throws InterruptedException;
+    interface Sleeper {
+        void sleep(long ms) throws InterruptedException;
     }
 
     private final List<FaultKind> kinds;
     private final LocalCluster cluster;
     private final ClusterView view;
     private final Narrator narrator;
-    private final Rest rest;
+    private final Sleeper sleeper;
     private final Random random;
     private final List<FaultKind> next = new ArrayList<>();
 
-    Faults(TormentSettings settings, LocalCluster cluster, ClusterView view, Narrator narrator, Rest rest) {
+    FaultSchedule(
+            TormentSettings settings, LocalCluster cluster, ClusterView view, Narrator narrator, Sleeper sleeper) {
         this.kinds = settings.faults();
         this.cluster = cluster;
         this.view = view;
         this.narrator = narrator;
-        this.rest = rest;
+        this.sleeper = sleeper;
         this.random = new Random(settings.seed());
     }
 
-    /** Makes the next fault and repairs it. All kinds come once before any of them comes again. */
-    FaultKind inflict() throws InterruptedException {
+    /** Injects and reverts the next fault. Every kind runs once before any repeats. */
+    FaultKind runNext() throws InterruptedException {
         if (next.isEmpty()) {
             next.addAll(kinds);
             Collections.shuffle(next, random);
@@ -60,9 +63,7 @@ final class Faults {
 
     private void kill(LocalNode node, long holdMs) throws InterruptedException {
         narrator.say("kill -9 of node " + node.id() + name(node) + "; it is started again after " + holdMs + " ms");
-        node.kill();
-        rest.rest(holdMs);
-        node.start();
+        InjectedFault.kill(List.of(node)).during(() -> sleeper.sleep(holdMs));
     }
 
     private String name(LocalNode node) {
@@ -71,19 +72,14 @@ final class Faults {
 
     private void pause(LocalNode node, long holdMs) throws InterruptedException {
         narrator.say("SIGSTOP to node " + node.id() + name(node) + ", for " + holdMs + " ms");
-        node.pause();
-        try {
-            rest.rest(holdMs);
-        } finally {
-            node.resume();
-        }
+        InjectedFault.pause(node).during(() -> sleeper.sleep(holdMs));
     }
 
     private void restart(LocalNode node) throws InterruptedException {
         narrator.say("SIGTERM to node " + node.id() + name(node));
         long limitMs = 2 * cluster.config().get(BrokerKeys.SHUTDOWN_TIMEOUT_MS);
-        node.askToStop();
-        if (!node.awaitEnded(limitMs * 1_000_000)) {
+        node.terminate();
+        if (!node.awaitExit(Duration.ofMillis(limitMs))) {
             narrator.say("Node " + node.id() + " had not ended " + limitMs + " ms after SIGTERM; it is killed");
             node.kill();
         }
@@ -93,6 +89,6 @@ final class Faults {
     private void drain(LocalNode node, long holdMs) throws InterruptedException {
         narrator.say("Maintenance of node " + node.id() + " for " + holdMs + " ms: others lead its partitions");
         view.maintain(node.id(), holdMs);
-        rest.rest(holdMs);
+        sleeper.sleep(holdMs);
     }
 }
