@@ -58,6 +58,6 @@ class TormentCommandTest {
         Outcome refused = torment("x {config}", "--dir", full.toString());
         assertThat(refused.code()).isEqualTo(ExitCodes.FAILED);
         assertThat(refused.err()).contains("not empty and was left unchanged");
-        isRefused(torment("x {config}", "--dir", dir.resolve("$(reboot)").toString()), "not safe in a shell command");
+        isRefused(torment("x {config}", "--dir", dir.resolve("$(true)").toString()), "not safe in a shell command");
     }
 }

@@ -32,7 +32,7 @@ class DemoIT {
                 .get(0);
 
         assertThat(Script.run(dir, "cd \"$DIST/../../..\"; export MUSTER_SKIP_BUILD=1\n" + line))
-                .contains("300 partitions", "is back and leads again", "overlaps: 0)")
+                .contains("300 partitions", "rejoined and leads partitions", "overlaps: 0)")
                 .containsPattern("kill -9 of node \\d, which leads [1-9]")
                 .containsPattern("last partition served again +\\+ +[1-9]\\d* ms");
     }

@@ -195,7 +195,7 @@ final class Demo {
                 () -> view.partitions().stream().allMatch(p -> p.getReadyCount() == settings.replicas()),
                 () -> "not every replica is ready");
         narrator.say("Resource '" + DemoSettings.RESOURCE + "': " + settings.partitions() + " partitions of "
-                + settings.replicas() + " replicas; every one is led, ready and served");
+                + settings.replicas() + " replicas; all are ready and served");
     }
 
     private void show(ClusterView view) {
@@ -208,7 +208,7 @@ final class Demo {
                 .number("BROKER", BrokerInfo::getId)
                 .text("STATE", BrokerInfo::getState)
                 .number("LEADS", BrokerInfo::getLeaders)
-                .number("STANDS BY", b -> standby.getOrDefault(b.getId(), 0L))
+                .number("STANDBY", b -> standby.getOrDefault(b.getId(), 0L))
                 .text("ENDPOINT", BrokerInfo::getEndpoint)
                 .text("ROLE", b -> b.getId() == controller ? "controller" : b.getVoter() ? "voter" : "broker")
                 .print(narrator.writer(), view.brokers());
@@ -263,7 +263,7 @@ final class Demo {
                     failover.unled() + " partitions had no new leader " + limit.toSeconds() + " s after the fault");
         }
         if (!failover.awaitServed(limit)) {
-            throw notConverged(failover.unserved() + " partitions were led but not served " + limit.toSeconds()
+            throw notConverged(failover.unserved() + " partitions had a leader but were not served " + limit.toSeconds()
                     + " s after the fault");
         }
         Cause cause = failover.fencedBy();
@@ -271,22 +271,22 @@ final class Demo {
         boolean lives = settings.fault() != Fault.kill;
         long refusedMeanwhile = sink.refusals(victim.id()) - refusedBefore;
         if (settings.fault() == Fault.pause) {
-            moment("its last action", failover.lastActedMs(), "then it was paused");
+            moment("last action as owner", failover.lastActedMs(), "then it was paused");
         }
         moment("suspected", failover.suspectedMs(), "");
         if (failover.firstCommitMs() != null) {
-            moment("first change committed", failover.firstCommitMs(), "by the next controller");
+            moment("first change committed", failover.firstCommitMs(), "by the new controller");
         }
         if (settings.fault() == Fault.partition) {
             moment(
-                    "its last action",
+                    "last action as owner",
                     failover.lastActedMs(),
-                    "then its own guards refused (" + refusedMeanwhile + " attempts)");
+                    "then rejected by its guards (" + refusedMeanwhile + " attempts)");
         }
         moment("fenced", failover.fencedMs(), cause == null ? "" : cause.getSentence());
-        moment("first partition led again", failover.firstLedMs(), "");
-        moment("last partition led again", failover.lastLedMs(), "as every survivor sees it");
-        moment("last partition served again", failover.lastServedMs(), "as the work itself sees it");
+        moment("first new leader", failover.firstLedMs(), "");
+        moment("last new leader", failover.lastLedMs(), "seen by all surviving nodes");
+        moment("last partition served again", failover.lastServedMs(), "measured by the workload");
         narrator.blank();
         long refusedAsleep = sink.refusals(victim.id());
         long restartedMs = failover.sinceFaultMs();
@@ -303,12 +303,12 @@ final class Demo {
                 () -> view.isUnfenced(victim.id(), 1),
                 () -> "node " + victim.id()
                         + (view.isUnfenced(victim.id(), 0)
-                                ? " is back, but was given no work"
+                                ? " rejoined, but was assigned no leaderships"
                                 : " was not unfenced again"));
         long rejoinedMs = failover.sinceFaultMs();
         int after = view.controller();
         narrator.say(
-                "Node " + victim.id() + " is back and leads again, " + (rejoinedMs - restartedMs) + " ms after that");
+                "Node " + victim.id() + " rejoined and leads partitions after " + (rejoinedMs - restartedMs) + " ms");
         Long refused =
                 switch (settings.fault()) {
                     case kill, restart -> null;
@@ -359,9 +359,9 @@ final class Demo {
                     ErrorCode.FAILED_PRECONDITION,
                     "Node " + report.killed()
                             + (settings.fault() == Fault.pause
-                                    ? " was never seen to refuse anything after it woke"
-                                    : " was never seen to refuse anything while it was cut off")
-                            + " although it led partitions, so the demo proves nothing.");
+                                    ? " rejected no action after it resumed"
+                                    : " rejected no action while it was disconnected")
+                            + " although it led partitions, so the demo is inconclusive.");
         }
         Long lastActed = report.lastActedMs();
         Long firstLed = report.firstLedMs();
@@ -369,7 +369,7 @@ final class Demo {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "Node " + report.killed() + " still acted " + lastActed
-                            + " ms after it was cut off, and others led its" + " partitions after " + firstLed
+                            + " ms after it was disconnected, and its partitions had new leaders after " + firstLed
                             + " ms. This must never happen.");
         }
         narrator.say("Done: no partition was ever owned twice (" + sink.totals().accepted()
@@ -380,7 +380,7 @@ final class Demo {
                     case pause -> ", refusedAfterWake: " + refused;
                     case partition -> ", refusedWhileCut: " + refused;
                 }
-                + "); the controller " + (report.controllerAfter() == report.controllerBefore() ? "still is" : "now is")
+                + "); the controller " + (report.controllerAfter() == report.controllerBefore() ? "is still" : "is now")
                 + " node " + report.controllerAfter());
     }
 
@@ -395,7 +395,7 @@ final class Demo {
             narrator.detail("export MUSTER_CONFIG=" + cluster.access().config());
         }
         narrator.detail("bin/muster top");
-        cluster.config().statusPage().ifPresent(page -> narrator.say("Its status page: " + page));
+        cluster.config().statusPage().ifPresent(page -> narrator.say("Status page: " + page));
         new CountDownLatch(1).await();
     }
 

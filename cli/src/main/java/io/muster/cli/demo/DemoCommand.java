@@ -55,8 +55,8 @@ public final class DemoCommand implements Callable<Integer> {
             paramLabel = "broker|controller|none",
             defaultValue = "broker",
             description =
-                    "Which node the fault hits. broker: the broker that leads the most partitions. controller: the "
-                            + "node that leads the quorum. none: no fault. Default: ${DEFAULT-VALUE}.")
+                    "Target of the fault. broker: the broker that leads the most partitions. controller: the node that leads "
+                            + "the quorum. none: no fault. Default: ${DEFAULT-VALUE}.")
     private DemoSettings.Victim victim = DemoSettings.Victim.broker;
 
     @Option(
@@ -64,10 +64,10 @@ public final class DemoCommand implements Callable<Integer> {
             paramLabel = "kill|pause|partition|restart",
             defaultValue = "kill",
             description = {
-                "kill: kill -9, then a restart. pause: SIGSTOP, then SIGCONT once its partitions have moved; shows "
-                        + "that the woken node refuses to act as owner.",
-                "partition: cut its network link, then restore it; shows that the isolated node stops acting as "
-                        + "owner by itself. Needs root and iproute2.",
+                "kill: kill -9, then a restart. pause: SIGSTOP, then SIGCONT once its partitions have moved; shows that "
+                        + "the resumed node no longer acts as owner.",
+                "partition: disconnect it from the other nodes, then reconnect it; shows that the isolated node stops "
+                        + "acting as owner by itself. Requires root and iproute2.",
                 "restart: a rolling restart of all nodes with SIGTERM; ignores --kill. Default: ${DEFAULT-VALUE}."
             })
     private DemoSettings.Fault fault = DemoSettings.Fault.kill;
@@ -87,7 +87,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Option(
             names = "--tls",
-            description = "Create an authority and a certificate for each node, and let the nodes accept only TLS.")
+            description = "Create a certificate authority and a certificate for each node, and require TLS.")
     private boolean tls;
 
     @Option(

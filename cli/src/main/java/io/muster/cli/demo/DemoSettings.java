@@ -79,12 +79,12 @@ record DemoSettings(
             return "--replicas must be 1 to " + nodes + ", the number of nodes, not " + replicas;
         }
         if (fault == Fault.restart && nodes < 3) {
-            return "--nodes must be at least 3 for a rolling restart: of " + nodes
-                    + " voters none may be down, or there is no majority";
+            return "--nodes must be at least 3 for a rolling restart: a quorum of " + nodes
+                    + " loses its majority when one voter is down";
         }
         if (victim != Victim.none && nodes < 3) {
-            return "--nodes must be at least 3 for a kill: of " + nodes
-                    + " voters none may die, or there is no majority; or choose --kill none";
+            return "--nodes must be at least 3 for a kill: a quorum of " + nodes
+                    + " loses its majority when one voter is down; or use --kill none";
         }
         return null;
     }

@@ -56,7 +56,7 @@ final class FeedWatcher implements FeedListener, AutoCloseable {
 
             @Override
             public void onCompleted() {
-                end("the voter ended it");
+                end("the voter closed the stream");
             }
         });
     }
@@ -108,7 +108,7 @@ final class FeedWatcher implements FeedListener, AutoCloseable {
 
     synchronized Timeline timeline() {
         if (timeline == null) {
-            throw new IllegalStateException("nothing is watched for yet");
+            throw new IllegalStateException("the watch has not started");
         }
         return timeline;
     }

@@ -61,7 +61,7 @@ final class RollingRestart {
         }
         long stoppedNanos = System.nanoTime();
         node.start();
-        awaitWhole("after node " + node.id() + " was started again");
+        awaitWhole("after node " + node.id() + " was restarted");
         long wholeNanos = System.nanoTime();
         List<ServiceGap> gaps = sink.gapsSince(askedNanos);
         NodeRestart done = new NodeRestart(
@@ -71,7 +71,7 @@ final class RollingRestart {
                 (wholeNanos - stoppedNanos) / 1_000_000,
                 handOvers(gaps, askedNanos, stoppedNanos),
                 handOvers(gaps, stoppedNanos, wholeNanos));
-        narrator.say("Node " + node.id() + " stopped in " + done.stopMs() + " ms and was back " + done.rejoinMs()
+        narrator.say("Node " + node.id() + " stopped in " + done.stopMs() + " ms and rejoined " + done.rejoinMs()
                 + " ms after its start");
         return done;
     }
@@ -89,8 +89,8 @@ final class RollingRestart {
         while (!isWhole()) {
             cluster.nodes().forEach(LocalNode::checkAlive);
             if (System.nanoTime() - deadline > 0) {
-                throw notConverged("not every partition was back with the broker it prefers " + REJOIN_LIMIT.toSeconds()
-                        + " s " + when);
+                throw notConverged("not every partition had returned to its preferred leader "
+                        + REJOIN_LIMIT.toSeconds() + " s " + when);
             }
             Thread.sleep(POLL_MS);
         }
@@ -112,9 +112,9 @@ final class RollingRestart {
         narrator.blank();
         new Table<NodeRestart>()
                 .text("NODE", n -> n.node() + (n.wasController() ? " (controller)" : ""))
-                .number("STOPPED IN MS", NodeRestart::stopMs)
-                .number("BACK AFTER MS", NodeRestart::rejoinMs)
-                .number("HANDED AWAY", n -> n.away().count())
+                .number("STOP MS", NodeRestart::stopMs)
+                .number("REJOIN MS", NodeRestart::rejoinMs)
+                .number("HANDED OVER", n -> n.away().count())
                 .text("GAP MEDIAN/LONGEST MS", n -> gap(n.away()))
                 .number("HANDED BACK", n -> n.back().count())
                 .text("GAP MEDIAN/LONGEST MS", n -> gap(n.back()))

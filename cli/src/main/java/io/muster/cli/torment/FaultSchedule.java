@@ -62,7 +62,7 @@ final class FaultSchedule {
     }
 
     private void kill(LocalNode node, long holdMs) throws InterruptedException {
-        narrator.say("kill -9 of node " + node.id() + name(node) + "; it is started again after " + holdMs + " ms");
+        narrator.say("kill -9 of node " + node.id() + name(node) + "; restarting it in " + holdMs + " ms");
         InjectedFault.kill(List.of(node)).during(() -> sleeper.sleep(holdMs));
     }
 
@@ -80,14 +80,14 @@ final class FaultSchedule {
         long limitMs = 2 * cluster.config().get(BrokerKeys.SHUTDOWN_TIMEOUT_MS);
         node.terminate();
         if (!node.awaitExit(Duration.ofMillis(limitMs))) {
-            narrator.say("Node " + node.id() + " had not ended " + limitMs + " ms after SIGTERM; it is killed");
+            narrator.say("Node " + node.id() + " did not exit within " + limitMs + " ms of SIGTERM; killing it");
             node.kill();
         }
         node.start();
     }
 
     private void drain(LocalNode node, long holdMs) throws InterruptedException {
-        narrator.say("Maintenance of node " + node.id() + " for " + holdMs + " ms: others lead its partitions");
+        narrator.say("Maintenance of node " + node.id() + " for " + holdMs + " ms: moving its leaderships");
         view.maintain(node.id(), holdMs);
         sleeper.sleep(holdMs);
     }

@@ -107,7 +107,7 @@ final class Torment {
             throw neverActed(cluster, view, journal, createdNanos);
         }
         narrator.say("Each of the " + partitions + " partitions of '" + settings.resource()
-                + "' has an owner that acts; faults follow for " + Lengths.words(settings.duration()) + ", seed "
+                + "' has an active owner; injecting faults for " + Lengths.words(settings.duration()) + ", seed "
                 + settings.seed());
         boolean interrupted = false;
         try {
@@ -145,8 +145,8 @@ final class Torment {
             if (!recovered) {
                 report.problem(Lengths.words(RECOVERY_LIMIT) + " after the last fault, "
                         + journal.servedSince(settings.resource(), repairedNanos) + " of "
-                        + settings.spec().partitions() + " partitions had an owner that acts, and "
-                        + unfenced(cluster, view, leaders) + " of " + settings.nodes() + " nodes led any"
+                        + settings.spec().partitions() + " partitions had an active owner, and "
+                        + unfenced(cluster, view, leaders) + " of " + settings.nodes() + " nodes led partitions"
                         + (view.haveAllVotersAnsweredSince(repairedNanos)
                                 ? ""
                                 : "; a voter had not rejoined the quorum"));
@@ -207,13 +207,13 @@ final class Torment {
     }
 
     private void showGap(JournalGap gap) {
-        report.problem("Nobody acted for " + gap.partition() + " for " + gap.nanos() / 1_000_000 + " ms, longer than "
+        report.problem("No effect on " + gap.partition() + " for " + gap.nanos() / 1_000_000 + " ms, longer than "
                 + Lengths.words(settings.gapMax()) + " (--gap-max), between '" + gap.before() + "' and '" + gap.after()
                 + "'");
     }
 
     private void showLog(LocalNode node) {
-        narrator.say("The end of " + node.log() + ":");
+        narrator.say("Last lines of " + node.log() + ":");
         node.lastLines(LOG_LINES).forEach(narrator::detail);
     }
 
@@ -225,8 +225,8 @@ final class Torment {
         showLog(node);
         return new MusterException(
                 ErrorCode.FAILED_PRECONDITION,
-                "Node " + node.id() + " runs, but has not joined the cluster after " + Lengths.words(START_LIMIT)
-                        + ": the program must pass the file that stands for " + TormentSettings.CONFIG
+                "Node " + node.id() + " is running, but has not joined the cluster after " + Lengths.words(START_LIMIT)
+                        + ": the program must pass the file given as " + TormentSettings.CONFIG
                         + " to Muster.join.");
     }
 

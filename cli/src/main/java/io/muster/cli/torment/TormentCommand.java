@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
             "Run your own program as a cluster on this machine, kill, pause, restart and drain its nodes, and check "
                     + "that no partition ever has two owners.",
             "The program writes a line to a journal for each effect; docs/testkit.md shows how. Exit code 1 if a "
-                    + "former owner acted, 4 if the cluster did not recover in time. Ctrl-C ends the run and prints the "
-                    + "results so far."
+                    + "former owner acted, 4 if the cluster did not recover in time. Ctrl-C stops the run and prints the results"
+                    + " so far."
         })
 public final class TormentCommand implements Callable<Integer> {
     private static final int MAX_RANDOM_SEED = 1_000_000;
@@ -42,8 +42,9 @@ public final class TormentCommand implements Callable<Integer> {
             names = "--command",
             paramLabel = "CMD",
             required = true,
-            description = "Starts one node, by a shell, as in --command \"java -jar broker.jar {config}\". {config} "
-                    + "stands for the node's config file.")
+            description =
+                    "Shell command that starts one node, as in --command \"java -jar broker.jar {config}\". {config} is "
+                            + "replaced with the node's config file.")
     private String command = "";
 
     @Option(
@@ -108,7 +109,7 @@ public final class TormentCommand implements Callable<Integer> {
     @Option(
             names = "--seed",
             paramLabel = "S",
-            description = "Makes the faults of an earlier run again. Default: a random one, which is printed.")
+            description = "Seed for the faults; reuse one to repeat a run. Default: a random seed, which is printed.")
     private @Nullable Long seed;
 
     @Option(
@@ -127,7 +128,7 @@ public final class TormentCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             defaultValue = "15s",
-            description = "How long a partition may be without an effect. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum time between two effects on a partition. Default: ${DEFAULT-VALUE}.")
     private Duration gapMax = Duration.ofSeconds(15);
 
     @Option(

@@ -55,32 +55,31 @@ final class TormentReport {
         narrator.say(totals.effects() + " effects, " + totals.changesOfOwner() + " changes of owner, " + faults
                 + " faults, seed " + settings.seed());
         if (totals.late() > 0) {
-            narrator.say(
-                    totals.late() + " effects began in time and came after the next owner's first. No lease can stop"
-                            + " them; if they would do harm, see 'Token row' in docs/recipes.md");
+            narrator.say(totals.late()
+                    + " effects started within the lease but completed after the next owner's first effect. A lease cannot "
+                    + "prevent this; if it is harmful, see 'Token row' in docs/recipes.md");
         }
         if (totals.unreadable() > 0) {
-            narrator.say(
-                    totals.unreadable() + " lines of the journal were no effects. Append each line with one write");
+            narrator.say(totals.unreadable() + " journal lines were malformed. Append each line with a single write");
         }
         if (faults > 0 && totals.changesOfOwner() == 0) {
             problem(
-                    "No partition ever had a higher epoch than before, so this run proves nothing. Does the program write"
-                            + " Ownership.epoch() to the journal?");
+                    "No partition's epoch increased, so this run is inconclusive. Does the program write Ownership.epoch() to "
+                            + "the journal?");
         }
         problems.forEach(narrator::say);
         if (totals.stale() > 0) {
             narrator.say("FAILED: " + totals.stale() + " effects came from a former owner. "
                     + (settings.isFenced()
                             ? "Let the storage compare Ownership.epoch() on every write: see 'Token row' in docs/recipes.md"
-                            : "Do whatever only an owner may do inside Ownership.guard: see docs/recipes.md"));
+                            : "Run every action that requires ownership inside Ownership.guard: see docs/recipes.md"));
             return ExitCodes.FAILED;
         }
         if (!problems.isEmpty()) {
-            narrator.say("FAILED: no partition had two owners, but not all was well: see above");
+            narrator.say("FAILED: no partition had two owners, but other checks failed: see above");
             return ExitCodes.UNHEALTHY;
         }
-        narrator.say("PASSED: no partition had two owners, and all came back after each fault");
+        narrator.say("PASSED: no partition had two owners, and the cluster recovered after each fault");
         return ExitCodes.OK;
     }
 }

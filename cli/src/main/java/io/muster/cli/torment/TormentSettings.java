@@ -51,11 +51,11 @@ record TormentSettings(
     String problem() {
         if (!command.contains(CONFIG)) {
             return "--command must contain " + CONFIG
-                    + ", which stands for the config file of a node, as in --command \"java -jar broker.jar {config}\"";
+                    + ", the placeholder for the node's config file, as in --command \"java -jar broker.jar {config}\"";
         }
         if (nodes < MIN_NODES || nodes > MAX_NODES) {
             return "--nodes must be " + MIN_NODES + " to " + MAX_NODES + ", not " + nodes
-                    + ": with fewer, no node may be lost";
+                    + ": a smaller cluster tolerates no failure";
         }
         if (spec.partitions() < 1) {
             return "--partitions must be at least 1, not " + spec.partitions();
