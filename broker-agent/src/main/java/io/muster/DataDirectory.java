@@ -20,11 +20,11 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * The directory in which an application keeps the data of its partitions, for {@link Muster.Builder#data}. Muster keeps the file {@code
- * muster-data.properties} in it, with an id that changes whenever the data may have lost writes. A broker that returns with another id leaves all
- * ready sets, and is not elected until it has caught up. One object serves one start of a member. Thread-safe.
+ * The directory in which an application keeps the data of its partitions, for {@link Muster.Builder#data}. Muster keeps the file
+ * {@code muster-data.properties} in it, with an id that changes whenever the data may have lost writes. A broker that returns with a different
+ * id leaves all ready sets, and is not elected until it has caught up. Use one instance per start of a member. Thread-safe.
  *
- * <p>An older copy of the directory has the same id. Leave the file out of backups, or delete it when you restore one.
+ * <p>An older copy of the directory has the same id. Exclude the file from backups, or delete it when you restore one.
  */
 public final class DataDirectory {
     private static final SafeLogger LOG = SafeLogger.of(DataDirectory.class);
@@ -61,9 +61,9 @@ public final class DataDirectory {
     }
 
     /**
-     * Names the partitions that the directory holds. Muster calls {@link io.muster.agent.Workload#drop} for the orphans among them, which were
-     * moved or deleted while this broker was down. It only logs those that the metadata may not know about: after a restore, or if the directory
-     * was used with another {@code log.dir}. It also keeps those of a resource that has a partition without a leader.
+     * Declares the partitions stored in the directory. Muster calls {@link io.muster.agent.Workload#drop} for the orphans among them, which
+     * were moved or deleted while this broker was down. It only logs those that the metadata may not know about: after a restore, or if the
+     * directory was used with another {@code log.dir}. It also keeps those of a resource that has a partition without a leader.
      */
     public synchronized DataDirectory stored(Collection<Partition> partitions) {
         stored = List.copyOf(partitions);
@@ -72,7 +72,7 @@ public final class DataDirectory {
 
     /**
      * Records that the application has found its data damaged or incomplete. Call it before repairing anything and before joining. If the
-     * member already runs, the cluster learns of it at the next start, so close the member.
+     * member is already running, the cluster learns of it at the next start, so close the member.
      *
      * @throws MusterException FAILED_PRECONDITION if the file cannot be written
      */
@@ -93,7 +93,8 @@ public final class DataDirectory {
     }
 
     /**
-     * A member starts. A new id is on disk before the controller hears of it, so a process that ends before it registers cannot hide a loss.
+     * Called when a member starts. A new id is persisted before it is sent to the controller, so a process that exits before it registers
+     * cannot hide a loss.
      *
      * @param logDirId the id of the member's {@code log.dir}
      */

@@ -3,11 +3,11 @@ package io.muster;
 import java.util.List;
 
 /**
- * Whether a member can do its work now: what {@code GET /readyz} says.
+ * The readiness of a member, as reported by {@code GET /readyz}.
  *
  * @param isReady true if there is no problem
- * @param problems why not, one clause each: "broker_unfenced: JOINING: it looks for the controller"
- * @param warnings what should be put right although it hinders nothing
+ * @param problems the failed checks, each as its name and a reason
+ * @param warnings conditions that need attention but do not affect readiness
  */
 public record Health(boolean isReady, List<String> problems, List<String> warnings) {
     public Health {

@@ -1,11 +1,11 @@
 package io.muster;
 
-/** Is told when a member can do more or less than before. */
+/** Listener for member state changes. */
 @FunctionalInterface
 public interface MemberListener {
     /**
-     * The state has changed. Called on one thread, in order, a moment after the change; {@link Muster#state} is the state now. What it
-     * throws is logged.
+     * Called shortly after each state change, in order and on one thread; {@link Muster#state} returns the current state. Exceptions are
+     * logged.
      *
      * @param reason one sentence
      */

@@ -2,19 +2,19 @@ package io.muster;
 
 import io.muster.agent.core.AgentState;
 
-/** What a member can do now. */
+/** The lifecycle state of a member. */
 public enum MemberState {
-    /** It looks for the controller, or waits to be registered. It owns nothing. */
+    /** Discovering the controller or waiting for registration. Owns no partitions. */
     JOINING,
-    /** It is known to the cluster and serves nothing: it is not ready yet, the controller has fenced it, or its lease has expired. */
+    /** Registered but not serving: it is not ready yet, the controller has fenced it, or its lease has expired. */
     FENCED,
-    /** It may own partitions, or it has no lease and still serves those of resources that need no quorum. */
+    /** May own partitions, or has no lease and still serves those of resources that need no quorum. */
     ACTIVE,
-    /** It hands its partitions over, because it was closed. */
+    /** Closed, and handing over its partitions. */
     LEAVING,
-    /** It has left the cluster in order. Final. */
+    /** Left the cluster gracefully. Terminal. */
     STOPPED,
-    /** It has failed and owns nothing. Final. */
+    /** Failed, and owns no partitions. Terminal. */
     FAILED;
 
     static MemberState of(AgentState state) {

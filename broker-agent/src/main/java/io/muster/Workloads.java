@@ -18,22 +18,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Puts workloads together. Stateless. */
+/** Combinators for workloads. Stateless. */
 public final class Workloads {
     private Workloads() {}
 
     /**
-     * One workload for each resource, by its name. A partition of any other resource fails to start here, so another broker is tried; give
-     * the resource required tags that only the right brokers carry. The broker is unhealthy if one of the workloads is.
+     * Dispatches to a workload by resource name. A partition of any other resource fails to start here, so another broker is tried; give the
+     * resource required tags that only the right brokers carry. The broker is unhealthy if one of the workloads is.
      */
     public static Workload byResource(Map<String, Workload> workloads) {
         return new ByResource(workloads);
     }
 
     /**
-     * A workload whose methods are called on threads of {@code executor}, for example to give each resource threads of its own, or to keep
-     * all calls on one thread. If the executor is busy, the calls wait; that time counts against the release timeout.
-     * {@link Workload#unhealthyReason} is still called on a thread of Muster.
+     * A workload whose methods are called on threads of {@code executor}, for example to give each resource dedicated threads, or to keep all
+     * calls on one thread. If the executor is busy, the calls wait; that time counts against the release timeout.
+     * {@link Workload#unhealthyReason} is still called on a Muster thread.
      */
     public static Workload on(ExecutorService executor, Workload workload) {
         return new OnExecutor(executor, workload);

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /**
  * One process that follows the leader of a replicated partition, as of one {@link ReplicaView}. The follower sends it with each position that
- * it reports. With it, Muster recognizes a report that has outlived a restart, a change of leader or a removal of the replica.
+ * it reports. With it, Muster recognizes a stale report from before a restart, a change of leader or a removal of the replica.
  *
  * @param nodeId the follower's broker
  * @param brokerEpoch identifies its process
@@ -16,13 +16,13 @@ import java.util.regex.Pattern;
 public record Follower(int nodeId, long brokerEpoch, long leaderEpoch, long version) {
     private static final Pattern ENCODED = Pattern.compile("(\\d{1,9}):(\\d{1,18}):(\\d{1,18}):(\\d{1,18})");
 
-    /** As text for the application's protocol, such as "2:17:40:52". */
+    /** Encodes this follower as text for the application's protocol, such as "2:17:40:52". */
     public String encode() {
         return nodeId + ":" + brokerEpoch + ":" + leaderEpoch + ":" + version;
     }
 
     /**
-     * Reads what {@link #encode} has written.
+     * Parses the output of {@link #encode}.
      *
      * @throws IllegalArgumentException for any other text
      */

@@ -4,7 +4,7 @@ package io.muster.agent;
 public final class NotOwnerException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** @param why a clause: "the lease has expired" */
+    /** @param why the reason, such as "the lease has expired" */
     public NotOwnerException(Ownership ownership, String why) {
         super("Not the owner of " + ownership.partition() + " at epoch " + ownership.epoch() + ": " + why);
     }

@@ -6,19 +6,19 @@ public interface Preparation {
     Partition partition();
 
     /**
-     * Says how far the work is, in any unit. {@code muster partitions describe} and a drain show it. Call it as often as you like: the
-     * numbers are only stored, and sent about once a second.
+     * Reports progress, in any unit. {@code muster partitions describe} and a drain show it. Frequent calls are cheap: the numbers are only
+     * stored, and sent about once a second.
      *
      * @throws IllegalArgumentException unless {@code 0 <= done <= total}
      */
     void reportProgress(long done, long total);
 
     /**
-     * True once the replica is no longer wanted: it was moved elsewhere or deleted, or this broker stops. End the work and complete the
+     * True once the replica is no longer needed: it was moved elsewhere or deleted, or this broker is stopping. Stop the work and complete the
      * stage, normally or exceptionally. The replica does not count as ready either way.
      */
     boolean isCancelled();
 
-    /** Runs {@code action} on a thread of Muster when this is cancelled, or on this thread if it already is. What it throws is ignored. */
+    /** Runs {@code action} on a Muster thread when this is cancelled, or on this thread if it already is. Its exceptions are ignored. */
     void onCancel(Runnable action);
 }

@@ -9,11 +9,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one replica of a replicated partition knows about it. Immutable.
+ * One replica's view of a replicated partition. Immutable.
  *
  * @param partition the partition
  * @param self this replica; send it to the leader with each position
- * @param leader who leads it; null if nobody does
+ * @param leader the leader; null if there is none
  * @param replicas all replicas, this one included, with their endpoints and whether they are ready
  * @param minReady the ready replicas that a write needs, the leader included
  */
@@ -23,7 +23,7 @@ public record ReplicaView(
         replicas = List.copyOf(replicas);
     }
 
-    /** The epoch of the leader, or of the last one. From now on, refuse everything from a leader with a lower epoch. */
+    /** The epoch of the leader, or of the last one. Reject all further messages from a leader with a lower epoch. */
     public long leaderEpoch() {
         return self.leaderEpoch();
     }
@@ -33,7 +33,7 @@ public record ReplicaView(
         return Optional.ofNullable(leader).filter(known -> known.nodeId() != self.nodeId());
     }
 
-    /** The node ids of the ready replicas. A view may be outdated, so only the {@link ReadySet} says whether a write may be acknowledged. */
+    /** The node ids of the ready replicas. A view may be stale, so only the {@link ReadySet} determines whether a write may be acknowledged. */
     public Set<Integer> ready() {
         return replicas.stream().filter(Replica::isReady).map(Replica::nodeId).collect(Collectors.toUnmodifiableSet());
     }

@@ -4,22 +4,22 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the positions of a partition's replicas into its high watermark, and keeps its ready set: a follower that lags is evicted, and one
- * that has caught up is admitted. If no follower reports any more and they are enough to go on alone, the leader's own link is the likely
- * fault, and it {@linkplain Ownership#giveUp gives the partition up}.
+ * Computes a partition's high watermark from the positions of its replicas, and maintains its ready set: a follower that lags is evicted, and
+ * one that has caught up is admitted. If all followers stop reporting and there are enough of them to continue without the leader, the leader's
+ * own link is the likely fault, and it {@linkplain Ownership#giveUp gives the partition up}.
  *
  * <p>A position is the end of a log in any unit, such as entries or bytes. Thread-safe; no method blocks.
  */
 public interface ReplicationTracker {
-    /** The leader has stored its log up to {@code end}. A lower end than before is ignored. */
+    /** Records that the leader has stored its log up to {@code end}. A lower end than before is ignored. */
     void appended(long end);
 
     /**
-     * A follower has stored the leader's log up to {@code position}. Call it only after checking that the two logs agree up to there. A
-     * follower reports when it has copied entries, and again after each {@link Workload#replicasChanged}.
+     * Records that a follower has stored the leader's log up to {@code position}. Call it only after checking that the two logs agree up to
+     * there. A follower reports when it has copied entries, and again after each {@link Workload#replicasChanged}.
      *
-     * @param follower what the follower has sent with that position
-     * @return false if the report is outdated and was ignored
+     * @param follower the identity sent with that position
+     * @return false if the report is stale and was ignored
      * @throws IllegalArgumentException if the position is negative
      */
     boolean replicated(Follower follower, long position);
@@ -28,9 +28,9 @@ public interface ReplicationTracker {
     long highWatermark();
 
     /**
-     * Completes when the high watermark has reached {@code position}. Fails with {@link NotOwnerException} when the ownership ends, and with
-     * a {@link io.muster.error.MusterException} UNAVAILABLE when the ready set is below its minimum; the write may survive all the same.
-     * Functions that you add to the stage must not block.
+     * Completes when the high watermark has reached {@code position}. Fails with {@link NotOwnerException} when the ownership is lost, and with
+     * a {@link io.muster.error.MusterException} UNAVAILABLE when the ready set is below its minimum; the write may still survive. Callbacks
+     * attached to the stage must not block.
      */
     CompletionStage<@Nullable Void> committed(long position);
 }

@@ -3,15 +3,14 @@ package io.muster.agent;
 import java.util.Map;
 
 /**
- * What the cluster knows of a resource. Immutable.
+ * The metadata of a resource. Immutable.
  *
  * @param name its name
- * @param partitions how many partitions it has
- * @param replicas how many replicas each partition is to have
+ * @param partitions the partition count
+ * @param replicas the target replica count of each partition
  * @param isDurable true if only a ready replica may lead
  * @param requiredTags tags that a broker must have to get a replica
- * @param properties what was set for the application, as {@code muster resources create --property retention=7d} does; Muster only keeps
- *     them
+ * @param properties application-defined properties, set with {@code muster resources create --property retention=7d}; Muster only stores them
  */
 public record ResourceDetails(
         String name,

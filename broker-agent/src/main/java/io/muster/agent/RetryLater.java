@@ -3,28 +3,28 @@ package io.muster.agent;
 import java.time.Duration;
 
 /**
- * <em>Not yet</em>: throw this from {@link Workload#lead} or {@link Workload#prepare} when the work cannot begin now although nothing is
- * wrong. For example, the last owner still has a lock on the store because its process is paused. Muster repeats the call after the
- * pause. The partition stays with this broker. It does not count as a failure, and not towards parking the partition.
+ * Throw this from {@link Workload#lead} or {@link Workload#prepare} when the work cannot start yet although nothing is wrong. For example, the
+ * last owner still has a lock on the store because its process is paused. Muster retries the call after the pause. The partition stays with
+ * this broker. It does not count as a failure or towards parking the partition.
  *
- * <p>Nobody leads the partition meanwhile. The metric {@code muster_agent_partitions_waiting} shows that. After {@link #PATIENCE}
- * without success, each further {@code RetryLater} counts as a failure, so that another broker is tried.
+ * <p>The partition has no leader while it waits. The metric {@code muster_agent_partitions_waiting} shows that. After {@link #PATIENCE} without
+ * success, each further {@code RetryLater} counts as a failure, so that another broker is tried.
  */
 public final class RetryLater extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** The shortest pause; a shorter one is raised to this. */
+    /** The minimum pause; shorter values are raised to it. */
     public static final Duration SHORTEST = Duration.ofMillis(10);
 
-    /** The longest pause; a longer one is cut to this. */
+    /** The maximum pause; longer values are capped. */
     public static final Duration LONGEST = Duration.ofSeconds(60);
 
-    /** How long, within one leadership, it does not count as a failure. */
+    /** How long, within one leadership, retries do not count as failures. */
     public static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private final Duration pause;
 
-    /** Asks to be called again after {@code pause}, which is limited to {@link #SHORTEST} and {@link #LONGEST}. */
+    /** Requests a retry after {@code pause}, which is clamped between {@link #SHORTEST} and {@link #LONGEST}. */
     public RetryLater(Duration pause) {
         this(pause, "");
     }
@@ -32,7 +32,7 @@ public final class RetryLater extends Exception {
     /**
      * Like {@link #RetryLater(Duration)}, with a reason.
      *
-     * @param waitsFor what it waits for, for the log: "the store is locked by process 4711"
+     * @param waitsFor the reason, for the log: "the store is locked by process 4711"
      */
     public RetryLater(Duration pause, String waitsFor) {
         super(waitsFor);
@@ -43,7 +43,7 @@ public final class RetryLater extends Exception {
         }
     }
 
-    /** How long to wait before the call is made again. */
+    /** The delay before the retry. */
     public Duration pause() {
         return pause;
     }

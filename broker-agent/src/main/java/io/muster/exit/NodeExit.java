@@ -1,14 +1,14 @@
 package io.muster.exit;
 
 /**
- * How a node ended.
+ * The exit status of a node.
  *
  * @param code exit code for the process: 0 if the node was stopped, {@link #FAILED} if it failed
- * @param reason one sentence for people
+ * @param reason a human-readable sentence
  */
 @SuppressWarnings("deprecation") // keeps programs compiling that import the former name
 public record NodeExit(int code, String reason) implements io.muster.node.NodeExit {
-    /** Exit code of a node that could not go on. */
+    /** Exit code of a failed node. */
     public static final int FAILED = 1;
 
     /** True if the node was stopped; false if it failed. */

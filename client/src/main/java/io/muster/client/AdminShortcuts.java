@@ -61,7 +61,7 @@ public sealed interface AdminShortcuts permits MusterAdmin {
     /** See {@link MusterAdmin#alterResource(AlterResourceRequest)}. */
     CompletionStage<CreateResourceReply> alterResource(AlterResourceRequest request);
 
-    /** Gives a resource more partitions, so that it has {@code total}. */
+    /** Increases the partition count of a resource to {@code total}. */
     default CompletionStage<CreateResourceReply> growResource(String name, int total) {
         return alterResource(AlterResourceRequest.newBuilder()
                 .setName(name)
@@ -77,7 +77,7 @@ public sealed interface AdminShortcuts permits MusterAdmin {
                 .build());
     }
 
-    /** Has the owners of a resource release its partitions, or lets them be led again. */
+    /** Pauses a resource, so that its owners release its partitions, or resumes it. */
     default CompletionStage<CreateResourceReply> setPaused(String name, boolean paused) {
         return alterResource(AlterResourceRequest.newBuilder()
                 .setName(name)
@@ -123,7 +123,7 @@ public sealed interface AdminShortcuts permits MusterAdmin {
     /** See {@link MusterAdmin#electLeader(ElectLeaderRequest)}. */
     CompletionStage<ChangeReply> electLeader(ElectLeaderRequest request);
 
-    /** Lets the best remaining replica lead a durable partition that no ready one can lead. Data that only others have is given up. */
+    /** Elects the best remaining replica of a durable partition that no ready replica can lead. Data that only other replicas have is lost. */
     default CompletionStage<ChangeReply> electUnclean(String resource, int partition) {
         return electLeader(ElectLeaderRequest.newBuilder()
                 .setResource(resource)
@@ -151,7 +151,7 @@ public sealed interface AdminShortcuts permits MusterAdmin {
     /** See {@link MusterAdmin#setBrokerCordon(SetBrokerCordonRequest)}. */
     CompletionStage<ChangeReply> setBrokerCordon(SetBrokerCordonRequest request);
 
-    /** Cordons a broker, so that it keeps what it has and gets nothing new, or removes the cordon. */
+    /** Cordons a broker, so that it keeps its assignments but receives no new ones, or removes the cordon. */
     default CompletionStage<ChangeReply> setBrokerCordon(int id, boolean cordoned) {
         return setBrokerCordon(SetBrokerCordonRequest.newBuilder()
                 .setId(id)
@@ -174,7 +174,7 @@ public sealed interface AdminShortcuts permits MusterAdmin {
     /** See {@link MusterAdmin#canStop(CanStopRequest)}. */
     CompletionStage<CanStopReply> canStop(CanStopRequest request);
 
-    /** Whether a broker can be stopped now without harm; if not, why. */
+    /** Whether a broker can be stopped now safely; if not, why. */
     default CompletionStage<CanStopReply> canStop(int id) {
         return canStop(CanStopRequest.newBuilder().addBrokers(id).build());
     }
@@ -182,7 +182,7 @@ public sealed interface AdminShortcuts permits MusterAdmin {
     /** See {@link MusterAdmin#startOperation(StartOperationRequest)}. */
     CompletionStage<OperationReply> startOperation(StartOperationRequest request);
 
-    /** Begins to move all replicas off a broker, which then stays cordoned. Completes when the drain has begun. */
+    /** Starts moving all replicas off a broker, which then stays cordoned. Completes when the drain has started. */
     default CompletionStage<OperationReply> drainBroker(int id) {
         return startOperation(StartOperationRequest.newBuilder()
                 .setKind(OperationKind.DRAIN)
@@ -193,7 +193,7 @@ public sealed interface AdminShortcuts permits MusterAdmin {
     /** See {@link MusterAdmin#listOperations(ListOperationsRequest)}. */
     CompletionStage<ListOperationsReply> listOperations(ListOperationsRequest request);
 
-    /** Operations in progress, and the last ones that have ended. */
+    /** Operations in progress and the most recently finished ones. */
     default CompletionStage<ListOperationsReply> listOperations() {
         return listOperations(ListOperationsRequest.getDefaultInstance());
     }

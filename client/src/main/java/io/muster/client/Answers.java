@@ -11,7 +11,7 @@ public final class Answers {
     /**
      * Waits for the reply and returns it.
      *
-     * @throws RuntimeException what the call failed with: a {@link MusterException}, or what its own consumer threw
+     * @throws RuntimeException the call's failure: a {@link MusterException}, or an exception from its consumer
      */
     public static <T> T await(CompletionStage<T> answer) {
         try {

@@ -6,8 +6,8 @@ import io.muster.security.SecurityFiles;
 import java.nio.file.Path;
 
 /**
- * The certificate with which a program shows a cluster who it is, and the authorities by which it knows the cluster's nodes. New contents
- * of the files are used within ten seconds. One object serves many clients; close it after them. Thread-safe.
+ * A client certificate, and the certificate authorities used to verify the cluster's nodes. Changed files are reloaded within ten seconds.
+ * Clients may share one instance; close it after them. Thread-safe.
  */
 public final class Credentials implements AutoCloseable {
     private final Identity identity;
@@ -19,20 +19,20 @@ public final class Credentials implements AutoCloseable {
     /**
      * Reads three PEM files; {@code muster cert user} creates them.
      *
-     * @param key the private key, not encrypted: PKCS #8, PKCS #1 or SEC 1
+     * @param key the private key, unencrypted: PKCS #8, PKCS #1 or SEC 1
      * @param certificate its certificate, followed by intermediate ones
-     * @param authorities the certificates of the authorities that are trusted
-     * @throws io.muster.error.MusterException INVALID_ARGUMENT with the file and what is wrong with it
+     * @param authorities the trusted CA certificates
+     * @throws io.muster.error.MusterException INVALID_ARGUMENT with the file and the problem
      */
     public static Credentials of(Path key, Path certificate, Path authorities) {
         return new Credentials(Identity.open(new SecurityFiles(key, certificate, authorities)));
     }
 
     /**
-     * Uses the files that a config file names by {@code security.key.file}, {@code security.certificate.file} and {@code
-     * security.ca.file}. That may be the config file of a node.
+     * Uses the files that a config file specifies in {@code security.key.file}, {@code security.certificate.file} and {@code security.ca.file}.
+     * That may be the config file of a node.
      *
-     * @throws io.muster.error.MusterException INVALID_ARGUMENT with the file and what is wrong with it
+     * @throws io.muster.error.MusterException INVALID_ARGUMENT with the file and the problem
      */
     public static Credentials read(Path config) {
         return new Credentials(Identity.open(SecurityFiles.read(config)));

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A program that is no member of the cluster and wants to know who leads what: a gateway, a client library, a dashboard. It follows the
- * cluster's log, so it learns of a new leader within milliseconds and answers without asking anybody.
+ * A routing client for applications outside the cluster, such as gateways, client libraries and dashboards. It follows the metadata log, so it
+ * learns of a new leader within milliseconds and serves lookups from memory.
  *
  * <pre>{@code
  * try (MusterClient cluster = MusterClient.connect("127.0.0.1:9090")) {
@@ -29,10 +29,10 @@ import java.util.concurrent.ThreadLocalRandom;
  * }
  * }</pre>
  *
- * <p>Connect it to any nodes, better to several. It finds the voters, and follows another one when its own is gone. It survives a
- * restart of the whole cluster; meanwhile it answers with what it knew last, and {@link #age} says how old that is.
+ * <p>Connect it to any nodes, preferably several. It discovers the voters and fails over between them. It survives a restart of the whole
+ * cluster, during which it serves the last known routes, and {@link #age} reports their staleness.
  *
- * <p>Its memory holds the routes of the whole cluster: about 100 bytes for a partition. Thread-safe; all threads are daemons.
+ * <p>It caches the routes of the whole cluster: about 100 bytes per partition. Thread-safe; all threads are daemons.
  */
 public final class MusterClient implements RouteSource, AutoCloseable {
     /** How long {@link #connect(String)} waits for the first routes. */
@@ -59,7 +59,7 @@ public final class MusterClient implements RouteSource, AutoCloseable {
      *
      * @param nodes gRPC listeners of one or more nodes, "host:port,host:port"; any nodes will do
      * @throws IllegalArgumentException if that is not a list of addresses
-     * @throws MusterException UNAVAILABLE if no voter has answered in time; the message says why for each node
+     * @throws MusterException UNAVAILABLE if no voter has responded in time; the message has the reason for each node
      */
     public static MusterClient connect(String nodes) {
         return connect(nodes, DEFAULT_TIMEOUT);
@@ -99,8 +99,8 @@ public final class MusterClient implements RouteSource, AutoCloseable {
     }
 
     /**
-     * Like {@link #connect(String)}, but returns at once and never gives up: for programs that may start before the cluster does. Until a
-     * node has answered, the routes are empty and their offset is 0; {@code awaitOffset(0, timeout)} waits for that.
+     * Like {@link #connect(String)}, but returns immediately and retries indefinitely: for programs that may start before the cluster does.
+     * Until a node has responded, the routes are empty and their offset is 0; {@code awaitOffset(0, timeout)} waits for that.
      */
     public static MusterClient start(String nodes) {
         return start(nodes, Channels.plain());
@@ -138,14 +138,14 @@ public final class MusterClient implements RouteSource, AutoCloseable {
     }
 
     /**
-     * How old the present routes are at most: every change that was acknowledged longer ago is in them. The controller is asked once a
-     * second, so it is mostly below one second. While no controller can be reached, it grows. Before the first answer, it is 292 years.
+     * An upper bound on the staleness of the routes: they include every change acknowledged longer ago than this. The controller is polled once
+     * a second, so it is usually below one second. It grows while no controller is reachable. Before the first response, it is 292 years.
      */
     public Duration age() {
         return age.age();
     }
 
-    /** Ends all watches, waits and connections. The last routes can still be read. Idempotent; any thread may call it. */
+    /** Closes all watches and connections, and wakes waiting threads. The last routes can still be read. Idempotent; any thread may call it. */
     @Override
     public void close() {
         board.close();

@@ -14,20 +14,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * The wanted properties of a resource. Immutable.
+ * The desired configuration of a resource. Immutable.
  *
- * @param partitions how many, 1 to 1,000,000
- * @param replicas replicas of each partition, of which one leads and the others are on standby; 1 to 31, and not more
- *     than there are brokers
+ * @param partitions the partition count, 1 to 1,000,000
+ * @param replicas replicas of each partition, of which one leads and the others are on standby; 1 to 31, and not more than there are brokers
  * @param stateKind whether a replica must be ready before it may lead
- * @param ownership how a new owner is kept from acting at the same time as the old one
- * @param proofOfDeath whether the next owner is granted at once when the last one is proved dead
+ * @param ownership how a new owner is prevented from acting at the same time as the old one
+ * @param proofOfDeath whether the partition is granted to the next owner as soon as the previous one is proved dead
  * @param requiredTags only brokers with these tags may have replicas of it
- * @param properties what your application wants to know about it; Muster only keeps them, and {@code Ownership.resource()} has them
- * @param failures what counts when brokers fail or stop, and whether the resource is replicated
- * @param weight how heavy one of its partitions is, in hundredths; 0 for normal
- * @param colocateWith the resource whose partitions its own are placed with; empty for none
- * @param apartFrom the resource whose partitions its own are kept apart from; empty for none
+ * @param properties application-defined properties; Muster only stores them, and {@code Ownership.resource()} returns them
+ * @param failures the policy for brokers that fail or stop, and whether the resource is replicated
+ * @param weight the weight of each partition, in hundredths; 0 for normal
+ * @param colocateWith the resource to colocate its partitions with; empty for none
+ * @param apartFrom the resource to keep its partitions apart from; empty for none
  */
 public record ResourceSpec(
         int partitions,
@@ -47,7 +46,7 @@ public record ResourceSpec(
         properties = Map.copyOf(properties);
     }
 
-    /** With the cluster's failure policy, a normal weight, and no other resource to be placed by. */
+    /** Uses the cluster's failure policy, a normal weight, and no affinity to other resources. */
     public ResourceSpec(
             int partitions,
             int replicas,
@@ -70,7 +69,7 @@ public record ResourceSpec(
                 "");
     }
 
-    /** For work without state of its own. Leases keep two owners from acting at the same time. */
+    /** A stateless resource. Leases prevent two owners from acting at the same time. */
     public static ResourceSpec of(int partitions, int replicas) {
         return new ResourceSpec(
                 partitions,
@@ -88,7 +87,8 @@ public record ResourceSpec(
     }
 
     /**
-     * Its replicas hold state, and each leader keeps the ready set of its partition with {@code Ownership.readySet()}. Needs format level 4.
+     * Its replicas hold state, and each leader maintains the ready set of its partition with {@code Ownership.readySet()}. Requires format
+     * level 4.
      *
      * @param minReady the ready replicas that a write needs, the leader included; 1 to {@link #replicas}
      */
@@ -96,17 +96,17 @@ public record ResourceSpec(
         return durable().failing(failures.toBuilder().setReplicated(true).setMinReady(minReady));
     }
 
-    /** Its storage refuses lower leader epochs, so a new owner need not wait for the end of the old owner's lease. */
+    /** Its storage rejects lower leader epochs, so a new owner need not wait for the old owner's lease to expire. */
     public ResourceSpec tokenFenced() {
         return with(request -> request.setOwnership(OwnershipMode.TOKEN_FENCED));
     }
 
-    /** {@linkplain #tokenFenced Token-fenced}, and an owner keeps serving while the quorum is unavailable. Needs format level 3. */
+    /** {@linkplain #tokenFenced Token-fenced}, and an owner keeps serving while the quorum is unavailable. Requires format level 3. */
     public ResourceSpec servedWithoutQuorum() {
         return tokenFenced().failing(failures.toBuilder().setServeWithoutQuorum(true));
     }
 
-    /** After an owner's death, its partitions always wait until its lease has ended. */
+    /** After an owner's death, its partitions always wait until its lease has expired. */
     public ResourceSpec withoutProofOfDeath() {
         return with(request -> request.setProofOfDeath(ProofOfDeath.PROOF_OF_DEATH_NEVER));
     }
@@ -116,32 +116,32 @@ public record ResourceSpec(
         return with(request -> request.clearRequiredTags().putAllRequiredTags(tags));
     }
 
-    /** Gives it one more property, or another value of one. */
+    /** Adds or replaces a property. */
     public ResourceSpec property(String name, String value) {
         return with(request -> request.putProperties(name, value));
     }
 
-    /** A broker may be stopped only if each partition keeps so many ready replicas. */
+    /** A broker may be stopped only if each partition keeps this many ready replicas. */
     public ResourceSpec minReady(int count) {
         return failing(failures.toBuilder().setMinReady(count));
     }
 
-    /** If no ready replica of a durable partition can lead, another one does, and the newest data is given up. */
+    /** If no ready replica of a durable partition can lead, another one does, and the newest data is lost. */
     public ResourceSpec withUncleanElection() {
         return failing(failures.toBuilder().setUncleanElection(true));
     }
 
-    /** How long a lost broker is waited for before its replicas are replaced, instead of {@code replacement.delay.ms}. */
+    /** How long to wait for a lost broker before replacing its replicas. Overrides {@code replacement.delay.ms}. */
     public ResourceSpec replacementDelay(Duration delay) {
         return failing(failures.toBuilder().setReplacementDelayMs(millis(delay)));
     }
 
-    /** How long an owner may take to release a partition, instead of {@code broker.release.timeout.ms}. Needs format level 3. */
+    /** How long an owner may take to release a partition. Overrides {@code broker.release.timeout.ms}. Requires format level 3. */
     public ResourceSpec releaseTimeout(Duration timeout) {
         return failing(failures.toBuilder().setReleaseTimeoutMs(millis(timeout)));
     }
 
-    /** How heavy one of its partitions is beside those of other resources, in hundredths: 100 is normal. */
+    /** The weight of each partition relative to those of other resources, in hundredths: 100 is normal. */
     public ResourceSpec weighing(int hundredths) {
         return with(request -> request.setWeight(hundredths));
     }
@@ -201,8 +201,8 @@ public record ResourceSpec(
     }
 
     /**
-     * How an existing resource contradicts this, such as "state STATE_NONE, not STATE_DURABLE"; empty if it does not. What operators may
-     * have changed since is no contradiction.
+     * How an existing resource conflicts with this spec, such as "state STATE_NONE, not STATE_DURABLE"; empty if it does not. Settings that
+     * operators may have changed since are not conflicts.
      */
     List<String> differences(ResourceInfo found) {
         List<String> differences = new ArrayList<>();

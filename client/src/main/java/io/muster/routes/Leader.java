@@ -4,7 +4,7 @@ import io.muster.net.HostPort;
 import java.util.Map;
 
 /**
- * Who leads a partition.
+ * The leader of a partition.
  *
  * @param nodeId the leading broker
  * @param epoch the leader epoch: the fencing token of that leadership

@@ -5,10 +5,10 @@ import io.muster.net.HostPort;
 import java.util.Map;
 
 /**
- * A broker that the cluster knows, whether it works or not.
+ * A registered broker, in any state.
  *
  * @param nodeId its node id
- * @param state UNFENCED if it may own work; FENCED if it was lost, has stopped or is only joining
+ * @param state UNFENCED if it may own partitions; FENCED if it was lost, has stopped or is still joining
  * @param endpoints the addresses of the application there, from its setting {@code broker.endpoints}
  * @param host host of its Muster listener
  * @param port port of its Muster listener

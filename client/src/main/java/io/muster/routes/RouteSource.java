@@ -5,34 +5,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Knows the routes of a cluster and follows their changes. Questions are answered from memory: nothing is sent. Thread-safe.
- */
+/** Provides the routes of a cluster and tracks their changes. Lookups are served from memory, without remote calls. Thread-safe. */
 public interface RouteSource {
-    /** The newest routes. */
+    /** The latest routes. */
     Routes routes();
 
-    /** The leader of a partition, as far as is known now; empty if it has none or does not exist. */
+    /** The last known leader of a partition; empty if it has none or does not exist. */
     default Optional<Leader> leaderOf(String resource, int partition) {
         return routes().leaderOf(resource, partition);
     }
 
     /**
-     * Waits until {@link Routes#offset} is higher than {@code offset}. So a change is known whose reply named that offset; and with the
-     * offset of earlier routes, something later is. A timeout of zero or less checks once.
+     * Waits until {@link Routes#offset} is higher than {@code offset}. Pass the offset from a change's reply to wait for that change, or the
+     * offset of earlier routes to wait for newer ones. A timeout of zero or less checks once.
      *
-     * @return false if the timeout passed first, or this was closed
+     * @return false if the timeout expired, or this was closed
      */
     boolean awaitOffset(long offset, Duration timeout) throws InterruptedException;
 
     /**
-     * Tells {@code listener} of changes, until the returned watch or this source is closed. Each listener has a thread of its own, so a
-     * slow one delays nobody: it gets several changes as one.
+     * Notifies {@code listener} of changes, until the returned watch or this source is closed. Each listener has a dedicated thread, so a slow
+     * one delays no other; its pending changes are coalesced.
      */
     RoutesWatch watch(RoutesListener listener);
 
     /**
-     * Tells {@code listener} of all members, in order of node id: as soon as any is known, and whenever one joins, leaves, or changes its
+     * Notifies {@code listener} of all members, sorted by node id: as soon as any is known, and whenever one joins, leaves, or changes its
      * state or its addresses. Otherwise like {@link #watch}.
      */
     default RoutesWatch onMembers(Consumer<List<Member>> listener) {

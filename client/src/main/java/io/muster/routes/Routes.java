@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who leads which partition, at one offset of the metadata log. Immutable; ask the {@link RouteSource} again for newer ones. Use it to
- * route requests, not to decide who may act: only an {@code Ownership} proves that.
+ * A snapshot of partition leadership at one offset of the metadata log. Immutable; query the {@link RouteSource} again for newer ones. Use it
+ * to route requests, not to decide who may act: only an {@code Ownership} proves that.
  */
 public interface Routes {
     /** The offset in the metadata log that these routes reflect; 0 if nothing is known yet. Newer routes never have a lower one. */
@@ -15,7 +15,7 @@ public interface Routes {
     /** Names of all resources, in order. */
     List<String> resources();
 
-    /** How many partitions a resource has; 0 if there is no such resource. */
+    /** The partition count of a resource; 0 if there is no such resource. */
     int partitionsOf(String resource);
 
     /** The leader of a partition; empty if it has none now, or does not exist. */
@@ -46,14 +46,14 @@ public interface Routes {
         return partitionOf(resource, key.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The partition of a key among so many; -1 if there are none. */
+    /** The partition of a key for the given partition count; -1 if there are no partitions. */
     static int partitionOf(byte[] key, int partitions) {
         return partitions <= 0 ? -1 : (KeyHash.of(key) & Integer.MAX_VALUE) % partitions;
     }
 
-    /** All brokers that the cluster knows, fenced ones too, in order of node id. */
+    /** All registered brokers, including fenced ones, sorted by node id. */
     List<Member> members();
 
-    /** A broker; empty if the cluster does not know it. */
+    /** A broker; empty if it is not registered. */
     Optional<Member> member(int nodeId);
 }

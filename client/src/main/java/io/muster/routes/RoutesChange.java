@@ -4,30 +4,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has changed since the last call of a {@link RoutesListener}. If something changed twice meanwhile, only the result is here.
+ * The changes since the last call of a {@link RoutesListener}. Successive changes are coalesced into their net result.
  *
  * @param routes the routes after the change
- * @param leaders partitions that have another leader, or another epoch of the same one, and those that were created or deleted; in order
- *     of resource and number
- * @param members brokers that joined, left, or changed their state or addresses; in order of node id
- * @param replicas partitions of replicated resources that were created, or have other replicas or another ready set; in order of resource
- *     and number
+ * @param leaders partitions that have a new leader or leader epoch, and those that were created or deleted; sorted by resource and number
+ * @param members brokers that joined, left, or changed their state or addresses; sorted by node id
+ * @param replicas partitions of replicated resources that were created, or whose replicas or ready set changed; sorted by resource and number
  */
 public record RoutesChange(
         Routes routes, List<LeaderChange> leaders, List<MemberChange> members, List<ReplicasChange> replicas) {
-    /** Without changes of replicas. */
+    /** Without replica changes. */
     public RoutesChange(Routes routes, List<LeaderChange> leaders, List<MemberChange> members) {
         this(routes, leaders, members, List.of());
     }
 
-    /** The changes of replicas of this resource alone. */
+    /** The replica changes of one resource. */
     public List<ReplicasChange> replicasOf(String resource) {
         return replicas.stream()
                 .filter(change -> change.resource().equals(resource))
                 .toList();
     }
 
-    /** The changes of this resource alone. */
+    /** The leader changes of one resource. */
     public List<LeaderChange> leadersOf(String resource) {
         return leaders.stream()
                 .filter(change -> change.resource().equals(resource))
@@ -39,8 +37,8 @@ public record RoutesChange(
      *
      * @param resource its resource
      * @param partition its number
-     * @param before who led it; null for nobody
-     * @param after who leads it now; null for nobody, or if the partition was deleted
+     * @param before the previous leader; null if there was none
+     * @param after the new leader; null if there is none, or if the partition was deleted
      */
     public record LeaderChange(
             String resource,
@@ -52,8 +50,8 @@ public record RoutesChange(
      * A broker that has changed.
      *
      * @param nodeId its node id
-     * @param before null if the cluster did not know it
-     * @param after null if the cluster does not know it any more
+     * @param before null if it was not registered
+     * @param after null if it is no longer registered
      */
     public record MemberChange(
             int nodeId, @Nullable Member before, @Nullable Member after) {}

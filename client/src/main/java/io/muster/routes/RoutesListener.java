@@ -1,11 +1,11 @@
 package io.muster.routes;
 
-/** Is told what has changed in the routes of a cluster. */
+/** Listener for route changes. */
 @FunctionalInterface
 public interface RoutesListener {
     /**
-     * Leaders, members or their addresses have changed. The first call comes as soon as anything is known, and brings all of it. Calls
-     * come one after the other, on one thread. What this throws is logged, and the next change is told all the same.
+     * Called when leaders, members or their addresses change. The first call comes as soon as any routes are known, and contains all of them.
+     * Calls are sequential, on one thread. Exceptions are logged and do not stop later notifications.
      */
     void changed(RoutesChange change);
 }

@@ -7,7 +7,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ApplicationContext;
 
 /**
- * Closes the application and ends the process, because a failed member must not go on with its work. By then the member owns nothing, so
+ * Closes the application and exits the process, because a failed member must not keep serving. By then the member owns nothing, so
  * the other beans may take their time.
  *
  * @param endProcess takes the exit code

@@ -35,7 +35,7 @@ import org.springframework.core.env.Environment;
  * <p>A {@link DataDirectory} bean names the data of durable and replicated resources.
  *
  * <p>Properties: see {@link MemberProperties}. {@code muster.enabled=false} turns everything off, for tests.
- * {@code management.health.muster.enabled=false} leaves out the health.
+ * {@code management.health.muster.enabled=false} omits the indicator.
  */
 @AutoConfiguration
 @ConditionalOnClass(Muster.class)
@@ -64,14 +64,14 @@ public class MusterAutoConfiguration {
                 workloads.size() == 1 ? workloads.values().iterator().next() : Workloads.byResource(workloads));
     }
 
-    /** At INFO, Ratis tells of each of its parts. What the application says about its loggers counts more. */
+    /** At INFO, Ratis is verbose. Log levels set by the application take precedence. */
     private static void quietRatis(Environment environment) {
         if (!environment.containsProperty("logging.level." + RATIS)) {
             LoggingSystem.get(MusterAutoConfiguration.class.getClassLoader()).setLogLevel(RATIS, LogLevel.WARN);
         }
     }
 
-    /** The administration of this member's cluster. It is closed with the member. */
+    /** The admin client for this member's cluster. It is closed with the member. */
     @Bean(destroyMethod = "")
     @Lazy
     @ConditionalOnMissingBean
@@ -79,7 +79,7 @@ public class MusterAutoConfiguration {
         return muster.admin();
     }
 
-    /** What happens when the member has failed; an {@link ExitHandler} bean of the application replaces it. */
+    /** The default failure handler; an {@link ExitHandler} bean of the application replaces it. */
     @Bean
     @ConditionalOnMissingBean
     ExitHandler musterExitHandler(ApplicationContext application) {

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ownership for unit tests of a {@link io.muster.agent.Workload}, without a cluster. It is valid until the test ends it.
+ * An ownership for unit tests of a {@link io.muster.agent.Workload}, without a cluster. It is valid until the test calls {@link #end}.
  *
  * <pre>{@code
  * FakeOwnership ownership = FakeOwnership.of("invoices", 3, 7);
@@ -54,7 +54,7 @@ public final class FakeOwnership implements Ownership {
         return new FakeOwnership(new Partition(resource, RESOURCE_ID, partition), epoch);
     }
 
-    /** The lease expires, or the partition is taken away: from now on, the ownership is not valid. Actions that are running go on. */
+    /** Simulates lease expiry or a revocation: the ownership becomes permanently invalid. Running actions continue. */
     public void end() {
         invalidate();
         FakeReplicas replicated = replicas;
@@ -70,7 +70,7 @@ public final class FakeOwnership implements Ownership {
         notifyAll();
     }
 
-    /** The lease expires within {@code broker.lease.grace.ms}: the ownership is not valid until {@link #resume}. */
+    /** Simulates lease expiry within {@code broker.lease.grace.ms}: the ownership is not valid until {@link #resume}. */
     public synchronized void suspend() {
         if (valid) {
             invalidate();
@@ -78,7 +78,7 @@ public final class FakeOwnership implements Ownership {
         }
     }
 
-    /** The lease returns. Does nothing unless the ownership is suspended. */
+    /** Simulates lease renewal. Does nothing unless the ownership is suspended. */
     public synchronized void resume() {
         valid |= suspended;
         suspended = false;
@@ -102,7 +102,7 @@ public final class FakeOwnership implements Ownership {
     /**
      * Makes the partition a replicated one, with this broker (node 1) and these followers in its ready set. Call it before {@code lead}.
      *
-     * @return plays the controller and the clock
+     * @return a fake of the controller and the clock
      */
     public FakeReplicas replicate(int minReady, int... followers) {
         FakeReplicas made = new FakeReplicas(this, minReady, followers);
@@ -126,7 +126,7 @@ public final class FakeOwnership implements Ownership {
         return givenUpFor;
     }
 
-    /** Sets what {@code resource().properties()} returns. */
+    /** Sets the value of {@code resource().properties()}. */
     public FakeOwnership withProperties(Map<String, String> newProperties) {
         properties = newProperties;
         return this;

@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * assertThat(replicas.ready()).containsExactly(1, 2);
  * }</pre>
  *
- * <p>For one thread, the one of the test; the workload may use any.
+ * <p>Call it from the test thread only; the workload may use any thread.
  */
 public final class FakeReplicas {
     private final FakeOwnership ownership;
@@ -67,7 +67,7 @@ public final class FakeReplicas {
                 version, minReady, List.copyOf(brokerEpochs.keySet()), List.copyOf(ready), Map.copyOf(brokerEpochs));
     }
 
-    /** What a follower sends with its position now. */
+    /** The identity that a follower currently sends with its position. */
     public Follower follower(int nodeId) {
         Long brokerEpoch = brokerEpochs.get(nodeId);
         if (brokerEpoch == null) {
@@ -76,7 +76,7 @@ public final class FakeReplicas {
         return new Follower(nodeId, brokerEpoch, ownership.epoch(), version);
     }
 
-    /** What {@code replicasChanged} would be given on a replica now. The members have no endpoints. */
+    /** The view that {@code replicasChanged} would currently receive on a replica. The members have no endpoints. */
     public ReplicaView view(int nodeId) {
         List<Replica> replicas = brokerEpochs.keySet().stream()
                 .map(id -> new Replica(
@@ -86,12 +86,12 @@ public final class FakeReplicas {
         return new ReplicaView(ownership.partition(), follower(nodeId), leader, replicas, minReady);
     }
 
-    /** The committed ready set, in order of node id. */
+    /** The committed ready set, sorted by node id. */
     public List<Integer> ready() {
         return List.copyOf(ready);
     }
 
-    /** Commits the admissions and evictions that the leader wants. Returns false if there are none. */
+    /** Commits the admissions and evictions that the leader has proposed. Returns false if there are none. */
     public boolean commit() {
         ReadyChange change = proposals.propose();
         if (change == null) {
@@ -118,7 +118,7 @@ public final class FakeReplicas {
         proposals.update(state());
     }
 
-    /** Lets time pass for the tracker, which then wants to evict the followers that have lagged. */
+    /** Advances the tracker's clock; it then proposes to evict lagging followers. */
     public void advance(Duration time) {
         long endNs = clockNs.get() + time.toNanos();
         while (readySet.nextCheckNs() <= endNs) {

@@ -172,9 +172,7 @@ public final class Rehearsal<W> {
         return this;
     }
 
-    /**
-     * Adds a check that is called whenever the faults have ended and the cluster has converged; several times in a run.
-     */
+    /** Adds a check that is called whenever the faults have stopped and the cluster has converged; several times in a run. */
     public Rehearsal<W> checkWhenWhole(BiConsumer<RehearsedCluster, W> whole) {
         checkWhole = whole;
         return this;

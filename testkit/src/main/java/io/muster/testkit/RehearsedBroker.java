@@ -12,8 +12,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 
 /**
- * The process in which a workload runs. If it crashes, its tasks are lost; if it is paused, they wait. After a restart there is another one,
- * with a workload of its own.
+ * The process in which a workload runs. If it crashes, its tasks are lost; if it is paused, they wait. After a restart there is a new instance
+ * with a new workload.
  */
 public final class RehearsedBroker {
     private final SimHost host;
@@ -38,34 +38,34 @@ public final class RehearsedBroker {
     }
 
     /**
-     * Who leads what, as {@code Muster.routes()} shows it on this member. It may be a tenth of a second old, so now and then a request reaches a
-     * former leader.
+     * The routes, as {@code Muster.routes()} returns them on this member. They may be a tenth of a second old, so a request occasionally
+     * reaches a former leader.
      */
     public Routes routes() {
         return host.routes().get();
     }
 
     /**
-     * What the world does when this process dies, in whatever way: an operating system frees its locks and closes its files, a database ends
-     * its sessions, perhaps {@link #later}.
+     * Registers an action to run when this process dies, for any reason. For example, an operating system frees its locks and closes its files,
+     * or a database closes its sessions, perhaps {@link #later}.
      */
     public void onDeath(Runnable action) {
         host.process().on(Turn.KILLED, action);
     }
 
-    /** What the world does when this process is paused. It keeps its locks, but a server may end its sessions. */
+    /** Registers an action to run when this process is paused. The process keeps its locks, but a server may close its sessions. */
     public void onPause(Runnable action) {
         host.process().on(Turn.PAUSED, action);
     }
 
-    /** What the world does when this process goes on after a pause. */
+    /** Registers an action to run when this process resumes after a pause. */
     public void onResume(Runnable action) {
         host.process().on(Turn.RESUMED, action);
     }
 
     /**
-     * An effect that has left the process, such as a request on its way to a server: it happens after the delay, even if the process is dead
-     * or paused by then. So a workload meets the late writes of a former owner.
+     * Schedules an effect that has left the process, such as a request on its way to a server: it happens after the delay, even if the process
+     * is dead or paused by then. This exposes a workload to the late writes of a former owner.
      */
     public void later(Duration delay, Runnable effect) {
         host.world().queue().after(delay.toNanos(), effect);
@@ -77,10 +77,10 @@ public final class RehearsedBroker {
     }
 
     /**
-     * Stands for {@code Muster.Builder.data}; call it while the workload is created.
+     * Simulates {@code Muster.Builder.data}; call it while the workload is created.
      *
      * @param dataId must change whenever the world lets this broker lose writes
-     * @param stored the partitions that it has data of; the orphans among them are dropped
+     * @param stored the partitions for which it stores data; the orphans among them are dropped
      */
     public void data(String dataId, Collection<Partition> stored) {
         host.data().accept(new LocalData(dataId, List.copyOf(stored)));

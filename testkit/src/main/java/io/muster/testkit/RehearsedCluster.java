@@ -16,7 +16,7 @@ public final class RehearsedCluster {
         this.view = view;
     }
 
-    /** Simulated time since the run began. */
+    /** Simulated time since the run started. */
     public Duration time() {
         return view.time();
     }

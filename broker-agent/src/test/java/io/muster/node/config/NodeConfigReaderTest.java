@@ -253,7 +253,7 @@ class NodeConfigReaderTest {
     void badBytesAndEscapesAreFoundOnTheirLine() throws IOException {
         byte[] latin1 = (BROKER + "broker.rack=Zürich\n").getBytes(StandardCharsets.ISO_8859_1);
         assertThat(problemsOf(Files.write(dir.resolve("latin1.properties"), latin1)))
-                .contains("latin1.properties:6", "not UTF-8");
+                .contains("latin1.properties:6", "invalid UTF-8");
         assertThat(problemsOf(BROKER + "broker.rack=\\u12g4\n")).contains("n.properties:6: bad escape");
         assertThat(problemsOf(BROKER + "broker.rack=a\0b\n")).contains("n.properties:6", "NUL");
     }
@@ -294,7 +294,7 @@ class NodeConfigReaderTest {
     @Test
     void listenersMustNotClashAndMustBeReachable() throws IOException {
         assertThat(problemsOf(VOTER + "http.listener=:9090\n"))
-                .contains("n.properties:8: http.listener", "clashes with listener");
+                .contains("n.properties:8: http.listener", "conflicts with listener");
         assertThat(problemsOf(VOTER + "http.listener=127.0.0.1:9093\n")).contains("clashes with quorum.listener");
         assertThat(problemsOf(BROKER.replace("127.0.0.1", ""))).contains("advertised.listener: required");
         assertThat(problemsOf(BROKER + "advertised.listener=0.0.0.0:9090\n"))

@@ -18,12 +18,11 @@ import java.util.stream.Collectors;
 /**
  * The order in which brokers are restarted, in batches of brokers that are stopped together.
  *
- * <p>A batch never spans two racks, because replicas are spread over racks; a broker without a rack is alone. It has at most
- * one voter, so that the quorum misses only one.
- * The broker that leads the quorum comes last, so that the controller changes only once. Immutable.
+ * <p>A batch never spans two racks, because replicas are spread over racks; a broker without a rack gets its own batch. A batch has at most one
+ * voter, so that the quorum loses only one. The broker that leads the quorum comes last, so that the controller changes only once. Immutable.
  *
  * @param batches the brokers as they were when the plan was made, never an empty batch; empty if there is nothing to restart
- * @param problems why the restart cannot begin, one sentence each; empty if it can
+ * @param problems why the restart cannot start, one sentence each; empty if it can
  * @param controller node id of the quorum's leader; -1 for none
  */
 public record RestartPlan(List<List<BrokerInfo>> batches, List<String> problems, int controller) {
@@ -126,7 +125,7 @@ public record RestartPlan(List<List<BrokerInfo>> batches, List<String> problems,
         return problems;
     }
 
-    /** "FENCED (Its session ended)". */
+    /** The broker's state for display, with the reason in parentheses if it has one. */
     static String stateOf(BrokerInfo broker) {
         String reason = OneLine.of(broker.getReason()).replaceFirst("\\.$", "");
         return broker.getState() + (reason.isEmpty() ? "" : " (" + reason + ")");

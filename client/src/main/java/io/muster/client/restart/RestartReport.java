@@ -5,27 +5,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a rolling restart ended. Immutable.
+ * The result of a rolling restart. Immutable.
  *
- * @param end how
- * @param reason why it ended early, one sentence; empty if all brokers were restarted
- * @param restarted node ids of the brokers that need no restart any more: their process is new, or it has ended and is only to be started.
- *     Leave them out to go on: {@link RestartScope#skipped}
- * @param missing those of them that do not work now
- * @param maintenance the operation that keeps the replicas of missing brokers from being replaced, until it ends by itself; empty if no
- *     operation was left open
+ * @param end the outcome
+ * @param reason why it stopped early, one sentence; empty if all brokers were restarted
+ * @param restarted node ids of the brokers that no longer need a restart: their process is new, or it has exited and only needs to be started.
+ *     Skip them to resume: {@link RestartScope#skipped}
+ * @param missing the restarted brokers that are not serving
+ * @param maintenance the operation that keeps the replicas of missing brokers from being replaced, until it expires; empty if no operation was
+ *     left open
  */
 public record RestartReport(
         End end, String reason, List<Integer> restarted, List<Integer> missing, Optional<OperationInfo> maintenance) {
-    /** How a rolling restart can end. */
+    /** The outcome of a rolling restart. */
     public enum End {
         /** All brokers were restarted. */
         DONE,
-        /** A batch could not be stopped without harm in time, so it was not. */
+        /** A batch did not become safe to stop within the timeout, and was left running. */
         NOT_STOPPED,
         /** The {@link BrokerRestarter} failed. */
         NOT_RESTARTED,
-        /** A broker was not back in time. */
+        /** A broker did not return within the timeout. */
         NOT_BACK,
         /** The thread was interrupted. */
         INTERRUPTED

@@ -5,14 +5,14 @@ import io.muster.error.MusterException;
 import java.util.Set;
 
 /**
- * Which brokers are to be restarted, and how many together. Immutable.
+ * The brokers to restart, and the batch size. Immutable.
  *
  * @param only node ids of the brokers to restart; empty for all
- * @param skipped node ids of brokers that are left out, such as those that an earlier run has restarted
- * @param atOnce the most brokers that are stopped together, at least 1
+ * @param skipped node ids of brokers to exclude, such as those that an earlier run has restarted
+ * @param atOnce the maximum number of brokers stopped together, at least 1
  */
 public record RestartScope(Set<Integer> only, Set<Integer> skipped, int atOnce) {
-    /** All brokers, one after the other. */
+    /** All brokers, one at a time. */
     public static final RestartScope ALL = new RestartScope(Set.of(), Set.of(), 1);
 
     /** @throws MusterException INVALID_ARGUMENT if {@code atOnce} is less than 1 */

@@ -1,16 +1,16 @@
 package io.muster.client.restart;
 
-/** What a rolling restart does with a batch of brokers, in this order. */
+/** The steps of a rolling restart for each batch, in order. */
 public enum RestartStep {
-    /** It waits until the brokers can be stopped without harm. */
+    /** Waiting until the brokers can be stopped safely. */
     WAIT_TO_STOP,
-    /** The brokers' leaderships go to others. */
+    /** Moving leaderships to other brokers. */
     HAND_OVER,
-    /** The brokers are restarted, one after the other. */
+    /** Restarting the brokers, one at a time. */
     RESTART,
-    /** It waits until the new processes may work and have all their replicas ready. */
+    /** Waiting until the new processes are unfenced and all their replicas are ready. */
     WAIT_FOR_RETURN,
-    /** The brokers' leaderships return. */
+    /** Moving leaderships back. */
     TAKE_BACK,
     /** The brokers are done. */
     DONE

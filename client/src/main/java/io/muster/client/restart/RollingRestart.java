@@ -11,21 +11,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Restarts the brokers of a cluster batch by batch, and the cluster goes on working.
+ * Restarts the brokers of a cluster batch by batch while the cluster stays available.
  *
  * <pre>{@code
  * RestartPlan plan = RestartPlan.of(brokers, quorum, RestartScope.ALL);
  * RestartReport report = new RollingRestart(admin, (broker, limit) -> restartHost(broker), listener, Duration.ofMinutes(5)).run(plan);
  * }</pre>
  *
- * <p>For each batch it waits until the brokers can be stopped without harm, lets them hand over their leaderships, restarts them, and waits
- * until their new processes have all replicas ready. Then their leaderships return, and the next batch follows. Meanwhile the brokers
- * are in maintenance, so nothing is replaced.
+ * <p>For each batch it waits until the brokers can be stopped safely, lets them hand over their leaderships, restarts them, and waits until
+ * their new processes have all replicas ready. Then their leaderships return, and the next batch follows. The brokers are in maintenance during
+ * these steps, so no replica is replaced.
  *
- * <p>It stops at the first broker that does not come back. Maintenance is then ended if all brokers of the batch work, and otherwise left
- * to end by itself. Elections do not disturb it: calls are repeated until the timeout.
+ * <p>It stops at the first broker that does not come back. Maintenance is then closed if all brokers of the batch are serving, and otherwise
+ * left to expire. It tolerates elections: calls are retried until the timeout.
  *
- * <p>Thread-safe, but the calls of one cluster's restarts should follow each other.
+ * <p>Thread-safe, but run only one restart per cluster at a time.
  */
 public final class RollingRestart {
     private final MusterAdmin admin;
@@ -34,9 +34,9 @@ public final class RollingRestart {
     private final Duration timeout;
 
     /**
-     * @param admin the cluster; stays open
+     * @param admin the admin client; not closed by this class
      * @param restarter restarts one broker
-     * @param listener hears how it goes on
+     * @param listener receives progress updates
      * @param timeout how long a batch may take until it can be stopped, and then again until it is back; at most 15 days
      */
     public RollingRestart(MusterAdmin admin, BrokerRestarter restarter, RestartListener listener, Duration timeout) {
@@ -47,8 +47,8 @@ public final class RollingRestart {
     }
 
     /**
-     * Carries out a plan. Blocks until it has ended, early or not. If the thread is interrupted, it stops, ends what it can, and
-     * reports {@link End#INTERRUPTED}; the thread's interrupt status is then cleared.
+     * Executes a plan. Blocks until it completes or is aborted. If the thread is interrupted, it stops, cleans up where possible, and reports
+     * {@link End#INTERRUPTED}; the thread's interrupt status is then cleared.
      *
      * @throws MusterException FAILED_PRECONDITION if the plan has {@linkplain RestartPlan#problems problems}; nothing was done
      */
