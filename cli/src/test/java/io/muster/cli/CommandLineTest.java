@@ -321,7 +321,7 @@ class CommandLineTest {
         Outcome outcome = at(nobody, "brokers", "list");
 
         assertThat(outcome.code()).isEqualTo(ExitCodes.CANNOT_CONNECT);
-        assertThat(outcome.err()).contains(nobody + ": nobody listens there").contains("--bootstrap");
+        assertThat(outcome.err()).contains(nobody + ": connection refused").contains("--bootstrap");
         assertThat(outcome.err().lines()).hasSize(1);
     }
 
@@ -342,7 +342,7 @@ class CommandLineTest {
         Outcome outcome = at(controller.address(), "brokers", "list", "--timeout", "5s");
 
         assertThat(outcome.code()).isEqualTo(ExitCodes.TIMED_OUT);
-        assertThat(outcome.err()).contains("did not answer within 5 s");
+        assertThat(outcome.err()).contains("did not respond within 5 s");
     }
 
     @Test
@@ -372,7 +372,7 @@ class CommandLineTest {
 
         assertThat(outcome.code()).isEqualTo(ExitCodes.UNKNOWN_OUTCOME);
         assertThat(outcome.err()).contains("may have been applied", "Repeat the same command with --request-id 71-");
-        assertThat(outcome.err()).contains("did not answer within 5 s");
+        assertThat(outcome.err()).contains("did not respond within 5 s");
 
         controller.silent = false;
         Matcher printed = Pattern.compile("--request-id (\\S+)").matcher(outcome.err());

@@ -23,6 +23,7 @@ class TlsAdviceTest {
                 .set("security.certificate.file", dir + "/node-1.pem")
                 .set("security.ca.file", dir + "/ca.pem")) {
             cluster.joinAll(id -> new IdleWorkload());
+            cluster.create("orders", 1, 1);
             for (String line : List.of("health", "status", "brokers list", "routes list --timeout 3s")) {
                 assertThat(Outcome.at(cluster.bootstrap(), line.split(" ")).err())
                         .as(line)
