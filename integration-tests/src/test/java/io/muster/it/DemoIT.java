@@ -83,6 +83,17 @@ class DemoIT {
         assertThat(number(result.out(), "lastActedMs")).isLessThan(number(result.out(), "firstLedMs"));
     }
 
+    /** The demo can still reach the old controller, and must not take its view for the cluster's. */
+    @Test
+    void aPartitionedControllerIsReplaced() {
+        NetworkLab.impossible().ifPresent(why -> Skip.unless(false, why));
+        Distribution.Result result = demo("--fault", "partition", "--kill", "controller");
+
+        assertThat(result.out()).contains("\"killedWasController\": true");
+        assertThat(number(result.out(), "overlaps")).isZero();
+        assertThat(number(result.out(), "lastActedMs")).isLessThan(number(result.out(), "firstLedMs"));
+    }
+
     @Test
     void nodesAtIpv6AddressesTakeOverFromOneAnother() {
         Skip.unless(Loopback.hasIpv6(), "there is no IPv6 loopback address");
