@@ -13,27 +13,40 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A forecast of one change, to be carried out if the same would still come of it. Immutable.
+ * A forecast of one change, applied only if the predicted result is unchanged. Immutable.
  *
- * @param forecast what the controller answered when the plan was made
+ * @param forecast the controller's reply when the plan was made
  */
 record Plan(ForecastReply forecast) {
+    /** Problems are compared as text. These are the phrases of release 0.1.0, with their current wording. */
+    private static final Map<String, String> REWORDED = Map.ofEntries(
+            Map.entry("It is paused; go on with", "Paused; resume with"),
+            Map.entry("It waits for", "Waiting for"),
+            Map.entry("which takes the place and is", "the replacement, which is"),
+            Map.entry(" on the way", " to finish moving"),
+            Map.entry("it moves when it is its turn", "its move is queued"),
+            Map.entry("replicas than wanted", "replicas than configured"),
+            Map.entry("because nobody else", "because no other broker"),
+            Map.entry("would not end", "would not complete"),
+            Map.entry("give the data up", "accept data loss"),
+            Map.entry("only what nobody else can", "only as a last resort"),
+            Map.entry("gives all its work away", "is being drained"));
+
     /** @throws MusterException INVALID_ARGUMENT if the forecast is not one of a single change */
     Plan {
         if (forecast.getSuppositionsCount() == 0 || forecast.getOffset() <= 0) {
-            throw refused(ErrorCode.INVALID_ARGUMENT, "it holds no change");
+            throw refused(ErrorCode.INVALID_ARGUMENT, "it contains no change");
         }
         for (Supposition supposed : forecast.getSuppositionsList()) {
             if (!PlannedChange.isChange(supposed)) {
                 throw refused(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "it supposes that brokers are lost or join, which only shows what would happen");
+                        ErrorCode.INVALID_ARGUMENT, "it simulates lost or joining brokers, so it is only a forecast");
             }
         }
         if (forecast.getSuppositionsCount() > 1) {
             throw refused(
                     ErrorCode.INVALID_ARGUMENT,
-                    "it holds " + forecast.getSuppositionsCount() + " changes; make a plan for each");
+                    "it contains " + forecast.getSuppositionsCount() + " changes; make a plan for each");
         }
     }
 
@@ -51,16 +64,15 @@ record Plan(ForecastReply forecast) {
         if (!forecast.getClusterId().equals(id)) {
             throw refused(
                     ErrorCode.FAILED_PRECONDITION,
-                    "it was made for the cluster '" + forecast.getClusterId() + "', and this is the cluster '" + id
-                            + "'");
+                    "it was made for cluster '" + forecast.getClusterId() + "', but this is cluster '" + id + "'");
         }
     }
 
     /**
-     * Checks that the same would come of the plan now. The offset may differ.
+     * Checks that the predicted result is unchanged. The offset may differ.
      *
      * @param now a new forecast of the same change
-     * @throws MusterException FAILED_PRECONDITION with what differs
+     * @throws MusterException FAILED_PRECONDITION with the differences
      */
     void check(ForecastReply now) {
         List<String> differences = differences(now);
@@ -72,7 +84,7 @@ record Plan(ForecastReply forecast) {
         }
     }
 
-    /** What would come of the change now and not then, clauses; empty if nothing differs. */
+    /** One clause for each difference from the planned result. */
     private List<String> differences(ForecastReply now) {
         List<String> differences = new ArrayList<>();
         if (now.getMoveCount() != forecast.getMoveCount()) {
@@ -84,14 +96,24 @@ record Plan(ForecastReply forecast) {
             differences.add("other brokers would get the replicas"); // only the first moves are told one by one
         }
         if (now.getLeaderChanges() != forecast.getLeaderChanges()) {
-            differences.add("the number of partitions that get another leader would be " + now.getLeaderChanges()
-                    + ", not " + forecast.getLeaderChanges());
+            differences.add("the number of leader changes would be " + now.getLeaderChanges() + ", not "
+                    + forecast.getLeaderChanges());
         }
+        List<String> accepted =
+                forecast.getProblemsList().stream().map(Plan::normalize).toList();
         now.getProblemsList().stream()
-                .filter(problem -> !forecast.getProblemsList().contains(problem))
+                .filter(problem -> !accepted.contains(normalize(problem)))
                 .findFirst()
                 .ifPresent(problem -> differences.add("there would be a new problem ('" + problem + "')"));
         return differences;
+    }
+
+    private static String normalize(String problem) {
+        String text = problem;
+        for (Map.Entry<String, String> phrase : REWORDED.entrySet()) {
+            text = text.replace(phrase.getKey(), phrase.getValue());
+        }
+        return text;
     }
 
     private String otherMove(ForecastReply now) {
@@ -110,7 +132,7 @@ record Plan(ForecastReply forecast) {
         return (from + " " + to).strip();
     }
 
-    /** How many replicas more each broker would hold. */
+    /** The change in each broker's replica count. */
     private static Map<Integer, Integer> gains(ForecastReply forecast) {
         Map<Integer, Integer> gains = new HashMap<>();
         forecast.getBrokersList().forEach(load -> {
@@ -123,6 +145,6 @@ record Plan(ForecastReply forecast) {
     }
 
     private static MusterException refused(ErrorCode code, String why) {
-        return new MusterException(code, "The plan was not carried out: " + why + ".");
+        return new MusterException(code, "The plan was not applied: " + why + ".");
     }
 }

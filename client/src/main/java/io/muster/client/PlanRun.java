@@ -13,11 +13,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Carries out a plan if nothing that it rests on has changed. The controller forecasts the change anew; if the same comes of it, the change
- * is made, provided that the metadata log is still at the offset of the new forecast. Blocks. Used once, by one thread.
+ * Applies a plan if its predicted result is unchanged. The controller repeats the forecast, and the change is conditional on the offset of
+ * that forecast. Blocking; single use; not thread-safe.
  */
 final class PlanRun {
-    /** Forecasts until one is still true when the change arrives. The log may go on for reasons that do not matter here. */
+    /** Unrelated changes can advance the log between forecast and change, so both are retried. */
     private static final int TRIES = 10;
     /** No log is ever at this offset, so a request that expects it changes nothing. */
     private static final long NEVER = -1;
@@ -27,8 +27,8 @@ final class PlanRun {
     private final long deadlineNanos;
 
     /**
-     * @param timeout how long all calls together may take
-     * @throws MusterException INVALID_ARGUMENT if it is no plan
+     * @param timeout the total for all calls
+     * @throws MusterException INVALID_ARGUMENT if the forecast is not a plan
      */
     PlanRun(ForecastReply plan, KnownCluster cluster, Duration timeout) {
         this.plan = new Plan(plan);
@@ -37,16 +37,16 @@ final class PlanRun {
     }
 
     /**
-     * What would come of the plan now, which is the same as when it was made.
+     * Returns the current forecast, which matches the plan.
      *
-     * @throws MusterException FAILED_PRECONDITION if something else would, and as the change itself would be refused
+     * @throws MusterException FAILED_PRECONDITION if it differs, or the error that the change itself would get
      */
     ForecastReply check() {
         checkCluster();
         return checkNow();
     }
 
-    /** Before all else: a refusal of another cluster would not say that it is another. */
+    /** Runs first: any other error from the wrong cluster would be misleading. */
     private void checkCluster() {
         plan.checkCluster(call().ask(stub -> stub.describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
                 .getClusterId());
@@ -62,14 +62,14 @@ final class PlanRun {
         return now;
     }
 
-    /** Makes the change. Fails like {@link #check} if that is not what was planned any more. */
+    /** Applies the change. Fails like {@link #check} if the plan is stale. */
     AppliedPlan apply(ChangeOptions options) {
         checkCluster();
         Optional<AppliedPlan> earlier = options.getRequestId().isEmpty() ? Optional.empty() : earlier(options);
         return earlier.isPresent() ? earlier.get() : applyNow(options);
     }
 
-    /** The answer that the request got before. What it changed then would look like a changed cluster now. */
+    /** The original reply, if this is a retry. The first attempt's change would make the plan look stale. */
     private Optional<AppliedPlan> earlier(ChangeOptions options) {
         try {
             return Optional.of(make(options, NEVER));

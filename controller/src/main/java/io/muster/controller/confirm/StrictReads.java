@@ -55,7 +55,7 @@ public final class StrictReads {
         if (size.incrementAndGet() > MAX_WAITING) {
             size.decrementAndGet();
             return CompletableFuture.failedStage(new MusterException(
-                    ErrorCode.OVERLOADED, "More than " + MAX_WAITING + " strict reads wait; try again after a pause."));
+                    ErrorCode.OVERLOADED, "More than " + MAX_WAITING + " strict reads are pending; retry later."));
         }
         var read = new Waiting(arrivalNs, new CompletableFuture<>());
         newestNs.accumulateAndGet(arrivalNs, (a, b) -> b - a > 0 ? b : a);
@@ -103,7 +103,7 @@ public final class StrictReads {
             read.confirmed()
                     .completeExceptionally(new MusterException(
                             ErrorCode.NOT_CONTROLLER,
-                            "This node cannot prove that it leads the quorum; ask the controller."));
+                            "This node cannot confirm that it leads the quorum; send the request to the controller."));
         }
     }
 }

@@ -74,7 +74,9 @@ final class BalancePace {
         int several = Math.max(2, brokers / SHARE);
         if (pausing.length >= several) {
             if (nowNs - clusterRampNs >= RAMP_NS) {
-                LOG.info("Balance backs off: {} brokers had a late lease renewal or a late release", pausing.length);
+                LOG.info(
+                        "Balance is backing off: {} brokers had a late lease renewal or a late release",
+                        pausing.length);
             }
             clusterRampNs = Math.max(clusterRampNs, pausing[pausing.length - several]);
         }

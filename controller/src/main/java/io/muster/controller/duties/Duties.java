@@ -82,7 +82,7 @@ public final class Duties {
                     nowNs,
                     "Could not write the identity of the new cluster");
         } else if (Generation.isUnwritten(image)) {
-            submitFirst(new BeginGeneration(), nowNs, "Could not note in the history that the quorum was recovered");
+            submitFirst(new BeginGeneration(), nowNs, "Could not record the quorum recovery in the history");
         }
         if (MigrateOperatorFences.isNeeded(image)) {
             submitFirst(
@@ -166,7 +166,7 @@ public final class Duties {
         commands.urgent(command, nowNs, written -> recordingTiming = false, error -> {
             recordingTiming = false;
             LOG.warn(
-                    "No leases are granted yet: could not record in the log which session timeout they rest on: {}",
+                    "No leases are granted yet: could not record their session timeout in the log: {}",
                     error.getMessage());
         });
     }

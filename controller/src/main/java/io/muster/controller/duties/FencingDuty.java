@@ -109,7 +109,7 @@ final class FencingDuty {
                 id,
                 broker.epoch(),
                 leaseOver ? CauseKind.SESSION_TIMEOUT : CauseKind.GRAY_FAILURE,
-                "its fencing began earlier (" + Sentences.clause(broker.reason()) + ")",
+                "its fencing started earlier (" + Sentences.clause(broker.reason()) + ")",
                 settings.get().flapping());
         underWay.add(id);
         commands.urgent(

@@ -48,7 +48,7 @@ final class OperationsDuty {
                 error -> {
                     underWay = false;
                     changes = 0;
-                    Errors.tell(LOG, error, "Could not go on with the operations");
+                    Errors.tell(LOG, error, "Could not advance the operations");
                 });
     }
 

@@ -35,8 +35,8 @@ final class ParkingLog {
         String name = state.name();
         if (suspect.parked()) {
             LOG.error(
-                    "{} is parked: {} owners in a row failed to lead it. Nobody leads it until 'muster partitions release"
-                            + " {}'. The last failure: {}",
+                    "{} is parked: {} owners in a row failed to lead it. It has no leader until 'muster partitions release "
+                            + "{}'. The last failure: {}",
                     name,
                     suspect.strikes(),
                     name,

@@ -106,8 +106,8 @@ final class ReleaseDeadlines {
                     nowNs,
                     done -> {},
                     error -> LOG.warn(
-                            "Could not reassign the token-fenced partitions that broker {} is late to release; they wait"
-                                    + " for its acknowledgement or the end of its lease: {}",
+                            "Could not reassign the token-fenced partitions that broker {} is late to release; waiting for its "
+                                    + "acknowledgement or lease expiry: {}",
                             broker,
                             error.getMessage()));
         }

@@ -48,8 +48,8 @@ final class AffinityReasons {
                 : "It shares " + Sentences.brokers(shared) + " with " + other.name()
                         + ", which it is kept apart from: "
                         + (isAnyFree(other)
-                                ? "it moves when it is its turn. "
-                                : "no other broker that could take it is free of both. ");
+                                ? "its move is queued. "
+                                : "every other eligible broker holds one of the two. ");
     }
 
     /** True if a broker holds neither partition and may get a replica. */
@@ -77,12 +77,12 @@ final class AffinityReasons {
                     : brokers.objection(
                             Question.GET_REPLICA, index, state.resource().requiredTags());
             if (!objection.isEmpty() && shared(with).size() < state.replicaCount()) {
-                return "It cannot be where " + with.name() + " is, its co-located partition: " + objection + ".";
+                return "It cannot be placed with " + with.name() + ", its co-located partition: " + objection + ".";
             }
         }
         return shared(with).size() == state.replicaCount()
-                ? "It moves when " + with.name() + " does, its co-located partition."
-                : "It moves to where " + with.name() + " is, its co-located partition, when it is its turn.";
+                ? "It moves together with " + with.name() + ", its co-located partition."
+                : "It is queued to move to the brokers of " + with.name() + ", its co-located partition.";
     }
 
     /** Why a broker holds a co-located partition, or does not. */

@@ -26,7 +26,7 @@ public final class BlockedPartitions {
                 .ifPresent(first -> sentences.add(
                         Sentences.some(List.of(image.partitionAt(first.slot()).name()), failing.size())
                                 + ": prepare keeps failing on broker " + first.broker()
-                                + "; its log has the error, and fencing it ends the move."));
+                                + "; its log has the error, and fencing it cancels the move."));
         return sentences;
     }
 

@@ -34,11 +34,12 @@ public final class BrokerExplanation {
                     "It is " + broker.state() + ", so it leads nothing: " + Sentences.clause(broker.reason()) + ".");
         }
         if (broker.isCordoned()) {
-            reasons.add("It is cordoned: it gets nothing new until 'muster brokers uncordon " + broker.id() + "'.");
+            reasons.add(
+                    "It is cordoned: it gets no new partitions until 'muster brokers uncordon " + broker.id() + "'.");
         }
         image.operations().openOn(broker.id()).ifPresent(operation -> {
             OperationInfo info = OperationProgress.of(image, operation, clockMs);
-            reasons.add("It takes part in operation " + info.getId() + " (" + info.getKind() + ", " + info.getDone()
+            reasons.add("It is part of operation " + info.getId() + " (" + info.getKind() + ", " + info.getDone()
                     + " of " + info.getTotal() + " moved). " + info.getWaitsFor() + ".");
         });
         addOnTheWay(image, broker, reasons);
@@ -58,14 +59,15 @@ public final class BrokerExplanation {
             preferred += state.leader() != broker.id() && state.replica(0) == broker.id() ? 1 : 0;
         }
         if (coming > 0) {
-            reasons.add("It gets " + Sentences.count(coming, "replica") + ", which its application makes ready.");
+            reasons.add(
+                    "It is receiving " + Sentences.count(coming, "replica") + ", which its application is preparing.");
         }
         if (going > 0) {
-            reasons.add("It gives up " + Sentences.count(going, "replica") + " when others are ready.");
+            reasons.add("It drops " + Sentences.count(going, "replica") + " when the replacements are ready.");
         }
         if (preferred > 0) {
             reasons.add("It is the preferred leader of " + Sentences.count(preferred, "partition")
-                    + " that another broker leads or nobody leads; they return when it is ready, a few at a time.");
+                    + " with another leader or none; they return when it is ready, a few at a time.");
         }
     }
 
@@ -84,12 +86,12 @@ public final class BrokerExplanation {
             boolean holds = image.work(broker.id()).replicasIn(resource) > 0;
             String objection = brokers.objection(Question.GET_REPLICA, index, resource.requiredTags());
             if (!holds && !objection.isEmpty()) {
-                reasons.add("It holds nothing of " + resource.name() + ": " + objection + ".");
+                reasons.add("It holds no replicas of " + resource.name() + ": " + objection + ".");
             } else if (resource.affinity().isColocated()) {
                 String other = image.resource(resource.affinity().colocatedWith())
                         .map(Resource::name)
                         .orElse("");
-                reasons.add("What it has of " + resource.name() + " goes with what it has of " + other + ".");
+                reasons.add("Its replicas of " + resource.name() + " follow its replicas of " + other + ".");
             } else {
                 Seating seating = new Seating(image, brokers, image.partitionAt(resource.slotOf(0)));
                 reasons.add(Sentences.begin(seating.share(broker.id())) + ".");

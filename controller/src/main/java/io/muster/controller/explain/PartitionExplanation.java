@@ -71,9 +71,9 @@ public final class PartitionExplanation {
         int preferred = FinalReplicas.of(state)[0];
         String head = "Broker " + leader + " leads it, ";
         if (leader == preferred) {
-            return head + "because it is the preferred one, the first of its replicas.";
+            return head + "because it is the preferred leader (the first replica).";
         }
-        return head + "and broker " + preferred + " is the preferred one: " + whyNotPreferred(preferred) + ".";
+        return head + "and broker " + preferred + " is the preferred leader: " + whyNotPreferred(preferred) + ".";
     }
 
     private String whyNotPreferred(int preferred) {
@@ -94,21 +94,21 @@ public final class PartitionExplanation {
         }
         return isPaused
                 ? "balance is paused by an operator, so the leadership does not return"
-                : "the leadership returns to it when it is its turn";
+                : "the hand-over to it is queued";
     }
 
     private String movement() {
         if (state.isHandingOver()) {
-            return "Its leadership is on the way: broker " + state.releasing() + " has to release it"
+            return "A hand-over is in progress: broker " + state.releasing() + " has to release it"
                     + (state.target() == PartitionState.NONE ? "." : ", then broker " + state.target() + " leads it.");
         }
         if (Blocker.blocksMoves(image, state)) {
             return "It does not move: " + Blocker.of(image, state).explain(state) + ".";
         }
         if (state.isMoving()) {
-            return "It is on the way: the application on " + names(state.brokersIn(state.addingMask()))
-                    + " makes its replica ready, then " + names(state.brokersIn(state.removingMask()))
-                    + " gives its own up.";
+            return "A move is in progress: the application on " + names(state.brokersIn(state.addingMask()))
+                    + " prepares its replica, then " + names(state.brokersIn(state.removingMask()))
+                    + " drops its own.";
         }
         return affinity.isColocated() ? affinity.movement() : affinity.movement() + balance();
     }
@@ -117,19 +117,18 @@ public final class PartitionExplanation {
     private String balance() {
         if (image.sets().isPinned(state.slot())) {
             return "It does not move: an operator has pinned it; 'muster partitions unpin " + state.name()
-                    + "' ends that.";
+                    + "' unpins it.";
         }
         if (!isAnythingUneven()) {
             return "It does not move: all brokers have their fair share of "
                     + state.resource().name() + ".";
         }
         if (isPaused) {
-            return "Balance is paused by an operator; 'muster balance resume' lets it go on.";
+            return "Balance is paused by an operator; 'muster balance resume' resumes it.";
         }
         int unsettled = MoveBudget.used(image, failing);
         if (unsettled >= movesMax) {
-            return "Partitions wait for their turn: " + unsettled + " are on the way, and at most " + movesMax
-                    + " may be.";
+            return "Moves are queued: " + unsettled + " are in progress, and the limit is " + movesMax + ".";
         }
         return "The brokers do not all have their fair share of "
                 + state.resource().name() + " yet; partitions move a few at a time.";
@@ -160,7 +159,7 @@ public final class PartitionExplanation {
 
     private String whyItHolds(int broker) {
         if (state.isRemoving(broker)) {
-            return "It gives its replica up when another broker's is ready.";
+            return "It drops its replica when another broker's is ready.";
         }
         if (affinity.isColocated()) {
             return affinity.answer(broker);
@@ -178,8 +177,8 @@ public final class PartitionExplanation {
             String objection = seating.objection(broker, leaving);
             if (objection.isEmpty()) {
                 return (seating.isOutsideShare(broker)
-                                ? "It may, and partitions are about to move: "
-                                : "It may, but nothing would be gained: ")
+                                ? "It is eligible, and partitions are about to move: "
+                                : "It is eligible, but a move would not improve the balance: ")
                         + seating.share(broker) + ".";
             }
             first = first.isEmpty() ? objection : first;

@@ -21,7 +21,10 @@ import java.util.PrimitiveIterator;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** The cluster before and after, as an operator compares them. Not thread-safe. */
+/**
+ * Compares the cluster before and after a change. Saved plans are checked against the text of the problems, so the client's {@code Plan}
+ * must know every rewording, including those of an operation's wait reason. Not thread-safe.
+ */
 final class Comparison {
     private static final int MOVES_TOLD = 1_000;
     private static final int PARTITIONS_NAMED = 10;
@@ -45,7 +48,7 @@ final class Comparison {
         addLoads();
         addUnfinished();
         addPartitions(after.sets().leaderless(), "no leader", Comparison::isUnled);
-        addPartitions(after.sets().notReady(), "fewer ready replicas than wanted", Comparison::isShort);
+        addPartitions(after.sets().notReady(), "fewer ready replicas than configured", Comparison::isShort);
         return reply.setOffset(before.nextOffset());
     }
 
@@ -113,13 +116,13 @@ final class Comparison {
             int stays = OperationProgress.left(after, operation) - info.getStaying();
             if (info.getStaying() > 0) {
                 reply.addProblems(Sentences.count(info.getStaying(), "leadership")
-                        + " would stay, because nobody else can lead these partitions.");
+                        + " would stay, because no other broker can lead these partitions.");
             }
             if (stays > 0 && operation.getKind() != OperationKind.MAINTENANCE) {
                 boolean isSupposed =
                         before.operations().find(operation.getOperationId()).isEmpty();
                 reply.addProblems((isSupposed ? "The operation" : "Operation " + operation.getOperationId())
-                        + " would not end, with " + Sentences.count(stays, "replica") + " left. "
+                        + " would not complete, with " + Sentences.count(stays, "replica") + " left. "
                         + info.getWaitsFor() + ".");
             }
         }

@@ -69,9 +69,7 @@ public final class Forecast {
         request.getSuppositionsList().forEach(forecast::suppose);
         while (forecast.cluster.goOn()) {
             if (isLate.getAsBoolean()) {
-                throw new MusterException(
-                        ErrorCode.TIMED_OUT,
-                        "The forecast takes longer than the request may; ask again with a longer timeout.");
+                throw new MusterException(ErrorCode.TIMED_OUT, "The forecast timed out; retry with a longer timeout.");
             }
         }
         return forecast.reply(request);
@@ -129,7 +127,7 @@ public final class Forecast {
             case WHAT_NOT_SET ->
                 throw new MusterException(
                         ErrorCode.INVALID_ARGUMENT,
-                        "The request holds a supposition that is empty or not known to this version.");
+                        "The request contains a supposition that is empty or unknown to this version.");
         }
     }
 
@@ -168,7 +166,7 @@ public final class Forecast {
     private void join(NewBroker broker) {
         int id = broker.getId() == 0 ? nextId() : broker.getId();
         if (cluster.image().broker(id).isPresent()) {
-            throw new MusterException(ErrorCode.ALREADY_EXISTS, "There is a broker " + id + " already.");
+            throw new MusterException(ErrorCode.ALREADY_EXISTS, "Broker " + id + " already exists.");
         }
         String name = "forecast-" + id;
         long epoch = cluster.decide(new RegisterBroker(

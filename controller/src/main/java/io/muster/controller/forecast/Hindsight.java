@@ -56,8 +56,7 @@ public final class Hindsight implements HistoryReader {
     public boolean next(Applied applied) {
         if (isLate.getAsBoolean()) {
             throw new MusterException(
-                    ErrorCode.TIMED_OUT,
-                    "The replay takes longer than the request may; ask again with a longer timeout, or for a shorter time.");
+                    ErrorCode.TIMED_OUT, "The replay timed out; retry with a longer timeout or a shorter period.");
         }
         newest = applied.after();
         if (batches != null || applied.batch().getTimestampMs() >= sinceMs) {

@@ -60,7 +60,7 @@ final class ReplaySettings {
                 .findFirst()
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.INVALID_ARGUMENT,
-                        "The log does not show what '" + name + "' would have changed; a replay can suppose "
+                        "The log does not show the effect of '" + name + "'; a replay supports "
                                 + KEYS.stream().map(ConfigKey::name).collect(Collectors.joining(", ")) + "."));
     }
 

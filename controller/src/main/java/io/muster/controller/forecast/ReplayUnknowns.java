@@ -50,26 +50,26 @@ final class ReplayUnknowns {
         List<String> sentences = new ArrayList<>();
         if (isUntold && settings.suppose(BrokerKeys.SESSION_TIMEOUT_MS)) {
             sentences.add(
-                    "An older version wrote a part of this log without its session timeout. Fencings of that time are taken as they"
-                            + " were.");
+                    "An older version wrote part of this log without its session timeout. Fencings in that part are replayed "
+                            + "unchanged.");
         }
         if (isShorter) {
             sentences.add(
-                    "Silences that were shorter than the session timeout of their time are not in the log. Some of them would have"
-                            + " fenced brokers too; how many is not known.");
+                    "Heartbeat gaps shorter than the session timeout then in effect are not in the log. An unknown number of "
+                            + "them would also have fenced brokers.");
         }
         if (isLonger) {
             sentences.add(
-                    "The log shows when a silent broker worked again, not when it was heard again. So a few more fencings may have been"
-                            + " avoided.");
+                    "The log shows when a silent broker was unfenced, not when its heartbeats resumed, so a few more fencings "
+                            + "may have been avoided.");
         }
         if (hasOtherCauses && settings.suppose(BrokerKeys.SESSION_TIMEOUT_MS)) {
-            sentences.add(
-                    "Brokers that were fenced for another reason than silence are taken to be fenced at the same time.");
+            sentences.add("Fencings for reasons other than missed heartbeats are assumed to happen at the same time.");
         }
         if (settings.suppose(FLAP_FREE_LOSSES, FLAP_WINDOW_MS, FLAP_WAIT_MS, FLAP_WAIT_MAX_MS)) {
             sentences.add(
-                    "The log does not show when a broker that had to wait was ready. So none is taken to return earlier than it did.");
+                    "The log does not show when a broker in backoff was ready, so none is assumed to return earlier than it "
+                            + "did.");
         }
         if (movesDiffer) {
             sentences.add("Replicas that move back when a broker returns are not counted.");
@@ -77,7 +77,7 @@ final class ReplayUnknowns {
         if (!awayBefore.isEmpty()) {
             sentences.add(Sentences.begin(Sentences.brokers(awayBefore))
                     + (awayBefore.size() == 1 ? " was" : " were")
-                    + " away already when this time began; what became of that is not judged.");
+                    + " already down at the start of this period; that downtime is not evaluated.");
         }
         return sentences;
     }

@@ -127,7 +127,7 @@ final class ScratchCluster {
                 continue;
             }
             if (broker.isFenced()) {
-                changed |= decide(new LeaseOver(new ExpiredLease(id, broker.epoch(), false), "it has run out"));
+                changed |= decide(new LeaseOver(new ExpiredLease(id, broker.epoch(), false), "it was not renewed"));
             } else {
                 changed |= decide(new ReportReleased(id, broker.epoch(), releasedBy(id)));
             }

@@ -31,10 +31,10 @@ import java.util.Map;
 
 /** Says of supposed settings that they have no influence on a forecast, and why. Stateless. */
 final class SettingNotes {
-    private static final String FENCED = "a forecast fences every broker that is supposed to be lost";
+    private static final String FENCED = "a forecast fences every broker that is assumed lost";
     private static final String STAYS_AWAY = "in a forecast, a lost broker does not come back";
-    private static final String TAKES = "a forecast shows where everything ends up, not how long it takes";
-    private static final String LEADS = "in a forecast, every broker can lead what it is given";
+    private static final String TAKES = "a forecast shows the final placement, not the time to reach it";
+    private static final String LEADS = "in a forecast, no broker fails to lead a partition";
 
     /** Why a forecast does not depend on a key. */
     private static final Map<String, String> REASONS = reasons();
@@ -45,7 +45,7 @@ final class SettingNotes {
         Map<String, String> reasons = new HashMap<>();
         put(reasons, FENCED, MAX_LOST_SHARE, MAX_LOST_SHARE_RACK, LOST_WINDOW_MS);
         put(reasons, STAYS_AWAY, FLAP_FREE_LOSSES, FLAP_WINDOW_MS, FLAP_WAIT_MS, FLAP_WAIT_MAX_MS);
-        put(reasons, "only brokers without work are forgotten", ControllerKeys.FORGET_AFTER_MS);
+        put(reasons, "only brokers without replicas are forgotten", ControllerKeys.FORGET_AFTER_MS);
         put(reasons, LEADS, PARKING_OWNERS, PARKING_WINDOW_MS, PARKING_MAX_SHARE);
         put(
                 reasons,
@@ -72,10 +72,10 @@ final class SettingNotes {
         for (SettingChange setting : settings) {
             String why = REASONS.get(setting.getKey());
             if (why == null && setting.getKey().equals(REPLACEMENT_DELAY_MS.name()) && !isAnyFenced(after)) {
-                why = "no broker is away, and none is supposed to be lost";
+                why = "no broker is down or assumed lost";
             }
             if (why != null) {
-                notes.add(setting.getKey() + " has no influence here: " + why + ".");
+                notes.add(setting.getKey() + " has no effect here: " + why + ".");
             }
         }
         return notes;

@@ -165,9 +165,9 @@ final class BlastGuard {
         boolean was = !hold.isEmpty();
         hold = who.isEmpty()
                 ? ""
-                : "Fencing is held: " + who + " look dead at once, which is more likely a fault of this controller or"
-                        + " its network than theirs. Check that; fence what is really gone with 'muster brokers fence"
-                        + " ID', or fence them all with 'muster brokers lift-hold'.";
+                : "Fencing is held: " + who
+                        + " look dead at once, which suggests a fault in this controller or its network. Check both; fence a broker "
+                        + "that is really down with 'muster brokers fence ID', or all of them with 'muster brokers lift-hold'.";
         held = spared;
         if (!was && !hold.isEmpty()) {
             LOG.error("{}", hold);

@@ -106,9 +106,7 @@ public final class Liveness {
             BrokerTrack replaced = tracks.follow(change, applied.offset(), nowNs);
             if (replaced != null) {
                 SessionRegistry.end(
-                        replaced,
-                        RefusalCode.STALE_EPOCH,
-                        "Broker " + replaced.id + " was registered anew or removed.");
+                        replaced, RefusalCode.STALE_EPOCH, "Broker " + replaced.id + " was re-registered or removed.");
             }
         }
         appends.applied(applied.offset(), term);
@@ -140,7 +138,8 @@ public final class Liveness {
         long gapNs = nowNs - tracks.lastTickNs;
         if (gapNs > tracks.longestGapNs) {
             LOG.warn(
-                    "This controller was paused for {} ms. The timeout of every broker starts again, because heartbeats may be waiting here unread.",
+                    "This controller was paused for {} ms. Resetting all session timeouts, because unread heartbeats may be "
+                            + "queued.",
                     gapNs / 1_000_000);
             tracks.clockFloorNs = nowNs;
         }

@@ -74,10 +74,10 @@ public final class SessionRegistry {
             tracks.withoutSession.remove(broker);
         }
         if (old != null && old != sink) {
-            old.ended(RefusalCode.STALE_EPOCH, "A newer session of broker " + broker + " took the place of this one.");
+            old.ended(RefusalCode.STALE_EPOCH, "A newer session of broker " + broker + " replaced this one.");
         }
         if (term.tracks() != tracks) {
-            end(track, RefusalCode.NOT_CONTROLLER, "This node leads no longer.");
+            end(track, RefusalCode.NOT_CONTROLLER, "This node is no longer the controller.");
         }
         wake.run();
         return true;

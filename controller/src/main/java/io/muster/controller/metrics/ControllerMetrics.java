@@ -58,28 +58,27 @@ public final class ControllerMetrics implements ControllerEvents {
     public ControllerMetrics(MeterRegistry registry) {
         this.registry = registry;
         this.wait = timer("muster.event.queue.wait", "Time a command waits before it is decided");
-        this.commit = timer("muster.commit", "Time from handing an entry to the log until it is applied");
+        this.commit = timer("muster.commit", "Time from appending an entry to the log until it is applied");
         this.failover = timer(
                 "muster.failover",
-                "Time from the first sign of a broker's death (or its session's end) until its work is granted and"
-                        + " committed");
+                "Time from the first sign of a broker's death (or its session closing) until the reassignment of its "
+                        + "partitions is committed");
         for (HandOverEnd end : HandOverEnd.values()) {
             handOvers.put(
                     end,
                     Timer.builder("muster.handover")
                             .description(
-                                    "Time from telling the owner of a partition to let go until it has (released), its"
-                                            + " lease ran out (lease_over), or it was gone (lost); alert on lease_over: it"
-                                            + " means an application that does not let go")
+                                    "Time from revoking a partition until its owner released it (released), its lease expired (lease_over), or"
+                                            + " it was lost (lost); alert on lease_over: an application is not releasing its partitions")
                             .tag("outcome", lower(end))
                             .serviceLevelObjectives(BUCKETS)
                             .register(registry));
         }
         this.batches = Counter.builder("muster.batches")
-                .description("Batches that this controller decided and that were applied")
+                .description("Batches decided by this controller and applied")
                 .register(registry);
         this.speculationsEnded = Counter.builder("muster.speculations.ended")
-                .description("Times that the outcome of an append was in doubt and decisions waited for the log")
+                .description("Appends with an unknown outcome that paused decisions until the log confirmed it")
                 .register(registry);
         for (CauseKind failure : FAILURES) {
             fencings(failure); // shown as 0 from the start: a counter that appears at 1 rises for nobody
@@ -103,7 +102,7 @@ public final class ControllerMetrics implements ControllerEvents {
                 u -> {
                     return (double) u.epoch();
                 });
-        gauge("muster.event.queue.size", "Commands that wait for a decision", controller, u -> {
+        gauge("muster.event.queue.size", "Commands queued for a decision", controller, u -> {
             return u.queueSize();
         });
         gauge("muster.metadata.offset", "Next offset of this node's committed image", controller, u -> {
@@ -111,8 +110,8 @@ public final class ControllerMetrics implements ControllerEvents {
         });
         gauge(
                 "muster.fencing.held",
-                "1 while fencing is held because too many brokers look dead at once; alert on it: their work stands"
-                        + " still until they come back or an operator decides",
+                "1 while fencing is held because too many brokers look dead at once; alert on it: their partitions are "
+                        + "unserved until they return or an operator intervenes",
                 controller,
                 u -> u.liveness().failures().hold().isEmpty() ? 0 : 1);
         gauge(
@@ -122,13 +121,13 @@ public final class ControllerMetrics implements ControllerEvents {
                 u -> u.liveness().failures().heldBrokers());
         gauge(
                 "muster.brokers.unreachable",
-                "Brokers with a session that the controller cannot reach at their advertised address; alert on it: the"
-                        + " death of such a broker costs the session timeout",
+                "Brokers with a session that the controller cannot reach at their advertised address; alert on it: "
+                        + "detecting their death takes the full session timeout",
                 controller,
                 u -> u.liveness().unreachableAddresses());
         counter(
                 "muster.heartbeats",
-                "Heartbeats that arrived",
+                "Heartbeats received",
                 controller,
                 u -> u.liveness().heartbeats());
         counter(
@@ -138,7 +137,7 @@ public final class ControllerMetrics implements ControllerEvents {
                 u -> u.liveness().leaseRenewals());
         counter(
                 "muster.barriers",
-                "Barriers handed to the log",
+                "Barriers appended to the log",
                 controller,
                 u -> u.liveness().barriers());
         for (BrokerState state :
@@ -146,7 +145,7 @@ public final class ControllerMetrics implements ControllerEvents {
                 }) {
             Gauge.builder("muster.brokers", controller, u -> brokers(u.image(), state))
                     .tag("state", lower(state))
-                    .description("Registered brokers in a state")
+                    .description("Registered brokers by state")
                     .register(registry);
         }
         partitions(controller, "all", i -> i.partitionCount());
@@ -175,11 +174,10 @@ public final class ControllerMetrics implements ControllerEvents {
         Gauge.builder("muster.partitions", controller, u -> count.applyAsDouble(u.image()))
                 .tag("state", state)
                 .description(
-                        "Partitions: all; without a leader; without one because their resource is paused; in a hand-over or move; led by another than the first"
-                                + " replica; with a replica that is not ready; replicated, with fewer ready replicas than wanted;"
-                                + " replicated, with too few ready replicas for a write; parked, because owner after owner"
-                                + " failed to lead it or died of it (alert on it: it is not served until 'muster"
-                                + " partitions release'); suspected of that, parked ones included")
+                        "Partitions: all; leaderless; leaderless because their resource is paused; in a hand-over or move; not on "
+                                + "the preferred leader; with an unready replica; under-replicated; with too few ready replicas for a write;"
+                                + " parked, because successive owners failed or died leading them (alert on it: they are unserved until "
+                                + "'muster partitions release'); suspected of causing such failures, including parked ones")
                 .register(registry);
     }
 
@@ -215,7 +213,7 @@ public final class ControllerMetrics implements ControllerEvents {
                 .computeIfAbsent(
                         command,
                         c -> Timer.builder("muster.event.queue.processing")
-                                .description("Time a decision takes, until its batch is made")
+                                .description("Time to decide a command and build its batch")
                                 .tag("command", c)
                                 .register(registry))
                 .record(processingNs, TimeUnit.NANOSECONDS);
@@ -224,7 +222,7 @@ public final class ControllerMetrics implements ControllerEvents {
     @Override
     public void onFailed(String command, ErrorCode code) {
         Counter.builder("muster.commands.failed")
-                .description("Commands that were refused or failed")
+                .description("Commands that were rejected or failed")
                 .tag("command", command)
                 .tag("code", lower(code))
                 .register(registry)

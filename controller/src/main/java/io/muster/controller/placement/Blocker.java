@@ -97,7 +97,7 @@ public enum Blocker {
                                         + ", which is fenced, may have its data; start that broker"
                                 : "only the fenced brokers " + Arrays.toString(state.readyBrokers())
                                         + " may have its data; start one")
-                        + ", or give the data up with " + elect + "'";
+                        + ", or accept data loss with " + elect + "'";
         };
     }
 }

@@ -44,8 +44,8 @@ enum BrokerRule implements PlacementRule {
             return switch (standing.use()) {
                 case OPEN -> "is in use";
                 case CORDONED -> "is cordoned";
-                case STANDBY -> "is in maintenance and leads only what nobody else can";
-                case LEAVING -> "gives all its work away";
+                case STANDBY -> "is in maintenance and leads only as a last resort";
+                case LEAVING -> "is being drained";
             };
         }
     },

@@ -197,7 +197,7 @@ public final class ReplicaTable {
                 return;
             }
         }
-        throw new IllegalArgumentException("broker holds no seat of partition " + partition);
+        throw new IllegalArgumentException("broker holds no replica of partition " + partition);
     }
 
     boolean hasEmptySeat(int partition) {
@@ -241,7 +241,7 @@ public final class ReplicaTable {
                 return;
             }
         }
-        throw new IllegalArgumentException("the partition has no empty seat");
+        throw new IllegalArgumentException("the partition has no unassigned replica");
     }
 
     /** Gives the seat of {@code from} to {@code to}. */
@@ -259,7 +259,7 @@ public final class ReplicaTable {
                 return;
             }
         }
-        throw new IllegalArgumentException("broker holds no seat of partition " + partition);
+        throw new IllegalArgumentException("broker holds no replica of partition " + partition);
     }
 
     /** The candidate {@code to} for the seat of {@code from}. */

@@ -68,7 +68,7 @@ public final class Seating {
         int ceil = quotas.ceil(b);
         return "it has " + held[b] + (held[b] == 1 ? " replica of " : " replicas of ")
                 + state.resource().name() + (group.isPool() ? " and small resources like it" : "")
-                + (group.isPart() ? " as heavy as this one, and" : ", and")
+                + (group.isPart() ? " of the same weight, and" : ", and")
                 + " its fair share is " + floor + (ceil > floor ? " to " + ceil : "");
     }
 

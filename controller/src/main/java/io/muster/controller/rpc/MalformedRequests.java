@@ -14,13 +14,13 @@ import io.muster.error.MusterException;
 import java.util.Objects;
 
 /**
- * Refuses bytes that are no request, with a sentence. gRPC alone answers UNKNOWN to them, which reads as if something may have
- * been done. Thread-safe.
+ * Rejects malformed requests with INVALID_ARGUMENT. gRPC's default, UNKNOWN, would suggest that the request may have been applied.
+ * Thread-safe.
  */
 public final class MalformedRequests implements ServerInterceptor {
     private MalformedRequests() {}
 
-    /** The service behind this check; for services whose calls take one request each. */
+    /** Wraps a service whose calls take one request each. */
     public static BindableService refusedBefore(BindableService service) {
         return () -> ServerInterceptors.intercept(
                 ServerInterceptors.useInputStreamMessages(service.bindService()), new MalformedRequests());
@@ -30,29 +30,28 @@ public final class MalformedRequests implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-            private boolean refused;
+            private boolean rejected;
 
             @Override
             public void onMessage(Q message) {
                 try {
                     super.onMessage(message);
-                } catch (StatusRuntimeException unreadable) {
-                    refused = true;
-                    StatusRuntimeException refusal = ErrorStatus.of(
+                } catch (StatusRuntimeException malformed) {
+                    rejected = true;
+                    StatusRuntimeException error = ErrorStatus.of(
                             new MusterException(
                                     ErrorCode.INVALID_ARGUMENT,
-                                    "The request cannot be read: it is no protobuf of "
+                                    "Malformed request: it is not a valid protobuf message for "
                                             + call.getMethodDescriptor().getFullMethodName()
-                                            + ", or a text in it is not UTF-8."),
+                                            + ", or a string in it is not UTF-8."),
                             "");
-                    call.close(
-                            refusal.getStatus(), Objects.requireNonNullElseGet(refusal.getTrailers(), Metadata::new));
+                    call.close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
                 }
             }
 
             @Override
             public void onHalfClose() {
-                if (!refused) {
+                if (!rejected) {
                     super.onHalfClose();
                 }
             }

@@ -9,39 +9,43 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where answers are made that take long: one at a time, because each holds an image and much else, on a thread of its own that ends when
- * nobody asks. A few wait; more are refused. Thread-safe.
+ * Runs slow requests one at a time, because each retains an image and much other memory. The queue is bounded, and the thread exits when
+ * idle. Thread-safe.
  */
 public final class SerialExecutor {
-    private static final int MAX_WAITING = 8;
-    private static final long IDLE_S = 5;
+    private static final int QUEUE_CAPACITY = 8;
+    private static final long KEEP_ALIVE_SECONDS = 5;
 
-    private final String what;
-    private final ThreadPoolExecutor thread;
+    private final String taskLabel;
+    private final ThreadPoolExecutor executor;
 
-    /** @param what what waits here, in the plural */
-    public SerialExecutor(String threadName, String what) {
-        this.what = what;
-        thread = new ThreadPoolExecutor(
-                1, 1, IDLE_S, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), Threads.daemons(threadName));
-        thread.allowCoreThreadTimeOut(true);
+    /** @param taskLabel a plural noun for the tasks, used in errors */
+    public SerialExecutor(String threadName, String taskLabel) {
+        this.taskLabel = taskLabel;
+        executor = new ThreadPoolExecutor(
+                1,
+                1,
+                KEEP_ALIVE_SECONDS,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(QUEUE_CAPACITY),
+                Threads.daemons(threadName));
+        executor.allowCoreThreadTimeOut(true);
     }
 
-    /** @throws MusterException OVERLOADED if too many wait */
-    public void enqueue(Runnable answer) {
+    /** @throws MusterException OVERLOADED if the queue is full */
+    public void enqueue(Runnable task) {
         try {
-            thread.execute(answer);
+            executor.execute(task);
         } catch (RejectedExecutionException full) {
             throw new MusterException(
                     ErrorCode.OVERLOADED,
-                    MAX_WAITING + " " + what
-                            + " wait already, and they are answered one at a time; ask again in a moment.",
+                    QUEUE_CAPACITY + " " + taskLabel + " are already queued and run one at a time; retry shortly.",
                     full);
         }
     }
 
-    /** True if others wait for their turn. */
+    /** True if tasks are queued. */
     public boolean hasMore() {
-        return !thread.getQueue().isEmpty();
+        return !executor.getQueue().isEmpty();
     }
 }

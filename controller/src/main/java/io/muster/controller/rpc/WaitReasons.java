@@ -12,7 +12,7 @@ import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.WaitsFor;
 import java.util.Arrays;
 
-/** What a partition without a leader waits for, as the image shows it. Stateless. */
+/** Derives from the image why a partition has no leader. Stateless. */
 final class WaitReasons {
     private WaitReasons() {}
 
@@ -27,11 +27,11 @@ final class WaitReasons {
         } else if (image.isParked(state.slot())) {
             info.setWaitsFor(WaitsFor.RELEASE_BY_OPERATOR);
         } else if (state.resource().stateKind() == StateKind.STATE_DURABLE) {
-            boolean isReady = state.readyCount() > 0;
+            boolean hasReadyReplica = state.readyCount() > 0;
             WaitsFor withoutReady =
                     Blocker.of(image, state) == Blocker.NONE ? WaitsFor.READY_REPORT : WaitsFor.UNCLEAN_ELECTION;
-            info.setWaitsFor(isReady ? WaitsFor.READY_REPLICA : withoutReady);
-            Arrays.stream(isReady ? state.readyBrokers() : state.replicas())
+            info.setWaitsFor(hasReadyReplica ? WaitsFor.READY_REPLICA : withoutReady);
+            Arrays.stream(hasReadyReplica ? state.readyBrokers() : state.replicas())
                     .sorted()
                     .forEach(info::addWaitsForBrokers);
         } else if (!anyBrokerMayHost(image, state)) {

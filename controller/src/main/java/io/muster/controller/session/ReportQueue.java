@@ -139,7 +139,7 @@ final class ReportQueue {
                 .filter(refusal -> refusal.code() != ErrorCode.STALE_EPOCH)
                 .findFirst()
                 .ifPresent(refusal ->
-                        LOG.warn("Broker {} epoch {}: refused a change of a ready set: {}", broker, epoch, refusal));
+                        LOG.warn("Broker {} epoch {}: rejected a ready set change: {}", broker, epoch, refusal));
     }
 
     /** Takes the first report and all that can be joined to it without changing their order. */

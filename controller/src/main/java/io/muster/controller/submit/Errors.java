@@ -19,11 +19,11 @@ public final class Errors {
         if (cause instanceof TimeoutException) {
             return new MusterException(
                     ErrorCode.TIMED_OUT,
-                    "The controller did not answer in time; it may still be done. Look at the cluster before you"
-                            + " repeat it.",
+                    "The controller did not respond in time; the request may still be applied. Check the cluster's state "
+                            + "before you retry.",
                     cause);
         }
-        return new MusterException(ErrorCode.INTERNAL, "Muster failed with a defect of its own: " + cause, cause);
+        return new MusterException(ErrorCode.INTERNAL, "Internal error in Muster: " + cause, cause);
     }
 
     public static ErrorCode code(Throwable error) {
@@ -48,9 +48,8 @@ public final class Errors {
             log.warn("{}: {}", what, error.getMessage());
         } else {
             log.error(
-                    "{}: {} This is a defect of Muster, and retries will not cure it. Report it with this node's log and the"
-                            + " output of 'muster log dump', and restart this node so that another one becomes the"
-                            + " controller.",
+                    "{}: {} This is a bug in Muster, and retrying will not help. Report it with this node's log and the output"
+                            + " of 'muster log dump', and restart this node so that another one becomes the controller.",
                     what,
                     error.getMessage());
         }

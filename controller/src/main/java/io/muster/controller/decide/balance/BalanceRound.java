@@ -284,8 +284,8 @@ final class BalanceRound {
         add(parts, policies.paused(), "partition", "paused");
         add(parts, moved, "replica", "started to move");
         add(parts, transitions.tally().finishedMoves(), "move", "finished");
-        add(parts, followed, "partition", "following those that they are co-located with");
-        add(parts, returns.count(), "leadership", "returning to the preferred broker");
+        add(parts, followed, "partition", "following their co-located partitions");
+        add(parts, returns.count(), "leadership", "moving to the preferred broker");
         add(parts, transitions.tally().grants(), "partition", "given a leader");
         add(parts, reordered, "preferred leader", "changed");
         add(parts, cleared.size(), "partition", "no longer suspected");

@@ -42,9 +42,10 @@ public record PauseBalance(PauseBalanceRequest request) implements AdminCommand<
             return OperatorDecision.nothing("Balance is not paused");
         }
         String why = Sentences.clause(request.getReason());
-        String sentence =
-                (forMs == 0 ? "Balance goes on" : "Balance is paused for " + Lengths.words(Duration.ofMillis(forMs)))
-                        + Sentences.because(why);
+        String sentence = (forMs == 0
+                        ? "Balance was resumed"
+                        : "Balance is paused for " + Lengths.words(Duration.ofMillis(forMs)))
+                + Sentences.because(why);
         return OperatorDecision.of(
                 sentence,
                 List.of(Record.newBuilder()

@@ -86,6 +86,6 @@ public record ReportLoads(int id, long epoch, List<LoadReport> loads) implements
         if (lighter > 0) {
             parts.add(Sentences.count(lighter, "partition") + " became lighter");
         }
-        return String.join(", ", parts) + ", as broker " + id + " reports";
+        return String.join(", ", parts) + ", as broker " + id + " reported";
     }
 }

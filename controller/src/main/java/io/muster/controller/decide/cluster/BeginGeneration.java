@@ -31,7 +31,7 @@ public record BeginGeneration() implements Command<Boolean> {
                         CauseKind.QUORUM_CHANGE,
                         Decision.CONTROLLER,
                         "The quorum was recovered as generation " + Generation.of(image.nextOffset())
-                                + "; the last change before that is of " + last + ", later ones may be lost"),
+                                + "; the last recovered change is from " + last + ", later ones may be lost"),
                 List.of(),
                 offset -> true);
     }

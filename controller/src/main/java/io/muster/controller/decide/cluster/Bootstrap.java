@@ -49,7 +49,7 @@ public record Bootstrap(String clusterId, long sessionTimeoutMs) implements Comm
         if (!image.clusterId().equals(clusterId)) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "This storage was formatted for cluster " + clusterId + " and its log is of cluster "
+                    "This storage was formatted for cluster " + clusterId + " but its log belongs to cluster "
                             + image.clusterId() + "; check which directory this node was given.");
         }
         return Decision.nothing(false);

@@ -57,7 +57,7 @@ public record ClusterSoftware(Set<Integer> voters, List<DescribeNodeReply> answe
         for (NodeSoftware node : nodes(image)) {
             int max = node.getMaxFormatLevel();
             if (max == 0) {
-                found.add("Voter " + node.getId() + " does not answer, so its version is not known. Start it.");
+                found.add("Voter " + node.getId() + " is not responding, so its version is unknown. Start it.");
             } else if (max < level) {
                 boolean isAway =
                         image.broker(node.getId()).filter(Broker::isFenced).isPresent();

@@ -38,22 +38,22 @@ public record FinalizeLevel(FinalizeFeaturesRequest request, ClusterSoftware sof
         if (level < LogCodec.FIRST_LEVEL || level > LogCodec.NEWEST_LEVEL) {
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,
-                    "There is no format level " + level + " in the version of the controller; it knows "
+                    "There is no format level " + level + " in the controller's version; it supports "
                             + LogCodec.FIRST_LEVEL + " to " + LogCodec.NEWEST_LEVEL + ".");
         }
         if (level < now) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "The cluster is at format level " + now + " and cannot go back to " + level + ".");
+                    "The cluster is at format level " + now + " and cannot be downgraded to " + level + ".");
         }
         if (level == now) {
-            return OperatorDecision.nothing("The cluster is at format level " + now + " already");
+            return OperatorDecision.nothing("The cluster is already at format level " + now);
         }
         List<String> obstacles = software.obstacles(image, level);
         if (!obstacles.isEmpty()) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "Format level " + level + " must wait. " + String.join(" ", obstacles));
+                    "Format level " + level + " cannot be finalized yet. " + String.join(" ", obstacles));
         }
         return OperatorDecision.of(
                 "The format level is " + level + " (was " + now + "): " + brings(now, level), List.of(record(level)));

@@ -47,7 +47,7 @@ public record LiftHold(LiftFencingHoldRequest request) implements AdminCommand<C
         String sentence = (forMs == 0
                         ? "The fencing hold applies again: while too many brokers look dead at once, none is fenced"
                         : "The fencing hold is lifted for " + Lengths.words(Duration.ofMillis(forMs))
-                                + ": brokers that look dead are fenced, however many they are")
+                                + ": all brokers that look dead are fenced")
                 + Sentences.because(why);
         Record record = Record.newBuilder()
                 .setFencingLift(FencingLiftRecord.newBuilder().setUntilMs(forMs == 0 ? 0 : context.clockMs() + forMs))

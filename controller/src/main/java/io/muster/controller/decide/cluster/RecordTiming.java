@@ -33,7 +33,7 @@ public record RecordTiming(long sessionTimeoutMs, long settledForMs, long settin
             return Decision.nothing(false);
         }
         long before = image.longestSessionTimeoutMs();
-        String sentence = "Leases now rest on a session timeout of at most " + sessionTimeoutMs + " ms"
+        String sentence = "Leases are now based on a session timeout of at most " + sessionTimeoutMs + " ms"
                 + (before == 0 ? "" : " (before: " + before + " ms)");
         return new Decision<>(
                 Decision.cause(CauseKind.TIMING, Decision.CONTROLLER, sentence),

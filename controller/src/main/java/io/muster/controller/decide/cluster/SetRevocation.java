@@ -61,7 +61,7 @@ public record SetRevocation(SetRevocationRequest request, Voters voters) impleme
         String what = subject.contains("/") ? "All certificates of " + subject : "The certificate " + subject;
         String verb = subject.contains("/") ? " are " : " is ";
         if (image.revocations().find(subject).isPresent() == request.getRevoked()) {
-            return OperatorDecision.nothing(what + verb + (request.getRevoked() ? "revoked already" : "not revoked"));
+            return OperatorDecision.nothing(what + verb + (request.getRevoked() ? "already revoked" : "not revoked"));
         }
         if (request.getRevoked() && image.revocations().all().size() >= REVOCATIONS_MAX) {
             throw new MusterException(

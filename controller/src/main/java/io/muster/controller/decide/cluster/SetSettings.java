@@ -68,7 +68,7 @@ public record SetSettings(SetSettingsRequest request, Settings node) implements 
             }
         }
         if (records.isEmpty()) {
-            return OperatorDecision.nothing("Nothing to change: the cluster's settings are like that already");
+            return OperatorDecision.nothing("Nothing to change: the cluster's settings already have these values");
         }
         long timeoutMs = SessionTimeout.ms(next);
         if (timeoutMs > SessionTimeout.ms(old) && timeoutMs > image.longestSessionTimeoutMs()) {

@@ -84,7 +84,7 @@ public record ChangeReadySets(int id, long epoch, List<ReadyChange> changes)
             return stale(change, "the sender does not lead it at that leader epoch");
         }
         if (change.getVersion() < 0 || change.getVersion() != state.version()) {
-            return stale(change, "it has another version");
+            return stale(change, "the partition version does not match");
         }
         int named = 1 << state.indexOf(id);
         for (EvictedReplica follower : change.getEvictedList()) {

@@ -38,7 +38,9 @@ public final class ChangeTally {
 
     /** The clause that records unclean elections in the history; empty if there were none. */
     public String uncleanElections() {
-        return unclean == 0 ? "" : "unclean election of " + uncleanPartitions() + ", whose newest data is given up";
+        return unclean == 0
+                ? ""
+                : "unclean election of " + uncleanPartitions() + ", with possible loss of the newest data";
     }
 
     void revoked() {

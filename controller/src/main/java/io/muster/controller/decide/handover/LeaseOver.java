@@ -46,7 +46,7 @@ public record LeaseOver(ExpiredLease lease, String reason, boolean byProof) impl
             return Decision.nothing(false);
         }
         String sentence = Sentences.join(
-                "The lease of broker " + id + " is over: " + Sentences.clause(reason), transitions.summary());
+                "The lease of broker " + id + " expired: " + Sentences.clause(reason), transitions.summary());
         return new Decision<>(
                         Decision.cause(CauseKind.LEASE_OVER, Decision.CONTROLLER, sentence),
                         transitions.records(),

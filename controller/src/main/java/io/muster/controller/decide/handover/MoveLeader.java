@@ -40,14 +40,14 @@ public record MoveLeader(MovePartitionRequest request) implements AdminCommand<C
         Broker to = KnownBrokers.named(image, request.getTo());
         String what = before.name();
         if (before.leader() == to.id()) {
-            return OperatorDecision.nothing("Broker " + to.id() + " leads " + what + " already");
+            return OperatorDecision.nothing("Broker " + to.id() + " already leads " + what);
         }
         check(
                 !before.resource().isPaused(),
                 what,
                 to,
                 "its resource is paused; 'muster resources resume "
-                        + before.resource().name() + "' lets it be led");
+                        + before.resource().name() + "' resumes it");
         check(
                 !image.isParked(before.slot()),
                 what,
@@ -61,7 +61,7 @@ public record MoveLeader(MovePartitionRequest request) implements AdminCommand<C
                 to,
                 anchor == null
                         ? ""
-                        : "it is led where " + anchor.name() + " is, its co-located partition; move that one");
+                        : "its leader follows " + anchor.name() + ", its co-located partition; move that one");
         check(
                 before.hasReplica(to.id()),
                 what,

@@ -52,7 +52,7 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
         }
         Blocker blocker = Blocker.of(image, state);
         if (blocker != Blocker.UNCONFIRMED && isPinned && wanted.equals(ids(state.replicas()))) {
-            return OperatorDecision.nothing(what + " is pinned to these brokers already");
+            return OperatorDecision.nothing(what + " is already pinned to these brokers");
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
         PartitionState from = blocker == Blocker.NONE ? PlannedMove.cancelled(state) : state;
@@ -97,10 +97,10 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
             throw refused(
                     ErrorCode.FAILED_PRECONDITION,
                     what,
-                    "it is where " + anchor.name() + " is, its co-located partition; place that one");
+                    "its placement follows " + anchor.name() + ", its co-located partition; place that one");
         }
         if (blocker != Blocker.UNCONFIRMED && (state.isMoving() || state.isHandingOver())) {
-            String why = blocker == Blocker.NONE ? "it is on the way; ask again in a moment" : blocker.explain(state);
+            String why = blocker == Blocker.NONE ? "a move is in progress; retry shortly" : blocker.explain(state);
             throw refused(ErrorCode.FAILED_PRECONDITION, what, why);
         }
         if (!image.sets().isPinned(state.slot()) && image.sets().pinnedCount() >= MAX_PINNED) {
@@ -111,7 +111,7 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
             throw refused(
                     ErrorCode.FAILED_PRECONDITION,
                     what,
-                    "it would have too many replicas on the way; change a few brokers at a time");
+                    "it would have too many replicas during the move; change a few brokers at a time");
         }
         boolean leavesHolder =
                 ids(state.replicas()).stream().anyMatch(id -> !wanted.contains(id) && state.mayOnlyBeOn(id));

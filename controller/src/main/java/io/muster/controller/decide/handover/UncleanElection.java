@@ -124,21 +124,22 @@ final class UncleanElection {
 
     private String objection(PartitionState state) {
         if (state.leader() != NONE) {
-            return "broker " + state.leader() + " leads it, so no data need be given up; if that broker cannot serve"
-                    + " it, stop or fence the broker first";
+            return "broker " + state.leader()
+                    + " leads it, so no unclean election is needed; if that broker cannot serve it, stop or fence the broker "
+                    + "first";
         }
         if (state.isHandingOver()) {
-            return "broker " + state.releasing() + " may still act as its owner; try again when it has released it or"
-                    + " its lease is over";
+            return "broker " + state.releasing()
+                    + " may still act as its owner; retry after it releases the partition or its lease expires";
         }
         boolean mayBeLed = image.mayBeLed(state);
         Blocker blocker = Blocker.of(image, state);
         if (!mayBeLed && blocker != Blocker.UNCONFIRMED) {
             // Only a grant raises the leader epoch, and so voids what other replicas have prepared before.
-            return "it is paused or parked; let it be led again first";
+            return "it is paused or parked; resume or release it first";
         }
         if (blocker == Blocker.NONE) {
-            return "no data need be given up: it is led as soon as a broker can lead it";
+            return "no unclean election is needed: it gets a leader as soon as a broker is eligible";
         }
         if (!request.hasTo()) {
             return mayBeLed ? "" : "it is paused or parked; name the broker whose copy is to be used with '--to'";
@@ -162,7 +163,7 @@ final class UncleanElection {
                 + (waitsForResume ? " will lead " : chosen.size() == 1 ? " leads " : " lead ")
                 + transitions.tally().uncleanPartitions() + " by an unclean election"
                 + (waitsForResume ? ", once resumed or released" : "")
-                + ": data that only other brokers have is given up";
+                + ": data stored only on other brokers is lost";
         return OperatorDecision.of(
                 Sentences.join(Sentences.join(sentence, candidates.describe(elected)), rest), transitions.records());
     }

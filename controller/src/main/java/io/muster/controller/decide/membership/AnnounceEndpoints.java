@@ -57,7 +57,7 @@ public record AnnounceEndpoints(int id, long epoch, Map<String, String> endpoint
                 Decision.cause(
                         CauseKind.BROKER_REGISTERED,
                         Decision.actor(id),
-                        "The program on broker " + id + " announced other endpoints"),
+                        "The application on broker " + id + " announced new endpoints"),
                 List.of(Record.newBuilder().setBrokerEndpoints(record).build()),
                 offset -> true);
     }

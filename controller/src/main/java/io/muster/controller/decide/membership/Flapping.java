@@ -58,7 +58,7 @@ public record Flapping(int freeLosses, long windowMs, long firstWaitMs, long lon
     /** "; it was lost 4 times in a row and waits for 2 s", or nothing if it need not wait. */
     static String clause(int broker, Losses losses, long clockMs) {
         return losses.isWaiting(clockMs)
-                ? "; it was lost " + losses.count() + " times in a row and waits for "
+                ? "; it was lost " + losses.count() + " times in a row and backs off for "
                         + Lengths.words(Duration.ofMillis(losses.waitUntilMs() - clockMs))
                         + ", or until 'muster brokers unfence "
                         + broker + "'"

@@ -41,7 +41,7 @@ public record MigrateOperatorFences() implements Command<Boolean> {
                 Decision.cause(
                         CauseKind.OPERATOR,
                         Decision.CONTROLLER,
-                        "Operator fences from before the upgrade stay in force"),
+                        "Operator fences from before the upgrade remain in effect"),
                 records,
                 offset -> true);
     }

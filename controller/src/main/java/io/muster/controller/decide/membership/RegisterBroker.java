@@ -61,8 +61,7 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
     public static final int MAX_ID = NodeId.MAX;
 
     private static final String COPIED =
-            "Stop one of them; a node of its own needs a node.id of its own and a log.dir that"
-                    + " 'muster storage format' made.";
+            "Stop one of them; each node needs its own node.id and a log.dir created by 'muster storage format'.";
     /** Brokers that a cluster knows, those that are fenced among them; so their registrations take 80 MB at worst. */
     public static final int MAX_BROKERS = 5_000;
 
@@ -152,9 +151,9 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         if (removed.directories().contains(broker.getDirectoryId())) {
             throw new MusterException(
                     ErrorCode.ALREADY_EXISTS,
-                    "Broker " + removed.id() + " was removed from this cluster for good at " + when
-                            + ", and its storage directory cannot come back. Stop this process. A new broker needs a"
-                            + " log.dir that 'muster storage format' made.");
+                    "Broker " + removed.id() + " was permanently removed from this cluster at " + when
+                            + ", and its storage directory cannot be reused. Stop this process. A new broker needs a log.dir created by "
+                            + "'muster storage format'.");
         }
         if (!removed.idIsFree()) {
             throw new MusterException(
@@ -169,8 +168,9 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         if (image.brokerCount() >= MAX_BROKERS) {
             throw new MusterException(
                     ErrorCode.OVERLOADED,
-                    "The cluster knows " + MAX_BROKERS + " brokers, its limit; start this one under the node.id of one"
-                            + " that is gone for good ('muster brokers list' shows all).");
+                    "The cluster has " + MAX_BROKERS
+                            + " brokers, its limit; reuse the node.id of a broker that is permanently gone ('muster brokers list' shows "
+                            + "all).");
         }
     }
 
@@ -180,16 +180,15 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
                     ErrorCode.ALREADY_EXISTS,
                     "Process start " + broker.getStartNumber() + " of broker " + old.id() + " is older than "
                             + old.startNumber()
-                            + ", which is registered: a later process of its log.dir, or of a copy of it, took its"
-                            + " place. If there was none, the file 'starts' of its log.dir was lost and its clock set"
-                            + " back: correct the clock. Then restart it.");
+                            + ", which is registered: a newer process on its log.dir, or on a copy, replaced it. If there was none, the "
+                            + "file 'starts' of its log.dir was lost and its clock set back: correct the clock. Then restart it.");
         }
         if (broker.getStartNumber() == old.startNumber() && old.startNumber() > 0) {
             throw new MusterException(
                     ErrorCode.ALREADY_EXISTS,
                     "Another process of broker " + old.id() + " registered with the same process start "
                             + old.startNumber() + ": one of the two runs on a copy of the other's log.dir. " + COPIED
-                            + " If the other one has ended, restart this one: it then counts as the later.");
+                            + " If the other process has exited, restart this one: it then counts as the newer.");
         }
     }
 
@@ -239,7 +238,7 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         List<Record> drainEnds = OwnDrain.end(image, record.getBrokerId());
         if (!drainEnds.isEmpty()) {
             records.addAll(drainEnds);
-            tail = Sentences.join(tail, "the drain that its last process asked for has ended");
+            tail = Sentences.join(tail, "the drain requested by its previous process has ended");
         }
         return new Decision<>(
                 Decision.cause(
@@ -254,8 +253,8 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
     private Decision<Long> piece(PartitionTransitions transitions, Suspicions suspicions) {
         List<Record> records = new ArrayList<>(transitions.records());
         records.addAll(suspicions.records());
-        String sentence =
-                "Before broker " + broker.getBrokerId() + " registers, the work of its last process is reassigned";
+        String sentence = "Before broker " + broker.getBrokerId()
+                + " registers, the partitions of its previous process are reassigned";
         String tail = Sentences.join(transitions.summary(), suspicions.summary());
         return new Decision<>(
                 Decision.cause(
@@ -274,7 +273,7 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
             PartitionState state = transitions.partition(report.getResourceId(), report.getPartition());
             if (state != null && report.getLeaderEpoch() <= state.leaderEpoch()) {
                 int id = broker.getBrokerId();
-                String reason = "The process of broker " + id + " ended while it began to lead the partition";
+                String reason = "The process of broker " + id + " exited while starting to lead the partition";
                 if (suspicions.strike(state, id, report.getLeaderEpoch(), true, reason) == Suspicions.Outcome.PARKED) {
                     transitions.park(state);
                 }
@@ -291,9 +290,9 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         int id = broker.getBrokerId();
         require(id >= 0 && id <= MAX_ID, "node.id " + id + " is outside 0 to " + MAX_ID);
         CheckedFields.check(broker);
-        require(!broker.getIncarnation().isEmpty(), "it names no incarnation");
-        require(!broker.getDirectoryId().isEmpty(), "it names no storage directory id; format its storage first");
-        require(!broker.getHost().isEmpty(), "it names no host; set advertised.listener");
+        require(!broker.getIncarnation().isEmpty(), "the incarnation is missing");
+        require(!broker.getDirectoryId().isEmpty(), "the storage directory id is missing; format its storage first");
+        require(!broker.getHost().isEmpty(), "the host is missing; set advertised.listener");
         require(
                 broker.getPort() >= 1 && broker.getPort() <= 65_535,
                 "port " + broker.getPort() + " is outside 1 to 65535");
@@ -312,7 +311,7 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
                     ErrorCode.FAILED_PRECONDITION,
                     "Broker " + broker.getBrokerId() + " reads the format levels " + broker.getMinFormatLevel() + " to "
                             + broker.getMaxFormatLevel() + " and the cluster writes " + logs
-                            + "; run a version of it that fits.");
+                            + "; run a compatible version.");
         }
     }
 
@@ -320,7 +319,7 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         if (!holds) {
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,
-                    "The registration of broker " + broker.getBrokerId() + " is refused: " + otherwise + ".");
+                    "The registration of broker " + broker.getBrokerId() + " was rejected: " + otherwise + ".");
         }
     }
 
@@ -345,15 +344,15 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
             throw new MusterException(
                     ErrorCode.ALREADY_EXISTS,
                     "node.id " + old.id() + " belongs to a running broker at " + old.endpoint()
-                            + "; give this node an id of its own, or stop that broker first.");
+                            + "; give this node a unique id, or stop that broker first.");
         }
         // Not final, whatever the directory: each new controller gives a dead process a whole session timeout.
         if (!old.isFenced() || image.work(old.id()).releasingCount() > 0) {
             throw new MusterException(
                     ErrorCode.OVERLOADED,
                     "The process that had node.id " + old.id() + " at " + old.endpoint()
-                            + " may still own work: it has not stopped and is not proved dead; register again when its"
-                            + " lease is over, in a few seconds.");
+                            + " may still own partitions: it has not stopped and is not proved dead; register again when its lease "
+                            + "expires, in a few seconds.");
         }
     }
 }

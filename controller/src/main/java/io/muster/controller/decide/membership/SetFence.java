@@ -76,11 +76,11 @@ public record SetFence(SetBrokerFenceRequest request) implements AdminCommand<Ch
         if (broker.isFenced() && broker.losses().isWaiting(clockMs)) {
             return only(
                     StateRecords.of(
-                            broker, BrokerState.FENCED, "An operator ended its wait", broker.duty(), Losses.NONE),
-                    "The wait of broker " + broker.id() + " was ended; the broker rejoins when it is ready");
+                            broker, BrokerState.FENCED, "An operator cleared its backoff", broker.duty(), Losses.NONE),
+                    "The backoff of broker " + broker.id() + " was cleared; the broker rejoins when it is ready");
         }
         return OperatorDecision.nothing(
-                "Broker " + broker.id() + " is neither fenced by an operator nor waiting after failures");
+                "Broker " + broker.id() + " is neither fenced by an operator nor backing off after failures");
     }
 
     private static Decision<ChangeReply> only(Record record, String sentence) {

@@ -41,7 +41,7 @@ public record StopBroker(int id, long epoch) implements Command<Boolean> {
         boolean done = !new Departure(transitions, id).handOver();
         List<Record> records = new ArrayList<>();
         if (broker.isUnfenced()) {
-            records.add(StateRecords.of(broker, BrokerState.STOPPING, "It asked to stop"));
+            records.add(StateRecords.of(broker, BrokerState.STOPPING, "Shutdown requested"));
         }
         records.addAll(transitions.records());
         if (records.isEmpty()) {

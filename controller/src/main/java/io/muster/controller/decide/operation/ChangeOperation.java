@@ -34,8 +34,7 @@ public record ChangeOperation(ChangeOperationRequest request) implements AdminCo
         OperationRecord old = image.operations()
                 .find(id)
                 .orElseThrow(() -> new MusterException(
-                        ErrorCode.NOT_FOUND,
-                        "There is no operation " + id + "; 'muster operations list' shows all that are known."));
+                        ErrorCode.NOT_FOUND, "There is no operation " + id + "; 'muster operations list' shows all."));
         OperationState state =
                 switch (request.getAction()) {
                     case PAUSE -> OperationState.PAUSED;
@@ -44,7 +43,7 @@ public record ChangeOperation(ChangeOperationRequest request) implements AdminCo
                     case OPERATION_ACTION_UNSPECIFIED, UNRECOGNIZED ->
                         throw new MusterException(
                                 ErrorCode.INVALID_ARGUMENT,
-                                "The request does not say what to do with operation " + id + ".");
+                                "The request specifies no action for operation " + id + ".");
                 };
         if (OwnDrain.isAsked(request.getOptions(), image) && !old.getByBroker()) {
             throw new MusterException(
@@ -52,7 +51,7 @@ public record ChangeOperation(ChangeOperationRequest request) implements AdminCo
                     "An operator has started operation " + id + ", and only an operator can change it.");
         }
         if (old.getState() == state) {
-            return Decision.nothing(reply(image, old, context, -1, "Operation " + id + " is " + state + " already"));
+            return Decision.nothing(reply(image, old, context, -1, "Operation " + id + " is already " + state));
         }
         if (!Operations.isOpen(old)) {
             throw new MusterException(
@@ -62,8 +61,8 @@ public record ChangeOperation(ChangeOperationRequest request) implements AdminCo
         if (state == OperationState.PAUSED && !isPausable) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "The " + OperationNames.of(old) + " cannot be paused; end it with 'muster operations cancel " + id
-                            + "'.");
+                    "The " + OperationNames.of(old) + " cannot be paused; cancel it with 'muster operations cancel "
+                            + id + "'.");
         }
         OperationRecord changed = old.toBuilder().setState(state).build();
         String sentence = "The " + OperationNames.of(old) + " was "

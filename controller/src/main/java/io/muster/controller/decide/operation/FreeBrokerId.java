@@ -33,7 +33,7 @@ public record FreeBrokerId(FreeBrokerIdRequest request) implements AdminCommand<
                         ErrorCode.NOT_FOUND,
                         "No broker " + id + " was removed from this cluster, so its id need not be freed."));
         if (removed.idIsFree()) {
-            return OperatorDecision.nothing("The id " + id + " is free already");
+            return OperatorDecision.nothing("The id " + id + " is already free");
         }
         String sentence = "Another broker may use the id " + id + " from now on";
         return OperatorDecision.of(

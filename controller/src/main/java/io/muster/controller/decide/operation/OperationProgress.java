@@ -132,24 +132,26 @@ public final class OperationProgress {
 
     private static String waitsFor(MetadataImage image, OperationRecord operation, int left) {
         if (operation.getState() == OperationState.PAUSED) {
-            return "It is paused; go on with 'muster operations resume " + operation.getOperationId() + "'";
+            return "Paused; resume with 'muster operations resume " + operation.getOperationId() + "'";
         }
         if (left == 0) {
             Optional<PartitionState> unconfirmed = Blocker.anyUnconfirmed(image);
             if (unconfirmed.isPresent() && !movesLeadersOnly(operation)) {
-                return "It waits for " + unconfirmed.get().name() + ": "
+                return "Waiting for " + unconfirmed.get().name() + ": "
                         + Blocker.UNCONFIRMED.explain(unconfirmed.get());
             }
-            return operation.getKind() == OperationKind.MAINTENANCE ? "It waits for its end" : "It is about to end";
+            return operation.getKind() == OperationKind.MAINTENANCE
+                    ? "Waiting for the maintenance window to end"
+                    : "Finishing";
         }
         if (operation.hasReplacement()
                 && image.broker(operation.getReplacement()).isEmpty()) {
-            return "It waits for broker " + operation.getReplacement() + " to join";
+            return "Waiting for broker " + operation.getReplacement() + " to join";
         }
         Optional<Broker> successor = image.broker(operation.getReplacement())
                 .filter(broker -> operation.hasReplacement() && !broker.isUnfenced());
         if (successor.isPresent()) {
-            return "It waits for broker " + successor.get().id() + ", which takes the place and is "
+            return "Waiting for broker " + successor.get().id() + ", the replacement, which is "
                     + successor.get().state();
         }
         int moving = 0;
@@ -168,9 +170,9 @@ public final class OperationProgress {
             }
         }
         if (moving > 0 || stays == null) {
-            return "It waits for " + Sentences.count(moving, "partition") + " on the way";
+            return "Waiting for " + Sentences.count(moving, "partition") + " to finish moving";
         }
-        return "It waits for " + stays.name() + ": " + whyItStays(image, stays, on);
+        return "Waiting for " + stays.name() + ": " + whyItStays(image, stays, on);
     }
 
     private static boolean isToMove(MetadataImage image, OperationRecord operation, PartitionState state, int from) {
@@ -189,7 +191,7 @@ public final class OperationProgress {
         for (Broker broker : image.brokers()) {
             String objection = broker.id() == on ? "" : seating.objection(broker.id(), on);
             if (objection.isEmpty() && broker.id() != on) {
-                return "it moves when it is its turn";
+                return "its move is queued";
             }
             if (!objection.isEmpty() && objections.size() < NAMED) {
                 objections.add(objection);

@@ -102,7 +102,8 @@ final class OperationRound {
         String rack = image.broker(old).map(Broker::rack).orElse("");
         if (successor.isPresent() && !successor.get().rack().equals(rack)) {
             put(operation.toBuilder().clearReplacement().build());
-            sentences.add("Broker " + to + " is in another rack than broker " + old + "; the work goes to all");
+            sentences.add("Broker " + to + " is in a different rack from broker " + old
+                    + "; the replicas are spread over all brokers");
             return;
         }
         boolean isOldLive = transitions.brokers().isLiveId(old);
@@ -125,7 +126,8 @@ final class OperationRound {
         }
         if (!hasSeats) {
             put(operation.toBuilder().clearReplacement().build());
-            sentences.add("Broker " + to + " has taken what it can of broker " + old + "; the rest goes to all");
+            sentences.add("Broker " + to + " has taken all eligible replicas of broker " + old
+                    + "; the rest are spread over all brokers");
         }
     }
 
@@ -140,12 +142,12 @@ final class OperationRound {
         if (dead.stream().noneMatch(replaceable::isAnyOn)) {
             int stay = dead.stream().mapToInt(id -> image.work(id).replicas()).sum();
             String tail = stay == 0
-                    ? dead.isEmpty() ? ": nobody is away any more" : ""
+                    ? dead.isEmpty() ? ": all brokers are back" : ""
                     : "; no other broker can take the " + Sentences.count(stay, "replica") + " left";
             end(replaced(operation, OperationProgress.left(image, operation)), tail);
         } else if (dead.size() < operation.getBrokersCount()) {
             put(replaced(rest, OperationProgress.left(image, operation) - OperationProgress.left(image, rest)));
-            sentences.add("The " + OperationNames.of(operation) + " goes on with " + Sentences.brokers(dead)
+            sentences.add("The " + OperationNames.of(operation) + " continues with " + Sentences.brokers(dead)
                     + "; the others are back");
         }
     }
@@ -162,7 +164,7 @@ final class OperationRound {
             // A broker that runs again, or may still act, keeps its data: it is emptied as any other.
             boolean isGone = image.broker(id).map(Broker::isFenced).orElse(false) && image.hasNothing(id);
             if (isGone && new Departure(transitions, id).giveUpData(operation.getBrokersList())) {
-                sentences.add("The data that only broker " + id + " had is given up");
+                sentences.add("Data stored only on broker " + id + " is lost");
             }
         }
     }
@@ -176,7 +178,7 @@ final class OperationRound {
                                     .setBrokerEpoch(broker.epoch()))
                             .build()));
         }
-        end(operation, "; the cluster no longer knows " + Sentences.brokers(operation.getBrokersList()));
+        end(operation, "; removed " + Sentences.brokers(operation.getBrokersList()));
     }
 
     /** Without a cordon, balance would give the brokers work again at once. */

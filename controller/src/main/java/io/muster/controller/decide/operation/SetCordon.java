@@ -39,11 +39,11 @@ public record SetCordon(SetBrokerCordonRequest request) implements AdminCommand<
         boolean operatorTakesOver = !byBroker && broker.isCordonedByItself();
         if (broker.isCordoned() == cordoned && !operatorTakesOver) {
             return OperatorDecision.nothing(
-                    "Broker " + broker.id() + (cordoned ? " is cordoned already" : " is not cordoned"));
+                    "Broker " + broker.id() + (cordoned ? " is already cordoned" : " is not cordoned"));
         }
         String why = Sentences.clause(request.getReason());
         String sentence = "Broker " + broker.id()
-                + (cordoned ? " is cordoned: it keeps what it has and gets nothing new" : " is no longer cordoned")
+                + (cordoned ? " is cordoned: it keeps its partitions and gets no new ones" : " is no longer cordoned")
                 + (why.isEmpty() ? "" : " (" + why + ")");
         return OperatorDecision.of(sentence, List.of(OwnDrain.cordon(broker.id(), cordoned, byBroker)));
     }

@@ -55,7 +55,7 @@ public record SetTraits(SetBrokerTraitsRequest request) implements AdminCommand<
             return OperatorDecision.nothing("Nothing changes for broker " + broker.id());
         }
         String why = Sentences.clause(request.getReason());
-        String sentence = "Broker " + broker.id() + " now counts with " + words(now) + Sentences.because(why);
+        String sentence = "Broker " + broker.id() + " now uses " + words(now) + Sentences.because(why);
         return OperatorDecision.of(
                 sentence, List.of(Record.newBuilder().setBrokerTraits(now).build()));
     }
@@ -86,6 +86,6 @@ public record SetTraits(SetBrokerTraitsRequest request) implements AdminCommand<
         if (traits.hasTags()) {
             parts.add("the tags " + new TreeMap<>(traits.getTags().getTagsMap()));
         }
-        return parts.isEmpty() ? "what its config says" : String.join(", ", parts);
+        return parts.isEmpty() ? "its configured values" : String.join(", ", parts);
     }
 }

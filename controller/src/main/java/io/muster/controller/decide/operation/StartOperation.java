@@ -67,8 +67,8 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
                 || request.getKind() == OperationKind.REMOVE
                 || request.getKind() == OperationKind.REPLACE;
         return voters.among(retires ? request.getBrokersList() : List.of()).stream()
-                .map(id -> "Node " + id + " remains a voter; to take it away, also run 'muster quorum replace-voter "
-                        + id + " NEW' or 'muster quorum remove-voter " + id + "'")
+                .map(id -> "Node " + id + " remains a voter; to remove it, also run 'muster quorum replace-voter " + id
+                        + " NEW' or 'muster quorum remove-voter " + id + "'")
                 .toList();
     }
 
@@ -82,7 +82,7 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         List<Integer> ids =
                 request.getBrokersList().stream().distinct().sorted().toList();
         if (ids.isEmpty()) {
-            throw refused(ErrorCode.INVALID_ARGUMENT, "it names no broker");
+            throw refused(ErrorCode.INVALID_ARGUMENT, "at least one broker is required");
         }
         List<Broker> brokers =
                 ids.stream().map(id -> KnownBrokers.named(image, id)).toList();
@@ -107,7 +107,7 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         OperationRecord begun = record.setTotal(OperationProgress.stepsLeft(image, record.build()))
                 .build();
         String why = begun.getReason().isEmpty() ? "" : ": " + begun.getReason();
-        String sentence = "The " + OperationNames.of(begun) + " began" + forHowLong() + why;
+        String sentence = "The " + OperationNames.of(begun) + " started" + forHowLong() + why;
         List<Record> records = new ArrayList<>();
         if (begun.hasReplacement()
                 && image.broker(begun.getReplacement()).map(Broker::isCordoned).orElse(false)) {
@@ -182,8 +182,8 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
             throw refused(
                     ErrorCode.FAILED_PRECONDITION,
                     "without the voters on " + Sentences.brokers(voters.among(nodes)) + ", " + objection
-                            + ". Start the voters that are down, or move the votes first with 'muster quorum replace-voter'."
-                            + " To empty the brokers and keep the nodes, use 'muster brokers drain'");
+                            + ". Start the voters that are down, or replace these voters first with 'muster quorum replace-voter'. To "
+                            + "empty the brokers and keep the nodes, use 'muster brokers drain'");
         });
     }
 
@@ -191,10 +191,10 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         image.operations().openOn(id).ifPresent(other -> {
             throw refused(
                     ErrorCode.FAILED_PRECONDITION,
-                    "broker " + id + " takes part in operation " + other.getOperationId() + ", the "
+                    "broker " + id + " is part of operation " + other.getOperationId() + ", the "
                             + OperationNames.of(other)
-                            + "; wait until it has ended, or cancel it with 'muster operations"
-                            + " cancel " + other.getOperationId() + "'");
+                            + "; wait for it to finish, or cancel it with 'muster operations cancel "
+                            + other.getOperationId() + "'");
         });
     }
 
@@ -206,7 +206,7 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
                         ErrorCode.FAILED_PRECONDITION,
                         "broker " + broker.id() + " is " + broker.state()
                                 + ", not dead; use 'muster brokers " + instead + " " + broker.id()
-                                + "', which moves its work first");
+                                + "', which moves its partitions first");
             }
         }
     }
@@ -229,17 +229,17 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         if (problem.isPresent()) {
             throw refused(
                     ErrorCode.FAILED_PRECONDITION,
-                    problem.get() + "; add brokers, or move what can move with '--as-far-as-possible'");
+                    problem.get() + "; add brokers, or allow a partial move with '--as-far-as-possible'");
         }
     }
 
     private void checkReplacement(MetadataImage image, List<Broker> brokers, BrokerIndex index) {
         if (brokers.size() != 1 || !request.hasReplacement()) {
-            throw refused(ErrorCode.INVALID_ARGUMENT, "it has to name one broker and the one that takes its place");
+            throw refused(ErrorCode.INVALID_ARGUMENT, "exactly one broker and its replacement are required");
         }
         Broker old = brokers.get(0);
         if (request.getReplacement() == old.id()) {
-            throw refused(ErrorCode.INVALID_ARGUMENT, "broker " + old.id() + " cannot take its own place");
+            throw refused(ErrorCode.INVALID_ARGUMENT, "broker " + old.id() + " cannot replace itself");
         }
         checkFree(image, request.getReplacement());
         if (request.getReplacementMayJoinLater()

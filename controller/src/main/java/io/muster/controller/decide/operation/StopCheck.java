@@ -77,7 +77,7 @@ public final class StopCheck {
     private void check(PartitionState state) {
         String name = state.name();
         if (waitsForMoves && (state.isHandingOver() || state.isMoving())) {
-            object(name + " is on its way to another broker; ask again in a moment");
+            object(name + " is moving to another broker; retry shortly");
             return;
         }
         int ready = 0;

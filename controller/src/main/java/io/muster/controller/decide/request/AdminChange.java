@@ -64,8 +64,8 @@ public record AdminChange<R extends Message>(AdminCommand<R> change, ChangeOptio
         if (options.getExpectedOffset() != 0 && options.getExpectedOffset() != image.nextOffset()) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "The change expects the cluster at offset " + options.getExpectedOffset() + " and it is at "
-                            + image.nextOffset() + "; look at the cluster again, then repeat the change.");
+                    "The change expects the cluster at offset " + options.getExpectedOffset() + " but it is at "
+                            + image.nextOffset() + "; check the cluster's state, then retry.");
         }
         Decision<R> decision = change.decide(image, context);
         // Nothing is written, so there is no offset at which it stands.
@@ -127,16 +127,16 @@ public record AdminChange<R extends Message>(AdminCommand<R> change, ChangeOptio
         ByteString bytes = done.reply()
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.ALREADY_EXISTS,
-                        "The request with the id " + id + " was done before, at offset " + done.offset()
-                                + ", and its answer is no longer kept; nothing was done now. Look at the cluster, and"
-                                + " use a new id for a new request."));
+                        "Request " + id + " was already applied at offset " + done.offset()
+                                + ", and its reply has expired; nothing was changed. Check the cluster's state, and use a new id for a new "
+                                + "request."));
         try {
             Any reply = Any.parseFrom(bytes);
             if (reply.is(replyType)) {
                 return reply.unpack(replyType);
             }
         } catch (InvalidProtocolBufferException e) {
-            throw new MusterException(ErrorCode.CORRUPT, "The kept answer to request " + id + " cannot be read.", e);
+            throw new MusterException(ErrorCode.CORRUPT, "The stored reply to request " + id + " cannot be read.", e);
         }
         throw usedForAnother(done);
     }
@@ -144,8 +144,8 @@ public record AdminChange<R extends Message>(AdminCommand<R> change, ChangeOptio
     private MusterException usedForAnother(KeptAnswer done) {
         return new MusterException(
                 ErrorCode.INVALID_ARGUMENT,
-                "The request id " + options.getRequestId() + " was used for another request, which was done at offset "
-                        + done.offset() + "; nothing was done now. Use a new id for each new request.");
+                "The request id " + options.getRequestId() + " was used for another request, applied at offset "
+                        + done.offset() + "; nothing was changed. Use a new id for each new request.");
     }
 
     /** A retry of a request that would be forgotten by now must not be taken for a new one. */
@@ -154,17 +154,17 @@ public record AdminChange<R extends Message>(AdminCommand<R> change, ChangeOptio
         if (sent > image.nextOffset()) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "The request with the id " + options.getRequestId() + " was first sent at offset " + sent
+                    "Request " + options.getRequestId() + " was first sent at offset " + sent
                             + ", and this cluster is only at " + image.nextOffset()
-                            + ": it was meant for another cluster. Check which cluster you address.");
+                            + ": it was meant for another cluster. Check which cluster you are connected to.");
         }
         if (sent > 0 && sent < image.requestsKnownFrom()) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    "The request with the id " + options.getRequestId() + " was first sent at offset " + sent
-                            + ", and what was done before offset " + image.requestsKnownFrom()
-                            + " is no longer remembered: it may have been done. Nothing was done now. Look at the"
-                            + " cluster, then ask anew under a new id.");
+                    "Request " + options.getRequestId() + " was first sent at offset " + sent
+                            + ", and request ids before offset " + image.requestsKnownFrom()
+                            + " have expired: it may have been applied earlier. This attempt changed nothing. Check the cluster's state,"
+                            + " then retry with a new id.");
         }
     }
 

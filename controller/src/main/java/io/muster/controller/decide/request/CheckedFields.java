@@ -60,8 +60,8 @@ public final class CheckedFields {
         if (control.isPresent()) {
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,
-                    "The " + what + " '" + OneLine.of(text, 100) + "' has the control character "
-                            + OneLine.escape(control.getAsInt()) + " in it; write it without, on one line.");
+                    "The " + what + " '" + OneLine.of(text, 100) + "' contains the control character "
+                            + OneLine.escape(control.getAsInt()) + "; remove it and use a single line.");
         }
     }
 }

@@ -42,7 +42,7 @@ final class RequestDigest {
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new IllegalStateException("a message that does not fit into its own size", e);
+            throw new IllegalStateException("message exceeds its serialized size", e);
         }
         return bytes;
     }

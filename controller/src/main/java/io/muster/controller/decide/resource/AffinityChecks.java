@@ -37,10 +37,10 @@ final class AffinityChecks {
         if (other != null && leadsTo(image, other, wanted.id())) {
             return Optional.of(
                     other.id() == wanted.id()
-                            ? "a resource cannot be placed by itself"
-                            : other.name() + " is placed by "
+                            ? "a resource cannot have an affinity to itself"
+                            : other.name() + " has an affinity to "
                                     + name(image, other.affinity().other())
-                                    + ", and in the end by this one; end that first");
+                                    + ", which would form a cycle; remove that affinity first");
         }
         List<Resource> followers = followers(image, wanted.id());
         if (other != null && affinity.isColocated()) {
@@ -83,7 +83,7 @@ final class AffinityChecks {
                         .entrySet()
                         .containsAll(follower.requiredTags().entrySet())
                 ? Optional.empty()
-                : Optional.of(pair + "would ask for tags that " + anchor.name() + " does not ask for");
+                : Optional.of(pair + "would require tags that " + anchor.name() + " does not require");
     }
 
     /** The resources that are co-located with one, but for those that are being deleted. */

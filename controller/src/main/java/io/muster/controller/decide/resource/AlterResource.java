@@ -39,12 +39,12 @@ public record AlterResource(AlterResourceRequest request) implements AdminComman
         Resource old = ResourceChecks.alterable(image, request.getName());
         if (!new SetPolicy(request).isEmpty()) {
             throw new MusterException(
-                    ErrorCode.INVALID_ARGUMENT, refused("its number of partitions is changed in a request of its own"));
+                    ErrorCode.INVALID_ARGUMENT, refused("changing the partition count requires a separate request"));
         }
         if (old.isPaused()) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    refused("it is paused, and new partitions are led at once; resume it first"));
+                    refused("it is paused, and new partitions get a leader immediately; resume it first"));
         }
         int wanted = request.getPartitions();
         if (wanted == old.partitions()) {
@@ -66,8 +66,8 @@ public record AlterResource(AlterResourceRequest request) implements AdminComman
         if (wanted < old.partitions()) {
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,
-                    refused("it has " + old.partitions() + " partitions, and a resource cannot have fewer than before;"
-                            + " create another one for fewer"));
+                    refused("it has " + old.partitions()
+                            + " partitions, and the count cannot decrease; create another resource with fewer"));
         }
         if (wanted > CreateResource.MAX_PARTITIONS) {
             throw new MusterException(
@@ -82,8 +82,9 @@ public record AlterResource(AlterResourceRequest request) implements AdminComman
         if (slot != old.slotOf(from - 1) + 1 && old.slots().later().size() >= SlotRuns.MAX_LATER) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    refused("it has grown " + SlotRuns.MAX_LATER + " times between others, the limit; create another"
-                            + " resource, with more partitions at once"));
+                    refused("it has grown " + SlotRuns.MAX_LATER
+                            + " times after other resources were created or grown, the limit; create another resource with more "
+                            + "partitions from the start"));
         }
         // It has as many partitions as planned from the first step on; the step says which exist.
         Resource planned = old.withPartitions(wanted);

@@ -46,6 +46,6 @@ public final class ClusterRoom {
 
     private static String tooMany(long more, long total, long limit, String what) {
         return more + " more " + what + " would make " + total + " and the limit of a cluster is " + limit
-                + "; ask for fewer, or delete resources that are no longer needed";
+                + "; request fewer, or delete resources that are no longer needed";
     }
 }

@@ -51,7 +51,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
         check(
                 request.getPartitions() >= 1 && request.getPartitions() <= MAX_PARTITIONS,
                 request.getPartitions() + " partitions are outside 1 to " + MAX_PARTITIONS
-                        + "; ask for a number in between");
+                        + "; choose a number in that range");
         ResourceChecks.policyProblem(
                         request.getReplicas(),
                         request.getWeight() == 0 ? ResourcePolicy.NORMAL_WEIGHT : request.getWeight())
@@ -79,7 +79,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.FAILED_PRECONDITION,
                         refused(NewPartitions.whyNot(resource, brokers)
-                                + "; ask for fewer replicas, or start more brokers"),
+                                + "; request fewer replicas, or start more brokers"),
                         new BrokerShortage()));
         int first = Math.min(
                 resource.planned(), PieceLimits.partitions(context.pieceBytes(), resource.replicationFactor()));
@@ -110,7 +110,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
             throw new MusterException(
                     ErrorCode.OVERLOADED,
                     "Resource " + resource.name() + " is still being created: " + resource.partitions() + " of "
-                            + resource.planned() + " partitions exist; ask again after a pause.");
+                            + resource.planned() + " partitions exist; retry later.");
         });
     }
 
@@ -119,11 +119,11 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
             throw existing.isShrinking()
                     ? new MusterException(
                             ErrorCode.OVERLOADED,
-                            "The resource " + existing.name() + " is still being deleted; try again after a pause.")
+                            "The resource " + existing.name() + " is still being deleted; retry later.")
                     : new MusterException(
                             ErrorCode.ALREADY_EXISTS,
-                            "The resource " + existing.name() + " exists already; take another name, or delete it"
-                                    + " first.");
+                            "The resource " + existing.name()
+                                    + " already exists; choose another name, or delete it first.");
         });
     }
 

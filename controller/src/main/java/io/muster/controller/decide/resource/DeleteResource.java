@@ -33,7 +33,7 @@ public record DeleteResource(DeleteResourceRequest request) implements AdminComm
                     ErrorCode.FAILED_PRECONDITION,
                     "Resource " + resource.name() + " cannot be deleted: " + AffinityChecks.names(followers)
                             + (followers.size() == 1 ? " is" : " are")
-                            + " co-located with it; end that with 'muster resources alter NAME --no-colocation'.");
+                            + " co-located with it; remove the co-location with 'muster resources alter NAME --no-colocation'.");
         }
         return new ShrinkResource(resource).decide(image, context);
     }
@@ -47,8 +47,7 @@ public record DeleteResource(DeleteResourceRequest request) implements AdminComm
     public void checkCarriedOut(MetadataImage image) {
         image.resource(request.getName()).filter(Resource::isShrinking).ifPresent(resource -> {
             throw new MusterException(
-                    ErrorCode.OVERLOADED,
-                    "Resource " + resource.name() + " is still being deleted; ask again after a pause.");
+                    ErrorCode.OVERLOADED, "Resource " + resource.name() + " is still being deleted; retry later.");
         });
     }
 }

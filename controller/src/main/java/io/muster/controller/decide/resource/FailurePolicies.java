@@ -63,20 +63,20 @@ final class FailurePolicies {
         int lowest = policy.getReplicated() ? 1 : 0;
         if (policy.getMinReady() < lowest || policy.getMinReady() > replicas) {
             return Optional.of("with " + replicas + " replicas, " + policy.getMinReady()
-                    + " cannot be the least that stay ready; ask for " + lowest + " to " + replicas);
+                    + " is not a valid minimum of ready replicas; choose " + lowest + " to " + replicas);
         }
         if (policy.getUncleanElection() && state != StateKind.STATE_DURABLE) {
-            return Optional.of(
-                    "an unclean election gives up data, and only durable resources have any; any replica may lead it");
+            return Optional.of("unclean election applies only to durable resources; any replica may lead this one");
         }
         if (policy.hasReleaseTimeoutMs()
                 && (policy.getReleaseTimeoutMs() < 1 || policy.getReleaseTimeoutMs() > RELEASE_TIMEOUT_MS_MAX)) {
             return Optional.of("a release timeout of " + policy.getReleaseTimeoutMs()
-                    + " ms is outside 1 ms to 1 h; ask for a time in between");
+                    + " ms is outside 1 ms to 1 h; choose a value in that range");
         }
         if (policy.getServeWithoutQuorum() && ownership != OwnershipMode.TOKEN_FENCED) {
-            return Optional.of("serving without a quorum is safe only if the storage refuses a former owner's epoch;"
-                    + " create the resource with '--ownership fenced'");
+            return Optional.of(
+                    "serving without a quorum is safe only if the storage rejects a former owner's epoch; create the resource "
+                            + "with '--ownership fenced'");
         }
         return Optional.empty();
     }
@@ -99,17 +99,17 @@ final class FailurePolicies {
     private static String delay(FailurePolicy policy) {
         return policy.hasReplacementDelayMs()
                 ? Lengths.words(Duration.ofMillis(policy.getReplacementDelayMs()))
-                : "as the cluster";
+                : "the cluster default";
     }
 
     private static String minReady(FailurePolicy policy) {
-        return policy.hasMinReady() ? Integer.toString(policy.getMinReady()) : "by default";
+        return policy.hasMinReady() ? Integer.toString(policy.getMinReady()) : "the default";
     }
 
     private static String releaseTimeout(FailurePolicy policy) {
         return policy.hasReleaseTimeoutMs()
                 ? Lengths.words(Duration.ofMillis(policy.getReleaseTimeoutMs()))
-                : "as the cluster";
+                : "the cluster default";
     }
 
     private static String onOff(boolean on) {

@@ -71,7 +71,7 @@ public record GrowResource(long id, ResourceSizeRecord plan, long decidedAt) imp
         return NewPartitions.plan(image, resource, from, brokers)
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.FAILED_PRECONDITION,
-                        "Resource " + resource.name() + " waits with " + resource.partitions() + " of "
+                        "Resource " + resource.name() + " is blocked at " + resource.partitions() + " of "
                                 + resource.planned() + " partitions: " + NewPartitions.whyNot(resource, brokers)
                                 + "; start more brokers, or delete it."));
     }

@@ -36,7 +36,7 @@ final class MemoryRoom {
             if (broker.replicaLimit() > 0 && share > broker.replicaLimit()) {
                 return Optional.of("broker " + broker.id() + " would hold about " + share
                         + " replicas if another one failed, and has memory for " + broker.replicaLimit()
-                        + "; ask for fewer, start more brokers, or give them more heap");
+                        + "; request fewer, start more brokers, or give them more heap");
             }
         }
         return Optional.empty();

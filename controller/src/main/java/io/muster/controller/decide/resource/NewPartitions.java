@@ -68,7 +68,7 @@ final class NewPartitions {
     /** Why there is no {@link #plan}, a clause. */
     static String whyNot(Resource resource, BrokerIndex brokers) {
         boolean[] eligible = eligible(resource, brokers);
-        return "it wants " + Sentences.count(resource.replicationFactor(), "replica") + " and " + count(eligible)
+        return "it requires " + Sentences.count(resource.replicationFactor(), "replica") + " and " + count(eligible)
                 + " of " + Sentences.count(brokers.size(), "broker") + " may get one"
                 + objection(resource.requiredTags(), brokers, eligible);
     }

@@ -26,14 +26,15 @@ public final class ResourceChecks {
         }
         if (name.length() > MAX_NAME_CHARS) {
             throw refuse("The resource name that starts with '" + shown(name) + "' has " + name.length()
-                    + " characters and the limit is " + MAX_NAME_CHARS + "; take a shorter one.");
+                    + " characters and the limit is " + MAX_NAME_CHARS + "; choose a shorter one.");
         }
         if (!NAME.matcher(name).matches()) {
             throw refuse("The resource name '" + shown(name)
-                    + "' is refused: only letters a-z and A-Z, digits, dots, underscores and dashes are allowed.");
+                    + "' is invalid: only letters a-z and A-Z, digits, dots, underscores and dashes are allowed.");
         }
         if (name.equals(".") || name.equals("..")) {
-            throw refuse("The resource name '" + name + "' is refused: it means a directory; take another one.");
+            throw refuse("The resource name '" + name
+                    + "' is invalid: it is a reserved directory name; choose another one.");
         }
     }
 
@@ -73,10 +74,10 @@ public final class ResourceChecks {
     static Optional<String> policyProblem(int replicas, int weight) {
         if (replicas < 1 || replicas > PartitionState.MAX_REPLICAS) {
             return Optional.of(replicas + " replicas are outside 1 to " + PartitionState.MAX_REPLICAS
-                    + "; ask for a number in between");
+                    + "; choose a number in that range");
         }
         if (weight < 1 || weight > MAX_WEIGHT) {
-            return Optional.of("weight " + weight + " is outside 1 to " + MAX_WEIGHT + "; 100 is normal");
+            return Optional.of("weight " + weight + " is outside 1 to " + MAX_WEIGHT + "; the default is 100");
         }
         return Optional.empty();
     }
@@ -92,7 +93,7 @@ public final class ResourceChecks {
                 .flatMap(found -> image.partition(found.id(), partition))
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.NOT_FOUND,
-                        "There is no partition " + partition + " of a resource " + resource
+                        "There is no partition " + partition + " of resource " + resource
                                 + "; 'muster resources list' shows the resources and their partitions."));
     }
 
@@ -114,7 +115,7 @@ public final class ResourceChecks {
                     longest, Math.max(label.getKey().length(), label.getValue().length()));
         }
         if (labels.size() > MAX_TAGS || longest > MAX_NAME_CHARS) {
-            throw refuse("Resource " + name + " asks for " + labels.size() + " " + what + ", the longest part has "
+            throw refuse("Resource " + name + " specifies " + labels.size() + " " + what + ", the longest part has "
                     + longest + " characters; the limits are " + MAX_TAGS + " and " + MAX_NAME_CHARS + ".");
         }
     }

@@ -104,7 +104,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
             if (properties.remove(removed) == null) {
                 throw refused(
                         ErrorCode.INVALID_ARGUMENT,
-                        "it has no property " + removed + "; 'muster resources describe' shows those that it has");
+                        "it has no property " + removed + "; 'muster resources describe' lists its properties");
             }
         }
         properties.putAll(request.getPropertiesMap());
@@ -153,7 +153,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
         if (asksMore && !NewPartitions.isPossible(altered, brokers)) {
             throw refused(
                     ErrorCode.FAILED_PRECONDITION,
-                    NewPartitions.whyNot(altered, brokers) + "; ask for fewer replicas, or start more brokers");
+                    NewPartitions.whyNot(altered, brokers) + "; request fewer replicas, or start more brokers");
         }
         long more = (long) (replicas - old.replicationFactor()) * old.partitions();
         if (more > 0) {
@@ -183,7 +183,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
             parts.add(
                     now.proofOfDeath() == ProofOfDeath.PROOF_OF_DEATH_NEVER
                             ? "no proof of death"
-                            : "proof of death as the cluster");
+                            : "the cluster default for proof of death");
         }
         String has = parts.isEmpty() ? "" : "now has " + String.join(", ", parts);
         has = Sentences.join(words(image, old.affinity(), now.affinity()), has);

@@ -90,7 +90,7 @@ public record ReportLeads(int id, long epoch, List<LeadReport> failed, List<Lead
     }
 
     static String brief(String reason) {
-        String line = OneLine.of(reason.lines().findFirst().orElse("it gave no reason"));
+        String line = OneLine.of(reason.lines().findFirst().orElse("no reason given"));
         return line.length() > MAX_REASON_CHARS ? line.substring(0, MAX_REASON_CHARS) + "…" : line;
     }
 }

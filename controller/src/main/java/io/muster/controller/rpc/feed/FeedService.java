@@ -73,7 +73,7 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
                     new MusterException(
                             ErrorCode.FAILED_PRECONDITION,
                             "The watcher " + request.getWatcher() + " belongs to cluster " + request.getClusterId()
-                                    + " and this is cluster " + clusterId + "; check where it connects to."),
+                                    + " and this is cluster " + clusterId + "; check the address that it connects to."),
                     ""));
             return;
         }
@@ -83,7 +83,7 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
                     full
                             ? new MusterException(
                                     ErrorCode.OVERLOADED,
-                                    "This voter has " + MAX_WATCHERS + " watchers, its limit; watch another one.")
+                                    "This voter has " + MAX_WATCHERS + " watchers, its limit; use another voter.")
                             : new MusterException(
                                     ErrorCode.INVALID_ARGUMENT,
                                     "from_offset is " + request.getFromOffset() + "; it must be 0 or more."),
@@ -113,7 +113,7 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
             watchers.remove(watcher);
         }));
         watchers.add(watcher);
-        LOG.debug("{} watches from offset {}.", name, request.getFromOffset());
+        LOG.debug("{} is watching from offset {}.", name, request.getFromOffset());
         run(watcher::start);
     }
 

@@ -19,7 +19,7 @@ final class LogWatcher extends Watcher {
     private final SnapshotCache snapshots;
     private long next;
     private boolean asksForSnapshot;
-    private SnapshotCache.@Nullable Rendering snapshot;
+    private SnapshotCache.@Nullable Entry snapshot;
     private int piece;
 
     LogWatcher(
@@ -61,7 +61,7 @@ final class LogWatcher extends Watcher {
         }
         if (!ring.reaches(next)) {
             asksForSnapshot = true;
-            snapshots.ask(this);
+            snapshots.request(this);
             return true;
         }
         List<Batch> batches = ring.read(next, BATCHES_BYTES);
@@ -74,25 +74,25 @@ final class LogWatcher extends Watcher {
     }
 
     /** Here is the snapshot that was asked for. */
-    void give(SnapshotCache.Rendering rendering) {
-        LOG.info("{} gets a snapshot of offset {}.", name, rendering.nextOffset);
+    void onSnapshot(SnapshotCache.Entry entry) {
+        LOG.info("{} is receiving a snapshot at offset {}.", name, entry.nextOffset);
         asksForSnapshot = false;
-        snapshot = rendering;
+        snapshot = entry;
         piece = 0;
         drain();
     }
 
-    private void sendPiece(SnapshotCache.Rendering rendering) {
-        var data = rendering.pieces.get(piece);
+    private void sendPiece(SnapshotCache.Entry entry) {
+        var data = entry.chunks.get(piece);
         piece++;
-        boolean last = piece == rendering.pieces.size();
+        boolean last = piece == entry.chunks.size();
         if (last) {
             snapshot = null;
-            next = rendering.nextOffset;
-            snapshots.done(this);
+            next = entry.nextOffset;
+            snapshots.release(this);
         }
         SnapshotPiece.Builder step =
-                SnapshotPiece.newBuilder().setData(data).setLast(last).setNextOffset(rendering.nextOffset);
+                SnapshotPiece.newBuilder().setData(data).setLast(last).setNextOffset(entry.nextOffset);
         ring.logId().ifPresent(step::setLogId);
         hand(WatchReply.newBuilder().setSnapshot(step).build(), data.size());
     }
@@ -112,6 +112,6 @@ final class LogWatcher extends Watcher {
     @Override
     void release() {
         snapshot = null;
-        snapshots.done(this);
+        snapshots.release(this);
     }
 }

@@ -16,118 +16,120 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Where watchers get snapshots. One is rendered for all who need one: whoever comes later shares it as long as the ring still
- * has the batches that follow. So readers hold no thread, however slow they are, and at most {@link #HELD_MAX} renderings are
- * in memory: for another one, those who still read the oldest are sent away, since what follows it is gone. On the feed's
- * thread, except the rendering itself.
+ * Caches serialized snapshots for watchers. Watchers share a snapshot while the ring still has the batches after it, so a slow reader
+ * blocks no thread. At most {@link #MAX_ENTRIES} are cached; evicting the oldest closes the watches that still read it. Confined to the
+ * feed's thread, except for serialization.
  */
 final class SnapshotCache {
-    /** Renderings in memory, each as large as a snapshot file. */
-    static final int HELD_MAX = 2;
+    /** Each entry is as large as a snapshot file. */
+    static final int MAX_ENTRIES = 2;
 
     private static final SafeLogger LOG = SafeLogger.of(SnapshotCache.class);
-    private static final int PIECE_BYTES = 256 * 1024;
+    private static final int CHUNK_BYTES = 256 * 1024;
 
     private final FeedRing ring;
     private final Executor feed;
-    private final Executor renderer;
+    private final Executor serializer;
     /** Oldest first. */
-    private final Deque<Rendering> held = new ArrayDeque<>();
+    private final Deque<Entry> entries = new ArrayDeque<>();
 
     private final Set<LogWatcher> waiting = new LinkedHashSet<>();
-    private boolean underWay;
+    private boolean serializing;
 
-    /** A snapshot in pieces, and who reads it. */
-    static final class Rendering {
+    /** A chunked snapshot and its readers. */
+    static final class Entry {
         final long nextOffset;
-        final List<ByteString> pieces;
+        final List<ByteString> chunks;
         private final Set<LogWatcher> readers = new LinkedHashSet<>();
 
-        private Rendering(long nextOffset, List<ByteString> pieces) {
+        private Entry(long nextOffset, List<ByteString> chunks) {
             this.nextOffset = nextOffset;
-            this.pieces = pieces;
+            this.chunks = chunks;
         }
     }
 
     /**
      * @param feed runs tasks on the feed's thread
-     * @param renderer runs what takes long
+     * @param serializer runs the serialization
      */
-    SnapshotCache(FeedRing ring, Executor feed, Executor renderer) {
+    SnapshotCache(FeedRing ring, Executor feed, Executor serializer) {
         this.ring = ring;
         this.feed = feed;
-        this.renderer = renderer;
+        this.serializer = serializer;
     }
 
-    /** {@code watcher} needs one: it is given one now or later. */
-    void ask(LogWatcher watcher) {
-        Rendering newest = held.peekLast();
+    /** Delivers a snapshot to {@code watcher}, immediately if a usable one is cached. */
+    void request(LogWatcher watcher) {
+        Entry newest = entries.peekLast();
         if (newest != null && ring.reaches(newest.nextOffset)) {
             newest.readers.add(watcher);
-            watcher.give(newest);
+            watcher.onSnapshot(newest);
             return;
         }
         waiting.add(watcher);
-        if (!underWay) {
-            render();
+        if (!serializing) {
+            serialize();
         }
     }
 
-    private void render() {
-        underWay = true;
+    private void serialize() {
+        serializing = true;
         try {
-            renderer.execute(() -> {
+            serializer.execute(() -> {
                 try {
                     MetadataImage image = ring.image();
-                    List<ByteString> pieces = new ArrayList<>();
-                    SnapshotStream.write(image, pieces::add, PIECE_BYTES);
-                    Rendering made = new Rendering(image.nextOffset(), List.copyOf(pieces));
-                    feed.execute(() -> hand(made));
+                    List<ByteString> chunks = new ArrayList<>();
+                    SnapshotStream.write(image, chunks::add, CHUNK_BYTES);
+                    Entry entry = new Entry(image.nextOffset(), List.copyOf(chunks));
+                    feed.execute(() -> deliver(entry));
                 } catch (RuntimeException | OutOfMemoryError e) {
-                    LOG.warn("A snapshot for the feed failed", e);
-                    feed.execute(() -> refuse(e));
+                    LOG.warn("Could not create a snapshot for the feed", e);
+                    feed.execute(() -> failWaiting(e));
                 }
             });
         } catch (RejectedExecutionException closing) {
-            LOG.debug("No snapshot, the feed is closed.");
+            LOG.debug("Snapshot skipped: the feed is closed.");
         }
     }
 
-    private void hand(Rendering made) {
-        underWay = false;
-        List<LogWatcher> all = List.copyOf(waiting);
+    private void deliver(Entry entry) {
+        serializing = false;
+        List<LogWatcher> watchers = List.copyOf(waiting);
         waiting.clear();
-        if (all.isEmpty()) {
+        if (watchers.isEmpty()) {
             return;
         }
-        if (held.size() >= HELD_MAX) {
-            for (LogWatcher reader : List.copyOf(held.removeFirst().readers)) {
-                reader.end(new MusterException(
-                        ErrorCode.TIMED_OUT,
-                        "The watcher reads its snapshot so slowly that the batches after it are gone; watch again."));
+        if (entries.size() >= MAX_ENTRIES) {
+            for (LogWatcher reader : List.copyOf(entries.removeFirst().readers)) {
+                reader.end(
+                        new MusterException(
+                                ErrorCode.TIMED_OUT,
+                                "The watcher read its snapshot too slowly, and the batches after it were evicted; restart the watch."));
             }
         }
-        held.addLast(made);
-        made.readers.addAll(all);
-        all.forEach(watcher -> watcher.give(made));
+        entries.addLast(entry);
+        entry.readers.addAll(watchers);
+        watchers.forEach(watcher -> watcher.onSnapshot(entry));
     }
 
-    private void refuse(Throwable cause) {
-        underWay = false;
-        List<LogWatcher> all = List.copyOf(waiting);
+    private void failWaiting(Throwable cause) {
+        serializing = false;
+        List<LogWatcher> watchers = List.copyOf(waiting);
         waiting.clear();
-        all.forEach(watcher -> watcher.end(new MusterException(
-                ErrorCode.INTERNAL, "The snapshot could not be made; watch again, or another voter.", cause)));
+        watchers.forEach(watcher -> watcher.end(new MusterException(
+                ErrorCode.INTERNAL,
+                "Could not create the snapshot; restart the watch on this or another voter.",
+                cause)));
     }
 
-    /** {@code watcher} has read all of its snapshot, or reads and waits no more. */
-    void done(LogWatcher watcher) {
+    /** Unregisters {@code watcher} and evicts the entries without readers. */
+    void release(LogWatcher watcher) {
         waiting.remove(watcher);
-        held.forEach(rendering -> rendering.readers.remove(watcher));
-        held.removeIf(rendering -> rendering.readers.isEmpty());
+        entries.forEach(entry -> entry.readers.remove(watcher));
+        entries.removeIf(entry -> entry.readers.isEmpty());
     }
 
-    int held() {
-        return held.size();
+    int size() {
+        return entries.size();
     }
 }

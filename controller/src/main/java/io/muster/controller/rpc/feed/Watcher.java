@@ -65,7 +65,8 @@ public abstract class Watcher {
             sendAll();
         } catch (RuntimeException | Error e) {
             LOG.warn("The feed of {} failed at offset {}", name, offset(), e);
-            end(new MusterException(ErrorCode.INTERNAL, "This voter's feed failed; watch again, or another voter.", e));
+            end(new MusterException(
+                    ErrorCode.INTERNAL, "This voter's feed failed; restart the watch on this or another voter.", e));
         }
     }
 
@@ -94,8 +95,8 @@ public abstract class Watcher {
             backlog.tooMuch()
                     .ifPresent(slowest -> slowest.end(new MusterException(
                             ErrorCode.OVERLOADED,
-                            "The watchers of this voter leave too much unread, and this one has taken nothing for"
-                                    + " longest; watch again.")));
+                            "The watch backlog of this voter is full, and this watcher has been stalled the longest; restart the "
+                                    + "watch.")));
         }
     }
 
@@ -105,7 +106,7 @@ public abstract class Watcher {
             long stuckMs = TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - busySinceNs);
             if (stuckMs >= STUCK_MS) {
                 end(new MusterException(
-                        ErrorCode.TIMED_OUT, "The watcher took nothing for " + stuckMs + " ms; watch again."));
+                        ErrorCode.TIMED_OUT, "The watcher read nothing for " + stuckMs + " ms; restart the watch."));
             }
         }
     }
@@ -113,7 +114,7 @@ public abstract class Watcher {
     /** Tells the watcher that it is ended, and why. */
     final void end(MusterException because) {
         if (!ended) {
-            LOG.info("{} is ended at offset {}: {}", name, offset(), because.getMessage());
+            LOG.info("Closing the watch of {} at offset {}: {}", name, offset(), because.getMessage());
             gone();
             call.onError(ErrorMapper.toStatus(because, ""));
         }
