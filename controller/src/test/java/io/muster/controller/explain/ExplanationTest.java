@@ -51,7 +51,7 @@ class ExplanationTest {
         int p = ledByFirst();
         ExplainPartitionReply reply = of(p).reply().build();
         assertThat(reply.getLeaderReason())
-                .isEqualTo("Broker 1 leads it, because it is the preferred one, the first of its replicas.");
+                .isEqualTo("Broker 1 leads it, because it is the preferred leader (the first replica).");
         assertThat(reply.getMovement()).isEqualTo("It does not move: all brokers have their fair share of orders.");
         assertThat(of(p).answer(1).getReason()).isEqualTo("It has 6 replicas of orders, and its fair share is 6.");
     }
@@ -74,7 +74,7 @@ class ExplanationTest {
         assertThat(of(p).answer(2).getReason()).isEqualTo("Broker 2 is cordoned.");
         assertThat(BrokerExplanation.reasons(decider.image(), decider.broker(2), decider.wallMs()))
                 .first()
-                .isEqualTo("It is cordoned: it gets nothing new until 'muster brokers uncordon 2'.");
+                .isEqualTo("It is cordoned: it gets no new partitions until 'muster brokers uncordon 2'.");
     }
 
     @Test
@@ -82,7 +82,7 @@ class ExplanationTest {
         int p = ledByFirst();
         decider.fence(1, CauseKind.SESSION_TIMEOUT);
         assertThat(of(p).reply().getLeaderReason())
-                .contains("broker 1 is the preferred one: broker 1 is FENCED (no heartbeat for 3000 ms)");
+                .contains("broker 1 is the preferred leader: broker 1 is FENCED (no heartbeat for 3000 ms)");
         List<String> reasons = BrokerExplanation.reasons(decider.image(), decider.broker(1), decider.wallMs());
         assertThat(reasons).first().isEqualTo("It is FENCED, so it leads nothing: no heartbeat for 3000 ms.");
     }
@@ -96,6 +96,6 @@ class ExplanationTest {
         assertThat(BrokerExplanation.reasons(decider.image(), decider.broker(2), decider.wallMs()))
                 .first()
                 .asString()
-                .matches("It takes part in operation \\d+ \\(DRAIN, 0 of 6 moved\\)\\. It waits for orders/\\d+: .*");
+                .matches("It is part of operation \\d+ \\(DRAIN, 0 of 9 moved\\)\\. Waiting for orders/\\d+: .*");
     }
 }

@@ -154,7 +154,7 @@ class ForecastTest {
         assertThat(reply.getProblemsList())
                 .singleElement()
                 .asString()
-                .startsWith("The operation would not end, with 6 replicas left. It waits for orders/0: ");
+                .startsWith("The operation would not complete, with 6 replicas left. Waiting for orders/0: ");
     }
 
     private static Supposition.Builder setting(String key, String value) {
@@ -199,7 +199,7 @@ class ForecastTest {
                 assertThat(reply.getNotesList())
                         .singleElement()
                         .asString()
-                        .startsWith(key.name() + " has no influence here: ")
+                        .startsWith(key.name() + " has no effect here: ")
                         .endsWith(".");
             }
         }
@@ -213,6 +213,6 @@ class ForecastTest {
         assertThatThrownBy(() -> forecast(setting("moves.in.flight.max", "0")))
                 .hasMessageStartingWith("moves.in.flight.max: ");
         assertThatThrownBy(() -> forecast(setting("fencing.flap.wait.ms", "400000")))
-                .hasMessageContaining("the longest wait of 300000 ms is shorter");
+                .hasMessageContaining("the maximum backoff of 300000 ms is shorter");
     }
 }

@@ -106,7 +106,7 @@ class HindsightTest {
         assertThat(only(reply).getAvoided()).isFalse();
         assertThat(only(reply).getLaterMs()).isEqualTo(3000);
         assertThat(reply.getWouldBe().getLeaderlessMs()).isEqualTo(led * 6000L);
-        assertThat(reply.getUnknownList()).anyMatch(sentence -> sentence.contains("not when it was heard again"));
+        assertThat(reply.getUnknownList()).anyMatch(sentence -> sentence.contains("not when its heartbeats resumed"));
     }
 
     @Test
@@ -129,7 +129,7 @@ class HindsightTest {
         assertThat(only(reply).getLaterMs()).isEqualTo(-500);
         assertThat(reply.getWouldBe().getLeaderlessMs())
                 .isLessThan(reply.getWas().getLeaderlessMs());
-        assertThat(reply.getUnknownList()).anyMatch(sentence -> sentence.startsWith("Silences that were shorter"));
+        assertThat(reply.getUnknownList()).anyMatch(sentence -> sentence.startsWith("Heartbeat gaps shorter"));
     }
 
     @Test
@@ -139,7 +139,8 @@ class HindsightTest {
         ReplayHistoryReply reply = replay("broker.session.timeout.ms=6000");
         assertThat(reply.getOutageCount()).isZero();
         assertThat(reply.getWouldBe()).isEqualTo(reply.getWas());
-        assertThat(reply.getUnknownList()).anyMatch(sentence -> sentence.contains("another reason than silence"));
+        assertThat(reply.getUnknownList())
+                .anyMatch(sentence -> sentence.contains("reasons other than missed heartbeats"));
     }
 
     @Test
@@ -232,7 +233,7 @@ class HindsightTest {
         assertThat(only(reply).getBroker()).isEqualTo(3);
         assertThat(reply.getFromMs()).isEqualTo(sinceMs);
         assertThat(reply.getUntilMs()).isEqualTo(decider.wallMs());
-        assertThat(reply.getUnknownList()).anyMatch(sentence -> sentence.startsWith("Broker 2 was away already"));
+        assertThat(reply.getUnknownList()).anyMatch(sentence -> sentence.startsWith("Broker 2 was already down"));
         assertThat(replay(decider.wallMs() + 1, "broker.session.timeout.ms=6000")
                         .getWas()
                         .getFencings())
@@ -244,12 +245,12 @@ class HindsightTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "moves.in.flight.max=5 | does not show what 'moves.in.flight.max' would have changed",
-                "no.such.key=5 | a replay can suppose broker.session.timeout.ms, replacement.delay.ms, fencing.flap.free.losses",
+                "moves.in.flight.max=5 | does not show the effect of 'moves.in.flight.max'",
+                "no.such.key=5 | a replay supports broker.session.timeout.ms, replacement.delay.ms, fencing.flap.free.losses",
                 "broker.session.timeout.ms=soon | broker.session.timeout.ms: ",
                 "broker.session.timeout.ms=1 | broker.session.timeout.ms: ",
-                "broker.session.timeout.ms=600 | one lost heartbeat ends every ownership",
-                "fencing.flap.wait.ms=400000 | the longest wait of 300000 ms is shorter"
+                "broker.session.timeout.ms=600 | the lease would expire after one lost heartbeat",
+                "fencing.flap.wait.ms=400000 | the maximum backoff of 300000 ms is shorter"
             })
     void whatCannotBeSupposedIsRefusedInASentence(String setting, String sentence) {
         assertThatThrownBy(() -> replay(setting))

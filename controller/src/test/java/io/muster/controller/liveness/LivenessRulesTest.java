@@ -228,7 +228,7 @@ class LivenessRulesTest {
             assertThat(rig.brokerState(2).isFenced()).isTrue();
             rig.addresses.listen(2);
         }
-        assertThat(rig.brokerState(2).reason()).contains("it was lost 4 times in a row and waits for 2 s");
+        assertThat(rig.brokerState(2).reason()).contains("it was lost 4 times in a row and backs off for 2 s");
         Rig.Client back = rig.new Client(2).register();
         back.beat();
         beating(1500, back, other);

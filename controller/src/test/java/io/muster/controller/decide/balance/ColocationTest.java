@@ -276,15 +276,15 @@ class ColocationTest {
                         + " orders only 30.");
         assertThatThrownBy(() -> create(r -> r.setName("x").setReplicas(3))).hasMessageContaining("3 replicas");
         assertThatThrownBy(() -> create(r -> r.setName("x").putRequiredTags("disk", "ssd")))
-                .hasMessageContaining("tags that orders does not ask for");
+                .hasMessageContaining("tags that orders does not require");
         assertThatThrownBy(() -> create(r -> r.setName("x").setColocateWith("index")))
                 .hasMessageContaining("index is itself co-located with orders");
         assertThatThrownBy(() -> create(r -> r.setName("x").setApartFrom("jobs")))
                 .hasMessageContaining("only one of the two");
         assertThatThrownBy(() -> alter("orders", r -> r.setColocateWith("orders")))
-                .hasMessageContaining("cannot be placed by itself");
+                .hasMessageContaining("cannot have an affinity to itself");
         assertThatThrownBy(() -> alter("orders", r -> r.setColocateWith("index")))
-                .hasMessageContaining("index is placed by orders, and in the end by this one");
+                .hasMessageContaining("index has an affinity to orders, which would form a cycle");
         assertThatThrownBy(() -> alter("orders", r -> r.setColocateWith("jobs")))
                 .hasMessageContaining("index is co-located with it");
         assertThatThrownBy(() -> alter("orders", r -> r.setReplicas(1))).hasMessageContaining("orders only 1");
@@ -297,14 +297,14 @@ class ColocationTest {
                         .setPartition(3)
                         .setTo(decider.partition("index", 3).replica(1))
                         .build())))
-                .hasMessageContaining("it is led where orders/3 is");
+                .hasMessageContaining("its leader follows orders/3");
         assertThatThrownBy(() -> decider.run(new ReassignPartition(ReassignPartitionRequest.newBuilder()
                         .setResource("index")
                         .setPartition(3)
                         .addReplicas(1)
                         .addReplicas(2)
                         .build())))
-                .hasMessageContaining("it is where orders/3 is");
+                .hasMessageContaining("its placement follows orders/3");
         assertThat(decider.image().nextOffset()).isEqualTo(offset);
     }
 

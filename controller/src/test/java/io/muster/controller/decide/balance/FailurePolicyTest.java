@@ -54,7 +54,7 @@ class FailurePolicyTest {
         decider.create("jobs", 1, 1);
 
         assertThat(alter("jobs", FailurePolicy.newBuilder().setReleaseTimeoutMs(300_000)))
-                .endsWith("release timeout 300 s instead of as the cluster");
+                .endsWith("release timeout 300 s instead of the cluster default");
         for (long wrong : new long[] {0, -2, 3_600_001}) {
             assertThatThrownBy(() -> alter("jobs", FailurePolicy.newBuilder().setReleaseTimeoutMs(wrong)))
                     .hasMessageContaining("outside 1 ms to 1 h");
@@ -78,7 +78,7 @@ class FailurePolicyTest {
             decider.create(name, 10, 2);
         }
         assertThat(alter("cache", FailurePolicy.newBuilder().setReplacementDelayMs(0)))
-                .isEqualTo("Resource cache now has replacement delay 0 s instead of as the cluster");
+                .isEqualTo("Resource cache now has replacement delay 0 s instead of the cluster default");
         alter("archive", FailurePolicy.newBuilder().setReplacementDelayMs(3 * Decider.DELAY_MS));
         decider.settle();
 
@@ -99,7 +99,7 @@ class FailurePolicyTest {
 
         alter("archive", FailurePolicy.newBuilder().setReplacementDelayMs(-1));
         decider.settle();
-        assertThat(held("archive", 3)).as("as the cluster again").isZero();
+        assertThat(held("archive", 3)).as("the cluster default again").isZero();
     }
 
     @Test
@@ -141,9 +141,11 @@ class FailurePolicyTest {
     @Test
     void whatCannotBeIsRefused() {
         decider.create("orders", 4, 2);
-        refused(FailurePolicy.newBuilder().setMinReady(3), "with 2 replicas, 3 cannot be the least that stay ready");
+        refused(
+                FailurePolicy.newBuilder().setMinReady(3),
+                "with 2 replicas, 3 is not a valid minimum of ready replicas");
         refused(FailurePolicy.newBuilder().setReplacementDelayMs(-7), "replacement.delay.ms");
-        refused(FailurePolicy.newBuilder().setUncleanElection(true), "only durable resources have any");
+        refused(FailurePolicy.newBuilder().setUncleanElection(true), "applies only to durable resources");
     }
 
     private void refused(FailurePolicy.Builder policy, String why) {

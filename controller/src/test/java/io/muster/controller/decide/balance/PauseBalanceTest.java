@@ -39,7 +39,7 @@ class PauseBalanceTest {
         decider.advance(Decider.DELAY_MS);
         decider.settle();
         assertThat(decider.replicas(3)).isZero();
-        assertThat(pause(0)).isEqualTo("Balance goes on");
+        assertThat(pause(0)).isEqualTo("Balance was resumed");
         assertThat(pause(0)).isEqualTo("Balance is not paused");
     }
 

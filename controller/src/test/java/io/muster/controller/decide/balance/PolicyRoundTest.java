@@ -162,12 +162,12 @@ class PolicyRoundTest {
         assertThatThrownBy(() -> alter(r -> r)).hasMessageContaining("names nothing to change");
         assertThatThrownBy(() -> alter(r -> r.setReplicas(0))).hasMessageContaining("0 replicas are outside 1 to 31");
         assertThatThrownBy(() -> alter(r -> r.setReplicas(7)))
-                .hasMessageContaining("it wants 7 replicas and 6 of 6 brokers may get one");
+                .hasMessageContaining("it requires 7 replicas and 6 of 6 brokers may get one");
         assertThatThrownBy(() -> alter(r -> r.setWeight(0))).hasMessageContaining("weight 0 is outside");
         assertThatThrownBy(() -> alter(r -> r.setRequiredTags(tags(Map.of("disk", "ssd")))))
                 .hasMessageContaining("0 of 6 brokers may get one");
         assertThatThrownBy(() -> alter(r -> r.setPartitions(9).setReplicas(3)))
-                .hasMessageContaining("in a request of its own");
+                .hasMessageContaining("requires a separate request");
         assertThat(decider.image().nextOffset()).isEqualTo(offset);
         decider.run(new ReassignPartition(ReassignPartitionRequest.newBuilder()
                 .setResource("orders")

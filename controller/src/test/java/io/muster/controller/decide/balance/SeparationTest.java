@@ -69,7 +69,7 @@ class SeparationTest {
         decider.settle();
         assertThat(shared(decider, "backup", "orders")).isZero();
         assertThat(decider.image().nextOffset()).isGreaterThan(before);
-        assertThatThrownBy(() -> apart(decider, "orders", "backup")).hasMessageContaining("is placed by orders");
+        assertThatThrownBy(() -> apart(decider, "orders", "backup")).hasMessageContaining("has an affinity to orders");
     }
 
     @Test
@@ -87,7 +87,7 @@ class SeparationTest {
                         .reply()
                         .getMovement())
                 .startsWith("It shares broker ")
-                .contains(" with orders/0, which it is kept apart from: no other broker that could take it is free");
+                .contains(" with orders/0, which it is kept apart from: every other eligible broker holds one");
         decider.join(Decider.record(4));
         decider.settle();
         assertThat(shared(decider, "backup", "orders")).isZero();

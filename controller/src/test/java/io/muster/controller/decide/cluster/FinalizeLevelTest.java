@@ -85,8 +85,8 @@ class FinalizeLevelTest {
         assertThat(decider.run(to(2, voter(1, 2), voter(2, 2), voter(3, 2))).getMessage())
                 .startsWith("The format level is 2 (was 1): ");
         assertThat(decider.image().formatLevel()).isEqualTo(2);
-        assertThat(decider.run(to(2)).getMessage()).contains("at format level 2 already");
-        assertRefused(decider, to(1), ErrorCode.FAILED_PRECONDITION, "cannot go back to 1");
+        assertThat(decider.run(to(2)).getMessage()).contains("already at format level 2");
+        assertRefused(decider, to(1), ErrorCode.FAILED_PRECONDITION, "cannot be downgraded to 1");
         assertThat(decider.run(to(0, voter(1, 5), voter(2, 5), voter(3, 5))).getMessage())
                 .startsWith("The format level is 5 (was 2): ");
     }
@@ -121,7 +121,7 @@ class FinalizeLevelTest {
     void aVoterThatIsNoBrokerMustAnswer() {
         FinalizeLevel asked = new FinalizeLevel(
                 FinalizeFeaturesRequest.getDefaultInstance(), new ClusterSoftware(Set.of(1, 9), List.of(voter(1, 2))));
-        assertRefused(decider, asked, ErrorCode.FAILED_PRECONDITION, "Voter 9 does not answer");
+        assertRefused(decider, asked, ErrorCode.FAILED_PRECONDITION, "Voter 9 is not responding");
     }
 
     @Test

@@ -26,7 +26,7 @@ class SetRevocationTest {
         assertThat(decider.run(change("00:AB:12", true)).getMessage())
                 .isEqualTo("The certificate ab12 is revoked: has left");
         assertThat(decider.image().revocations().subjects()).containsExactly("ab12", "operator/anna");
-        assertThat(decider.run(change("ab12", true)).getMessage()).isEqualTo("The certificate ab12 is revoked already");
+        assertThat(decider.run(change("ab12", true)).getMessage()).isEqualTo("The certificate ab12 is already revoked");
         assertThat(decider.run(change("operator/anna", false)).getMessage())
                 .isEqualTo("All certificates of operator/anna are no longer revoked: has left");
         assertThat(decider.run(change("operator/anna", false)).getMessage()).endsWith("are not revoked");
@@ -37,7 +37,8 @@ class SetRevocationTest {
     @Test
     void whatNamesNobodyIsRefused() {
         for (String subject : new String[] {"", "anna", "admin/anna", "spiffe://d/operator/anna", "serial=0A1B"}) {
-            assertRefused(decider, change(subject, true), ErrorCode.INVALID_ARGUMENT, "is no holder of a certificate");
+            assertRefused(
+                    decider, change(subject, true), ErrorCode.INVALID_ARGUMENT, "is neither a certificate holder");
         }
     }
 

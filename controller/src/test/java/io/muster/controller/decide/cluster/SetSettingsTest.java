@@ -61,7 +61,7 @@ class SetSettingsTest {
     @Test
     void theyAreCheckedTogether() {
         refused(
-                "the longest wait of 300000 ms is shorter than the first one of 400000 ms",
+                "the maximum backoff of 300000 ms is shorter than the initial backoff of 400000 ms",
                 "fencing.flap.wait.ms=400000");
         change("fencing.flap.wait.ms=400000", "fencing.flap.wait.max.ms=500000");
         refused("raise fencing.flap.wait.max.ms", "fencing.flap.wait.max.ms");
@@ -85,14 +85,14 @@ class SetSettingsTest {
         refused("names no setting");
         refused("did you mean parking.owners?", "parking.owner=3");
         refused("did you mean parking.owners?", "parking.owner");
-        refused("broker.rpc.timeout.ms belongs to a single node", "broker.rpc.timeout.ms=100");
+        refused("broker.rpc.timeout.ms is a per-node setting", "broker.rpc.timeout.ms=100");
     }
 
     @Test
     void aLeaseThatDoesNotEndBeforeTheSessionIsRefused() {
         refused("two brokers could own one partition; lower broker.lease.ms below 2900", "broker.lease.ms=2900");
         change("broker.lease.ms=2900", "broker.session.timeout.ms=5000");
-        refused("do not end before the session of 3000 ms", "broker.session.timeout.ms");
+        refused("must total less than the session timeout of 3000 ms", "broker.session.timeout.ms");
         refused("one lost heartbeat ends every ownership", "broker.heartbeat.interval.ms=1200");
     }
 
@@ -102,7 +102,7 @@ class SetSettingsTest {
         change("broker.session.timeout.ms=2500");
         change("broker.session.timeout.ms");
         node = Settings.DEFAULTS.with(BrokerKeys.RPC_TIMEOUT_MS, 900L);
-        refused("an answer of 900 ms (broker.rpc.timeout.ms)", "broker.session.timeout.ms=2500");
+        refused("an RPC timeout of 900 ms (broker.rpc.timeout.ms)", "broker.session.timeout.ms=2500");
     }
 
     @Test

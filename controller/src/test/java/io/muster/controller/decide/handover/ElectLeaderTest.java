@@ -53,7 +53,7 @@ class ElectLeaderTest {
         decider.agentsWork();
 
         assertThat(ledger().leader()).isEqualTo(replicas[0]);
-        assertThat(decider.run(elect("ledger", 0, false)).getMessage()).contains("leads ledger/0 already");
+        assertThat(decider.run(elect("ledger", 0, false)).getMessage()).contains("already leads ledger/0");
     }
 
     @Test
@@ -63,7 +63,7 @@ class ElectLeaderTest {
                 decider,
                 elect("ledger", 0, true),
                 ErrorCode.FAILED_PRECONDITION,
-                "broker " + holders[0] + " leads it, so no data need be given up");
+                "broker " + holders[0] + " leads it, so no unclean election is needed");
 
         decider.fence(holders[1], CauseKind.PROOF_OF_DEATH);
         decider.fence(holders[0], CauseKind.PROOF_OF_DEATH);
@@ -83,7 +83,7 @@ class ElectLeaderTest {
         assertThat(holders).doesNotContain(leader);
         assertThat(answer)
                 .isEqualTo("Broker " + leader
-                        + " leads ledger/0 by an unclean election: data that only other brokers have is given up");
+                        + " leads ledger/0 by an unclean election: data stored only on other brokers is lost");
 
         // The one that had the data is back: its copy is old now, and it must not lead as if it had all of it.
         decider.join(Decider.record(holders[0], "", 100, "another"));
@@ -112,7 +112,7 @@ class ElectLeaderTest {
                 decider,
                 elect("jobs", 0, true),
                 ErrorCode.FAILED_PRECONDITION,
-                "no data need be given up: it is led as soon as a broker can lead it");
+                "no unclean election is needed: it gets a leader as soon as a broker is eligible");
         assertRefused(decider, elect("jobs", 9, false), ErrorCode.NOT_FOUND, "jobs");
         assertRefused(decider, elect("none", 0, false), ErrorCode.NOT_FOUND, "none");
     }

@@ -169,7 +169,7 @@ class LastCopyTest {
 
         assertThat(c.at(0).leader()).isEqualTo(3);
         assertThat(c.decider.sentence())
-                .isEqualTo("Broker 3 leads d/0 by an unclean election: data that only other brokers have is given up");
+                .isEqualTo("Broker 3 leads d/0 by an unclean election: data stored only on other brokers is lost");
         c.decider.settle();
         assertThat(c.at(0).readyBrokers()).containsExactlyInAnyOrder(1, 2, 3);
     }
@@ -229,7 +229,7 @@ class LastCopyTest {
         c.reassign(0, 3, 4);
         c.ready(3, 0, c.at(0).leaderEpoch());
 
-        assertThatThrownBy(() -> c.reassign(0, 1, 2)).hasMessageContaining("it is on the way");
+        assertThatThrownBy(() -> c.reassign(0, 1, 2)).hasMessageContaining("a move is in progress");
     }
 
     @Test

@@ -438,9 +438,9 @@ class ReplicatedPartitionTest {
                 .hasMessageContaining("fixed when it is created");
         assertThatThrownBy(() -> cluster.alter(AlterResourceRequest.newBuilder()
                         .setFailures(FailurePolicy.newBuilder().setMinReady(0))))
-                .hasMessageContaining("ask for 1 to 3");
+                .hasMessageContaining("choose 1 to 3");
         assertThatThrownBy(() -> cluster.alter(AlterResourceRequest.newBuilder().setReplicas(1)))
-                .hasMessageContaining("ask for 1 to 1");
+                .hasMessageContaining("choose 1 to 1");
         assertThatThrownBy(() -> cluster.decider.run(new CreateResource(CreateResourceRequest.newBuilder()
                         .setName("e")
                         .setPartitions(1)

@@ -36,7 +36,8 @@ class FlappingTest {
         for (long waitMs = 2000; waitMs <= 256_000; waitMs *= 2) {
             decider.fence(1, CauseKind.PROOF_OF_DEATH);
             assertThat(restarts()).isFalse();
-            assertThat(decider.broker(1).reason()).contains("times in a row and waits for", "muster brokers unfence 1");
+            assertThat(decider.broker(1).reason())
+                    .contains("times in a row and backs off for", "muster brokers unfence 1");
             decider.advance(waitMs - 1);
             assertThat(unfence()).isFalse();
             decider.advance(1);
@@ -111,7 +112,7 @@ class FlappingTest {
         SetBrokerFenceRequest request =
                 SetBrokerFenceRequest.newBuilder().setId(1).setFenced(false).build();
         assertThat(decider.run(new SetFence(request)).getMessage())
-                .isEqualTo("The wait of broker 1 was ended; the broker rejoins when it is ready");
+                .isEqualTo("The backoff of broker 1 was cleared; the broker rejoins when it is ready");
         assertThat(unfence()).isTrue();
         assertThat(decider.run(new SetFence(request)).getOffset()).isEqualTo(-1);
     }

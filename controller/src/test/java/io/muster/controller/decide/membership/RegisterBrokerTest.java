@@ -83,7 +83,7 @@ class RegisterBrokerTest {
     void aProcessWithoutASessionIsWaitedForUntilItIsFenced() {
         decider.create("orders", 9, 2);
         RegisterBroker next = new RegisterBroker(started("next", 42), false);
-        assertRefused(decider, next, ErrorCode.OVERLOADED, "may still own work", "lease is over");
+        assertRefused(decider, next, ErrorCode.OVERLOADED, "may still own partitions", "lease expires");
         assertThat(decider.leaders(1)).isEqualTo(3);
         decider.fence(1, CauseKind.SESSION_TIMEOUT);
         assertThat(decider.run(next)).isEqualTo(decider.epoch(1));
@@ -93,7 +93,7 @@ class RegisterBrokerTest {
     void aStoppingProcessIsWaitedForToo() {
         decider.run(new StopBroker(1, decider.epoch(1)));
         RegisterBroker next = new RegisterBroker(started("next", 42), false);
-        assertRefused(decider, next, ErrorCode.OVERLOADED, "may still own work");
+        assertRefused(decider, next, ErrorCode.OVERLOADED, "may still own partitions");
         decider.fence(1, CauseKind.GRACEFUL_STOP);
         assertThat(decider.run(next)).isEqualTo(decider.epoch(1));
     }
@@ -103,7 +103,7 @@ class RegisterBrokerTest {
         decider.create("orders", 9, 2);
         decider.fence(1, CauseKind.OPERATOR);
         RegisterBroker next = new RegisterBroker(started("next", 42), false);
-        assertRefused(decider, next, ErrorCode.OVERLOADED, "may still own work");
+        assertRefused(decider, next, ErrorCode.OVERLOADED, "may still own partitions");
         decider.run(new LeaseOver(decider.expiredLease(1), "it ended"));
         assertThat(decider.run(next)).isEqualTo(decider.epoch(1));
     }
@@ -127,7 +127,7 @@ class RegisterBrokerTest {
                 .build();
         assertRefused(decider, new RegisterBroker(copy, true), ErrorCode.ALREADY_EXISTS, "node.id 1", "host1:9000");
         // The disk may have been replaced. A final refusal would end the node, and with it perhaps a voter.
-        assertRefused(decider, new RegisterBroker(copy, false), ErrorCode.OVERLOADED, "may still own work");
+        assertRefused(decider, new RegisterBroker(copy, false), ErrorCode.OVERLOADED, "may still own partitions");
         decider.fence(1, CauseKind.SESSION_TIMEOUT);
         assertRefused(decider, new RegisterBroker(copy, true), ErrorCode.ALREADY_EXISTS, "node.id 1");
         assertThat(decider.run(new RegisterBroker(copy, false))).isEqualTo(decider.epoch(1));
@@ -162,7 +162,7 @@ class RegisterBrokerTest {
         Registration other = Decider.record(1, "", 100, "another").toBuilder()
                 .setDirectoryId("elsewhere")
                 .build();
-        assertRefused(decider, new RegisterBroker(other, false), ErrorCode.OVERLOADED, "may still own work");
+        assertRefused(decider, new RegisterBroker(other, false), ErrorCode.OVERLOADED, "may still own partitions");
         decider.run(new LeaseOver(decider.expiredLease(1), "it ended"));
         assertThat(decider.run(new RegisterBroker(other, false))).isEqualTo(decider.epoch(1));
     }

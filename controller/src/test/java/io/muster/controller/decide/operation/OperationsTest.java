@@ -284,8 +284,8 @@ class OperationsTest {
                 decider,
                 new RegisterBroker(Decider.record(4, "", 100, "another"), false),
                 ErrorCode.ALREADY_EXISTS,
-                "removed from this cluster for good",
-                "storage directory cannot come back");
+                "permanently removed from this cluster",
+                "storage directory cannot be reused");
         RegisterBroker newMachine = new RegisterBroker(
                 Decider.record(4, "", 100, "another").toBuilder()
                         .setDirectoryId("new")
@@ -452,7 +452,11 @@ class OperationsTest {
     void whatMakesNoSenseIsRefusedInOneSentence() {
         decider.create("orders", 8, 3);
         Function<StartOperationRequest.Builder, StartOperation> start = request -> new StartOperation(request.build());
-        assertRefused(decider, start.apply(of(OperationKind.DRAIN)), ErrorCode.INVALID_ARGUMENT, "names no broker");
+        assertRefused(
+                decider,
+                start.apply(of(OperationKind.DRAIN)),
+                ErrorCode.INVALID_ARGUMENT,
+                "at least one broker is required");
         assertRefused(decider, start.apply(of(OperationKind.DRAIN, 9)), ErrorCode.NOT_FOUND, "no broker 9");
         assertRefused(
                 decider,
@@ -470,7 +474,7 @@ class OperationsTest {
                 decider,
                 start.apply(of(OperationKind.REPLACE, 1).setReplacement(1)),
                 ErrorCode.INVALID_ARGUMENT,
-                "its own place");
+                "cannot replace itself");
         long id = start(of(OperationKind.DRAIN, 1));
         assertRefused(
                 decider,
@@ -512,7 +516,7 @@ class OperationsTest {
                     decider,
                     new RegisterBroker(onDirectory(4, directory), false),
                     ErrorCode.ALREADY_EXISTS,
-                    "was removed from this cluster for good");
+                    "was permanently removed from this cluster");
         }
         decider.run(new RegisterBroker(
                 onDirectory(4, "third").toBuilder()
@@ -583,7 +587,7 @@ class OperationsTest {
         decider.fence(4, CauseKind.SESSION_TIMEOUT);
         assertThat(OperationProgress.of(decider.image(), operation(id), decider.wallMs())
                         .getWaitsFor())
-                .isEqualTo("It waits for broker 4, which takes the place and is FENCED");
+                .isEqualTo("Waiting for broker 4, the replacement, which is FENCED");
     }
 
     @Test
@@ -626,7 +630,7 @@ class OperationsTest {
         decider.settle();
         assertThat(OperationProgress.of(decider.image(), operation(id), decider.wallMs())
                         .getWaitsFor())
-                .isEqualTo("It waits for broker 7 to join");
+                .isEqualTo("Waiting for broker 7 to join");
         decider.join(Decider.record(7));
         decider.settle();
         assertThat(operation(id).getState()).isEqualTo(OperationState.DONE);

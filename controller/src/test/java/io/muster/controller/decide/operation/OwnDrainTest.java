@@ -111,6 +111,7 @@ class OwnDrainTest {
         restart();
 
         assertThat(decider.leaders(1)).isEqualTo(2);
-        assertThat(decider.sentencesSince(0)).anyMatch(line -> line.contains("drain that its last process asked for"));
+        assertThat(decider.sentencesSince(0))
+                .anyMatch(line -> line.contains("drain requested by its previous process"));
     }
 }

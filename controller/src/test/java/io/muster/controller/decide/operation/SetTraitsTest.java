@@ -27,8 +27,7 @@ class SetTraitsTest {
     @Test
     void anotherCapacityMovesWorkAndOutlivesARestart() {
         decider.create("orders", 40, 1);
-        assertThat(decider.run(set(of(3).setCapacity(200))).getMessage())
-                .isEqualTo("Broker 3 now counts with capacity 200");
+        assertThat(decider.run(set(of(3).setCapacity(200))).getMessage()).isEqualTo("Broker 3 now uses capacity 200");
         decider.settle();
         assertThat(decider.replicas(3)).isEqualTo(20);
         decider.run(set(of(3).setRack("b")));

@@ -93,7 +93,7 @@ class AdminChangeTest {
         decider.run(delete("t", id("d1")));
         decider.run(create("t", id("c2")));
         lift(MetadataImage.MAX_KEPT_REQUESTS + 1);
-        assertRefused(decider, delete("t", id("d1")), ErrorCode.ALREADY_EXISTS, "d1", "was done before");
+        assertRefused(decider, delete("t", id("d1")), ErrorCode.ALREADY_EXISTS, "d1", "was already applied");
         assertThat(decider.image().resource("t")).isPresent();
     }
 
@@ -106,8 +106,7 @@ class AdminChangeTest {
         decider.run(create("t", id("c2")));
         lift(MetadataImage.MAX_KNOWN_REQUESTS);
         assertThat(decider.image().request("d1")).as("it is forgotten").isEmpty();
-        assertRefused(
-                decider, delete("t", first), ErrorCode.FAILED_PRECONDITION, "d1", "no longer remembered", "new id");
+        assertRefused(decider, delete("t", first), ErrorCode.FAILED_PRECONDITION, "d1", "have expired", "new id");
         assertThat(decider.image().resource("t")).isPresent();
         ChangeOptions fresh = id("d2").toBuilder()
                 .setFirstSentOffset(decider.image().nextOffset())
@@ -135,7 +134,7 @@ class AdminChangeTest {
                 new AdminChange<>(new SetFence(fence), ChangeOptions.getDefaultInstance(), ChangeReply.class),
                 ErrorCode.INVALID_ARGUMENT,
                 "reason",
-                "one line");
+                "single line");
     }
 
     @Test

@@ -135,8 +135,8 @@ class AlterResourceTest {
         assertThatThrownBy(() -> decider.run(partitions("order", 9)))
                 .hasMessageContaining("There is no resource 'order'");
         assertThatThrownBy(() -> decider.run(partitions("orders", 5)))
-                .hasMessageContaining("it has 6 partitions, and a resource cannot have fewer than before");
-        assertThatThrownBy(() -> decider.run(partitions("orders", -1))).hasMessageContaining("cannot have fewer");
+                .hasMessageContaining("it has 6 partitions, and the count cannot decrease");
+        assertThatThrownBy(() -> decider.run(partitions("orders", -1))).hasMessageContaining("cannot decrease");
         assertThatThrownBy(() -> decider.run(partitions("orders", 2_000_000))).hasMessageContaining("the limit");
         assertThatThrownBy(() -> decider.run(AlterResource.of(
                         AlterResourceRequest.newBuilder().setName("orders").build())))

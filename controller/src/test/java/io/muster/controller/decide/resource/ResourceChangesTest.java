@@ -116,7 +116,7 @@ class ResourceChangesTest {
     @Test
     void aNameIsTakenUntilItIsDeleted() {
         decider.create("orders", 3, 2);
-        refuseCreate("orders", 3, 2, ErrorCode.ALREADY_EXISTS, "orders exists");
+        refuseCreate("orders", 3, 2, ErrorCode.ALREADY_EXISTS, "orders already exists");
         long epoch = decider.partition("orders", 0).leaderEpoch();
         decider.run(new DeleteResource(
                 DeleteResourceRequest.newBuilder().setName("orders").build()));

@@ -106,7 +106,7 @@ class ResourceStepsTest {
                 .hasMessageContaining("is still being created")
                 .hasMessageContaining("of 60 partitions exist");
         assertThatThrownBy(() -> decider.run(asked(creation("orders", 60), "b")))
-                .hasMessageContaining("exists already");
+                .hasMessageContaining("already exists");
         decider.run(rest);
         CreateResourceReply again = decider.run(asked(creation("orders", 60), "a"));
         assertThat(again.getResource().getResourceId())

@@ -92,7 +92,7 @@ class SessionServiceTest {
         await().until(() -> ended);
 
         assertThat(heard.get(0).getRefused().getCode()).isEqualTo(RefusalCode.UNSUPPORTED_VERSION);
-        assertThat(heard.get(0).getRefused().getMessage()).contains("run a version of it that fits");
+        assertThat(heard.get(0).getRefused().getMessage()).contains("run a compatible version");
     }
 
     @Test
