@@ -23,7 +23,9 @@ class TlsAdviceTest {
                 .set("security.certificate.file", dir + "/node-1.pem")
                 .set("security.ca.file", dir + "/ca.pem")) {
             cluster.joinAll(id -> new IdleWorkload());
-            cluster.create("orders", 1, 1);
+            String create =
+                    "resources create orders --partitions 1 --replicas 1 -c " + dir + "/operator-anna.properties";
+            assertThat(Outcome.at(cluster.bootstrap(), create.split(" ")).err()).isEmpty();
             for (String line : List.of("health", "status", "brokers list", "routes list --timeout 3s")) {
                 assertThat(Outcome.at(cluster.bootstrap(), line.split(" ")).err())
                         .as(line)
