@@ -81,7 +81,8 @@
           </execution>
         </executions>
       </plugin>
-      <!-- lit-html, 7 kB, draws the status page: it escapes text and updates only what has changed -->
+      <!-- lit-html, 7 kB, draws the status page: it escapes text and updates only what has changed. uPlot draws its charts, and
+           marked parses the runbooks; both load after the first view. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -102,6 +103,36 @@
                   <outputDirectory>${project.build.outputDirectory}/io/muster/node/status</outputDirectory>
                   <fileMappers>
                     <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>uplot</artifactId>
+                  <version>1.6.30</version>
+                  <overWrite>true</overWrite>
+                  <includes>**/*.min.*,**/LICENSE</includes>
+                  <outputDirectory>${project.build.outputDirectory}/io/muster/node/status</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                      <pattern>LICENSE</pattern>
+                      <replacement>LICENSE-uplot</replacement>
+                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>marked</artifactId>
+                  <version>18.1.3</version>
+                  <overWrite>true</overWrite>
+                  <includes>**/marked.esm.js,**/LICENSE</includes>
+                  <outputDirectory>${project.build.outputDirectory}/io/muster/node/status</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                      <pattern>LICENSE</pattern>
+                      <replacement>LICENSE-marked</replacement>
+                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
                   </fileMappers>
                 </artifactItem>
               </artifactItems>

@@ -102,6 +102,10 @@ final class NodeHealth {
                 .flatMap(check -> check.ask().stream())
                 .distinct()
                 .forEach(status::addProblems);
+        if (voter != null) {
+            voter.votersInLog()
+                    .forEach(member -> status.addVoters(Integer.parseInt(member, 0, member.indexOf('@'), 10)));
+        }
         broker().ifPresent(broker -> status.setCallbacksHung(broker.callbacksHung())
                 .setCallbacksDelayed(broker.callbacksDelayed())
                 .setPartitionsWithoutQuorum(

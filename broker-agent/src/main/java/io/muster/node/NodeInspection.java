@@ -24,6 +24,7 @@ final class NodeInspection extends InspectionServiceGrpc.InspectionServiceImplBa
     private final NodeDescription description;
     private final NodeHealth health;
     private final NodeMeters meters;
+    private final NodeTimeline timeline;
     private final NodeSecurity security;
     private final Supplier<MetadataImage> image;
 
@@ -32,12 +33,14 @@ final class NodeInspection extends InspectionServiceGrpc.InspectionServiceImplBa
             NodeDescription description,
             NodeHealth health,
             NodeMeters meters,
+            NodeTimeline timeline,
             NodeSecurity security,
             Supplier<MetadataImage> image) {
         this.config = config;
         this.description = description;
         this.health = health;
         this.meters = meters;
+        this.timeline = timeline;
         this.security = security;
         this.image = image;
     }
@@ -58,6 +61,9 @@ final class NodeInspection extends InspectionServiceGrpc.InspectionServiceImplBa
                 .ifPresent(identity ->
                         status.setCertificateEndMs(identity.endMs()).setCertificateWarningMs(identity.warningMs()));
         health.describe(status);
+        if (request.getWithTimeline()) {
+            status.setTimeline(timeline.local());
+        }
         if (request.getWithPeers()) {
             config.controllerServers().forEach(server -> status.putPeers(server.toString(), -1));
             image.get().brokers().forEach(broker -> status.putPeers(broker.endpoint(), broker.id()));
@@ -94,6 +100,6 @@ final class NodeInspection extends InspectionServiceGrpc.InspectionServiceImplBa
     }
 
     private static String cut(String text) {
-        return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX) + "\n(cut here)\n";
+        return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX) + "\n(truncated)\n";
     }
 }

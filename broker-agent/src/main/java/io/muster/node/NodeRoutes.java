@@ -96,7 +96,7 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
     synchronized void check() {
         long offset = board.routes().offset();
         if (feed != null && offset < seenOffset) {
-            feed.reopen("the routes stand at offset " + offset + ", and this node was at " + seenOffset);
+            feed.reopen("the routes are at offset " + offset + ", and this node was at " + seenOffset);
         }
         seenOffset = node.get().nextOffset();
     }

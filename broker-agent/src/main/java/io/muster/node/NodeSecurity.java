@@ -71,7 +71,7 @@ final class NodeSecurity implements AutoCloseable {
         Gauge.builder(
                         "muster.certificate.expiry.seconds",
                         () -> (identity.endMs() - System.currentTimeMillis()) / MS_PER_S)
-                .description("Time until the certificate of this node ends; negative once it has")
+                .description("Time until the certificate of this node expires; negative once it has")
                 .register(registry);
         Gauge.builder("muster.certificate.expiring", () -> System.currentTimeMillis() > identity.warningMs() ? 1 : 0)
                 .description(

@@ -51,7 +51,7 @@ final class StopQuestion implements AutoCloseable {
             return Optional.of(String.join("; ", reply.getReasonsList()) + (more > 0 ? "; and " + more + " more" : ""));
         } catch (CompletionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            return Optional.of("the controller gave no answer: " + cause.getMessage());
+            return Optional.of("the controller did not respond: " + cause.getMessage());
         }
     }
 

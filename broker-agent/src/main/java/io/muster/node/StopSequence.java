@@ -81,14 +81,14 @@ record StopSequence(
             try {
                 closing.run();
             } catch (RuntimeException | Error e) {
-                LOG.warn("Closing node {} failed, closing its remaining parts: {}", config.nodeId(), e.toString());
+                LOG.warn("Closing node {} failed, closing its remaining components: {}", config.nodeId(), e.toString());
                 resources.closeAll();
             } finally {
                 done.countDown();
             }
         });
         if (!Waits.uninterruptibly(done, Waits.deadlineNs(CLOSE_TIMEOUT))) {
-            LOG.warn("Some parts of node {} are still closing; it owns nothing any more", config.nodeId());
+            LOG.warn("Some components of node {} are still closing; it no longer owns any partition", config.nodeId());
         }
     }
 }

@@ -38,6 +38,13 @@ class HowToIT {
         }
         run(tutorial.subList(tutorial.size() - 1, tutorial.size()));
         assertThat(nodes()).as("nodes that the pages leave running").isEmpty();
+        for (int id = 1; id <= 4; id++) {
+            assertThat(Files.readAllLines(dir.resolve("n" + id + ".log")))
+                    .as("log of node %d", id)
+                    .anyMatch(line -> line.matches(".*Starting Muster \\d.*"))
+                    .filteredOn(line -> line.matches(".*( ERROR | SEVERE |DUPLICATE_NODE).*"))
+                    .isEmpty();
+        }
     }
 
     @AfterEach

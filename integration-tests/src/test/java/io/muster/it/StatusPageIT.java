@@ -3,7 +3,10 @@ package io.muster.it;
 import static io.muster.it.ProcessCluster.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.client.Answers;
+import io.muster.client.MusterAdmin;
 import io.muster.it.lab.Skip;
+import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.testkit.process.NetworkLab;
 import java.io.IOException;
@@ -22,8 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The status page of real processes, in a real browser. */
 class StatusPageIT {
     private static final String TOKEN = "a-token-of-some-length";
-    private static final String PLACES =
-            "[...document.querySelectorAll('.card')].map(card => [card.offsetLeft, card.offsetTop]).join()";
 
     @TempDir
     Path dir;
@@ -37,6 +38,7 @@ class StatusPageIT {
         Path token = Files.writeString(dir.resolve("token"), TOKEN + "\n");
         Map<String, String> settings = new HashMap<>(PATIENT);
         settings.put("http.status.token.file", token.toString());
+        settings.put("broker.tags", "disk=ssd");
         try (Browser browser = new Browser();
                 ProcessCluster cluster = ProcessCluster.start(dir, 3, 0, List.of(), settings)) {
             cluster.create("orders", 300, 2);
@@ -46,32 +48,34 @@ class StatusPageIT {
             browser.open(page(own));
             browser.sees("#verdict", "Healthy");
             measure(browser, own, "3 brokers");
-            browser.sees("#controller", "Node " + controller, "1 voter may fail");
+            browser.sees("#controller", "Node " + controller, "3 of 3 voters up; tolerates 1 more failure");
             browser.sees("#versions", "Versions agree", "Settings agree", "3 of 3 nodes");
             browser.sees("#limits", "of 6,000 ms");
             browser.sees("#load", "Even");
-            browser.inspect("healthy");
-            String places = browser.evaluate(PLACES);
+            inspect(browser, "healthy");
 
             askAndAct(browser, cluster, third.id());
+            browse(browser, cluster, page(own));
 
             cluster.node(controller).kill();
             browser.sees("#verdict", "Broker " + controller + " is fenced", "If one more voter fails");
             browser.sees("#brokers", "2 up", "1 fenced", "(by controller)");
             browser.sees("#history", "became the controller");
-            assertThat(browser.evaluate("fetch(document.querySelector('#verdict a').href).then(reply => reply.text())"))
-                    .startsWith("# Muster");
-            assertThat(browser.evaluate(PLACES)).as("no card has moved").isEqualTo(places);
+            browser.sees("#charts", "Brokers up: 2", "1 fencing");
+            assertThat(browser.evaluate("document.querySelector('#charts').innerText"))
+                    .doesNotContain(" 0 elections");
             browser.screen(1440, 1250, "dark");
             browser.inspect("controller-killed");
-            browser.screen(390, 1500, "light");
-            browser.inspect("phone");
-            browser.screen(1440, 900, "light");
 
             third.pause();
-            browser.sees("#verdict", "No controller answers");
+            browser.sees("#verdict", "Quorum lost: 1 of 3 voters up", "node " + third.id());
             browser.sees("#nodes", "no leader is known");
-            browser.inspect("no-quorum");
+            inspect(browser, "no-quorum");
+            browser.press("Runbook");
+            browser.sees("#runbook h3", "MusterNoController");
+            browser.sees("#runbook li code", "/readyz");
+            inspect(browser, "runbook");
+            browser.press("Overview");
             third.resume();
             browser.sees("#verdict", "Needs attention");
             browser.sees("#versions", "2 of 3 nodes");
@@ -81,26 +85,86 @@ class StatusPageIT {
             own.start();
             cluster.node(controller).start();
             browser.sees("#verdict", "Healthy");
+            browser.sees("#charts", "Brokers up: 3");
+
+            muster(cluster, "brokers drain 1 --detach");
+            browser.sees("#history summary", "events of operation");
+            inspect(browser, "draining");
         }
+    }
+
+    private static void muster(ProcessCluster cluster, String command) {
+        Distribution.Result result = Distribution.run((command + " --bootstrap " + cluster.bootstrap()).split(" "));
+        assertThat(result.exitCode()).as(result.all()).isZero();
+    }
+
+    /** On a phone and on a desktop; no card may clip its content. */
+    private static void inspect(Browser browser, String name) throws IOException {
+        for (boolean isPhone : List.of(true, false)) {
+            browser.screen(isPhone ? 390 : 1440, isPhone ? 3000 : 1500, "light");
+            browser.inspect(isPhone ? name + "-phone" : name);
+            assertThat(browser.evaluate("[...document.querySelectorAll('.card, .body, #verdict, #verdict div')]"
+                            + ".filter(e => e.scrollHeight > e.clientHeight + 1 || e.scrollWidth > e.clientWidth + 1)"
+                            + ".map(e => e.closest('section').id).join()"))
+                    .as("clipped in %s", name)
+                    .isEmpty();
+        }
+    }
+
+    private static void createSmallResources(ProcessCluster cluster, int count) {
+        try (MusterAdmin admin = MusterAdmin.connect(cluster.bootstrap(), Duration.ofMinutes(1))) {
+            for (int first = 0; first < count; first += 50) {
+                IntStream.range(first, Math.min(count, first + 50))
+                        .mapToObj(i -> admin.createResource(CreateResourceRequest.newBuilder()
+                                .setName(String.format(Locale.ROOT, "tenant-%04d", i))
+                                .setPartitions(1)
+                                .setReplicas(1)
+                                .build()))
+                        .toList()
+                        .forEach(Answers::await);
+            }
+        }
+    }
+
+    private static void browse(Browser browser, ProcessCluster cluster, String page) throws IOException {
+        muster(cluster, "resources create heavy --partitions 3 --replicas 1 --weight 700 --property note=<b>text</b>");
+        browser.open(page + "#/?load=replicas");
+        browser.sees("#load", "Replicas by weight", "207");
+        browser.press("Resources");
+        browser.press("heavy");
+        browser.sees("#resource", "Weight 700", "Replicas 1");
+        browser.sees("#properties", "note <b>text</b>");
+        browser.open(page + "#/partitions/orders");
+        browser.sees("#partition-list", "orders/0", "orders/49");
+        browser.press("Next");
+        browser.sees("#partition-list tbody tr", "orders/50");
+        inspect(browser, "resource");
+        browser.open(page + "#/resources/orders?show=leaderless");
+        browser.sees("#partition-list", "Nothing matches");
+        browser.open(page + "#/resources/missing");
+        browser.sees("#resource", "no such resource");
+        browser.press("Brokers");
+        browser.sees("#brokers", "127.0.0.1:", "disk=ssd");
+        browser.press("Overview");
     }
 
     private static void askAndAct(Browser browser, ProcessCluster cluster, int broker) throws IOException {
         browser.type("header input", "orders/3\n");
         browser.sees("#partition", "Led by broker");
         browser.sees("#history", "orders");
-        browser.inspect("partition");
+        inspect(browser, "partition");
         browser.type("header input", "nothing/3\n");
         browser.sees("#partition", "no resource");
 
         browser.type("header input", broker + "\n");
         browser.sees("#stop", "Yes", "200 replicas would move");
-        browser.inspect("broker");
+        inspect(browser, "broker");
         browser.press("Cordon…");
         browser.type("dialog input", "a guess\n");
         browser.sees("dialog", "The token is wrong");
         browser.type("dialog input", TOKEN + "\n");
         browser.sees("dialog", "Nothing has changed yet");
-        browser.inspect("dry-run");
+        inspect(browser, "dry-run");
         assertThat(cluster.broker(broker).getCordoned()).isFalse();
         browser.press("Apply");
         browser.sees("dialog", "Done");
@@ -114,7 +178,7 @@ class StatusPageIT {
                 .build()));
         browser.press("History");
         browser.sees("#history", "Last minutes", "<b>as text</b>");
-        browser.inspect("history");
+        inspect(browser, "history");
         browser.press("Overview");
         browser.sees("#brokers", "3 up");
     }
@@ -139,13 +203,13 @@ class StatusPageIT {
             browser.sees("#versions", "3 of 3 nodes");
 
             links.forEach(lab::cut);
-            browser.sees("#verdict", "No controller answers");
+            browser.sees("#verdict", "Quorum lost: 1 of 3 voters up");
             browser.sees("#verdict", "may be cut off");
-            browser.inspect("cut-minority");
+            inspect(browser, "cut-minority");
             browser.press("node " + (alone % 3 + 1));
             browser.sees("#verdict", "Broker " + alone + " is fenced", "Voter " + alone + " cannot be reached");
             browser.sees("#limits", "unknown for 1 node");
-            browser.inspect("cut-majority");
+            inspect(browser, "cut-majority");
 
             links.forEach(lab::heal);
             browser.sees("#verdict", "Healthy");
@@ -162,22 +226,32 @@ class StatusPageIT {
             cluster.awaitUnfenced(IntStream.rangeClosed(1, 300).toArray());
             int partitions = Integer.getInteger("muster.page.partitions", 100_000);
             cluster.setPatience(Duration.ofMinutes(3));
+            createSmallResources(cluster, 9_999);
             cluster.create("orders", partitions, 3);
             browser.open(page(cluster.node(1)));
-            browser.sees("#partitions", String.format(Locale.ROOT, "%,d in 1 resource", partitions));
+            browser.sees("#partitions", String.format(Locale.ROOT, "%,d in 10,000 resources", partitions + 9_999));
             assertThat(browser.evaluate("document.querySelector('#history').innerText"))
                     .as("pieces of the creation")
                     .doesNotContain(" of its ");
             browser.sees("#load", "Rack zone-2");
             measure(browser, cluster.node(1), "300 brokers");
+            browser.open(page(cluster.node(1)) + "#/resources?page=200");
+            browser.sees("#resources", "Resources (10,000)", "tenant-9998");
+            inspect(browser, "large-resources");
+            browser.type("#resources input[type=search]", "ord\n");
+            browser.sees("#resources", "orders");
+            browser.press("Brokers");
+            browser.sees("#brokers", "Brokers (300)", "zone-2");
+            inspect(browser, "large-brokers");
+            browser.press("Overview");
             Distribution.run(
                     "brokers", "drain", "1", "--detach", "--reason", "old disks", "--bootstrap", cluster.bootstrap());
             browser.sees("#moves", "drain broker 1", "Pause…");
-            browser.inspect("large");
+            inspect(browser, "large");
 
             others.silenceFrom(100);
             browser.sees("#fencing", "Held", "would fence 201 brokers", "would get another leader");
-            browser.inspect("large-held");
+            inspect(browser, "large-held");
             browser.press("Lift the hold…");
             browser.sees("dialog", "muster brokers lift-hold", "This page is read-only");
         }
@@ -189,6 +263,7 @@ class StatusPageIT {
             browser.open("about:blank");
             browser.open(page(node));
             browser.sees("#controller", "Node");
+            browser.sees("#charts", "Brokers up");
             int bytes = Integer.parseInt(browser.evaluate(
                     "performance.getEntries().reduce((sum, entry) => sum + (entry.decodedBodySize ?? 0), 0)"));
             int status = Integer.parseInt(

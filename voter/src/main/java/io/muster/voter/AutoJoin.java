@@ -47,14 +47,14 @@ final class AutoJoin implements AutoCloseable {
             } else if (config.get(QuorumKeys.REPLACE_AFTER_MS) > 0) {
                 dead().ifPresent(voter -> join(ChangeVotersRequest.newBuilder()
                         .setRemove(voter)
-                        .setReason("voter " + voter + " did not answer for " + config.get(QuorumKeys.REPLACE_AFTER_MS)
+                        .setReason("voter " + voter + " did not respond for " + config.get(QuorumKeys.REPLACE_AFTER_MS)
                                 + " ms")));
             }
             lastProblem = "";
         } catch (MusterException e) {
             String problem = String.valueOf(e.getMessage());
             if (!problem.equals(lastProblem)) {
-                LOG.warn("Node {} cannot vote yet, and will ask again: {}", config.nodeId(), problem);
+                LOG.warn("Node {} cannot join the quorum yet, will retry: {}", config.nodeId(), problem);
             }
             lastProblem = problem;
         }

@@ -179,7 +179,7 @@ final class ControllerLink {
     synchronized void registered(Registered answer, long nowNs) {
         if (brokerEpoch >= 0 && answer.getBrokerEpoch() != brokerEpoch) {
             LOG.warn(
-                    "Broker {}: registered again, broker epoch {} -> {}; everything owned under the old epoch ends",
+                    "Broker {}: registered again, broker epoch {} -> {}; all ownerships of the old epoch are revoked",
                     me,
                     brokerEpoch,
                     answer.getBrokerEpoch());
@@ -298,7 +298,7 @@ final class ControllerLink {
             try {
                 onNewer.accept(theirs);
             } catch (MusterException e) {
-                leave("It cannot be noted that the quorum was recovered: " + e.getMessage(), nowNs);
+                leave("Could not record the quorum recovery: " + e.getMessage(), nowNs);
                 return false;
             }
             session.follow(theirs);

@@ -42,9 +42,9 @@ final class Lifecycle {
         }
         long epoch = controller.brokerEpoch();
         if (leaving.isLeaving()) {
-            enter(hasLeft ? AgentState.STOPPED : AgentState.RELEASING, "asked to leave", epoch);
+            enter(hasLeft ? AgentState.STOPPED : AgentState.RELEASING, "a leave was requested", epoch);
         } else if (leaving.isAsked()) {
-            enter(AgentState.STOPPING, "asked to stop", epoch);
+            enter(AgentState.STOPPING, "a stop was requested", epoch);
         } else if (epoch < 0) {
             AgentState seeking = controller.isRegistering() ? AgentState.REGISTERING : AgentState.JOINING;
             enter(seeking, controller.lastProblem(), epoch);
@@ -55,7 +55,10 @@ final class Lifecycle {
         } else if (tenure.holds()) {
             enter(AgentState.ACTIVE, self.reason(), epoch);
         } else if (outliving > 0) {
-            enter(AgentState.NO_QUORUM, "no lease renewal arrived in time; it serves what needs no quorum", epoch);
+            enter(
+                    AgentState.NO_QUORUM,
+                    "no lease renewal arrived in time; it still serves partitions that need no quorum",
+                    epoch);
         } else if (state == AgentState.ACTIVE || state == AgentState.NO_QUORUM) {
             enter(AgentState.LAPSED, "no lease renewal arrived in time", epoch);
         } else if (state != AgentState.LAPSED) {

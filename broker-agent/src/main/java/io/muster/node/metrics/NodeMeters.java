@@ -27,8 +27,10 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The meter registry of one node, with the JVM and the build in it. Thread-safe. */
@@ -119,6 +121,27 @@ public final class NodeMeters implements AutoCloseable {
     public double recentMaxMs(String name) {
         Timer timer = scraped.find(name).timer();
         return timer == null ? 0 : timer.max(TimeUnit.MILLISECONDS);
+    }
+
+    /** Supplies the mean of a timer since the previous call, in milliseconds; empty if it has recorded nothing. Not thread-safe. */
+    public Supplier<OptionalDouble> intervalMeanMs(String name) {
+        return new Supplier<>() {
+            private long count;
+            private double totalMs;
+
+            @Override
+            public OptionalDouble get() {
+                Timer timer = scraped.find(name).timer();
+                long added = timer == null ? 0 : timer.count() - count;
+                if (timer == null || added == 0) {
+                    return OptionalDouble.empty();
+                }
+                double addedMs = timer.totalTime(TimeUnit.MILLISECONDS) - totalMs;
+                count += added;
+                totalMs += addedMs;
+                return OptionalDouble.of(addedMs / added);
+            }
+        };
     }
 
     /** Adds gauges for the file system that holds {@code directory}. */

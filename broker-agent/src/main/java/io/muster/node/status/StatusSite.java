@@ -15,6 +15,7 @@ import io.muster.error.MusterException;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.http.HttpReply;
 import io.muster.node.http.Site;
+import io.muster.rpc.v1.Timeline;
 import io.muster.task.Threads;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,9 +36,20 @@ import java.util.regex.Pattern;
 
 /** Serves {@code /} and {@code /status/*}. It sends nothing and starts no thread while nobody looks. Thread-safe. */
 public final class StatusSite implements Site, AutoCloseable {
+    /** Explains how to enable the page. */
+    public static final Site DISABLED = (request, channel) -> new QueryStringDecoder(request.uri())
+                    .rawPath()
+                    .matches("/(status(/.*)?)?")
+            ? Optional.of(CompletableFuture.completedFuture(new HttpReply(
+                    404,
+                    "The status page is disabled, which is the default if TLS is required and HTTP is plaintext. Set "
+                            + StatusPageKeys.ENABLED.name()
+                            + "=true to enable it. Other routes: /metrics, /routes, /livez, /readyz, /can-stop\n")))
+            : Optional.empty();
+
     private static final String PREFIX = "/status/";
     private static final String API = "api/";
-    private static final Pattern FILE = Pattern.compile("[A-Za-z-]+\\.(html|js|css|svg|md)");
+    private static final Pattern FILE = Pattern.compile("[A-Za-z-]+(?:\\.[a-z]+){0,2}\\.(html|js|css|svg|md)");
     private static final Map<String, String> TYPES = Map.of(
             "html",
             "text/html; charset=utf-8",
@@ -54,12 +66,14 @@ public final class StatusSite implements Site, AutoCloseable {
 
     private final MusterAdmin admin;
     private final Actions actions;
+    private final Supplier<Timeline> timeline;
     private final HostCheck hosts;
     private final StatusStream stream;
     private final Semaphore questions = new Semaphore(QUESTIONS_MAX);
 
     /** @param clients makes a client for the node's cluster with a timeout */
-    public StatusSite(NodeConfig config, Function<Duration, MusterAdmin> clients) {
+    public StatusSite(NodeConfig config, Function<Duration, MusterAdmin> clients, Supplier<Timeline> timeline) {
+        this.timeline = timeline;
         this.admin = clients.apply(MusterAdmin.DEFAULT_TIMEOUT);
         this.actions = new Actions(config, admin);
         this.hosts = new HostCheck(config);
@@ -91,7 +105,7 @@ public final class StatusSite implements Site, AutoCloseable {
             return Optional.of(ask(() -> actions.run(name.substring(API.length()), json(uri), authorization)));
         }
         if (name.startsWith(API) && isGet) {
-            return Optional.of(ask(() -> Queries.ask(admin, name.substring(API.length()), json(uri))));
+            return Optional.of(ask(() -> Queries.ask(admin, timeline, name.substring(API.length()), json(uri))));
         }
         if (name.equals("events") && isGet) {
             return Optional.of(stream.add(
@@ -115,7 +129,7 @@ public final class StatusSite implements Site, AutoCloseable {
     private CompletableFuture<HttpReply> ask(Supplier<CompletionStage<? extends Message>> question) {
         if (!questions.tryAcquire()) {
             return CompletableFuture.completedFuture(
-                    new HttpReply(503, "Too many questions wait on this node. Try again in a moment.\n"));
+                    new HttpReply(503, "Too many queries are in progress on this node. Retry later.\n"));
         }
         return CompletableFuture.supplyAsync(
                 () -> {

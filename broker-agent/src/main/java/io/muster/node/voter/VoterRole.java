@@ -8,6 +8,7 @@ import io.muster.client.feed.FeedListener;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
+import io.muster.rpc.v1.TimelineSample;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -39,6 +40,9 @@ public interface VoterRole extends AutoCloseable {
 
     /** Adds the voter's part to the description of this node, and answers questions of other voters. */
     void describe(DescribeNodeRequest request, DescribeNodeReply.Builder reply);
+
+    /** The cluster since the last call, for the timeline. */
+    TimelineSample sample();
 
     /** The voters in the Raft log, "id@host:port"; empty before it is loaded. */
     List<String> votersInLog();

@@ -1,20 +1,38 @@
 // The frame of every view: header, verdict, and the view that the address names.
 import {html, render} from './lit-html.js';
-import {follow, forgetAnswers, live, otherPages} from './cluster.js';
+import {forgetAnswers, live, otherPages} from './cluster.js';
 import {dialog} from './actions.js';
-import {brokerPage, historyPage, partitionPage} from './details.js';
-import {overview} from './overview.js';
+import {brokersPage} from './brokers.js';
+import {charts, overview} from './overview.js';
 import {card, clock, count, joined, table} from './parts.js';
 
 const HEALTH = {HEALTHY: ['good', 'Healthy'], WARNING: ['warn', 'Needs attention'], CRITICAL: ['bad', 'Critical']};
+const SECTIONS = {'': 'Overview', brokers: 'Brokers', resources: 'Resources', history: 'History', runbooks: 'Runbooks'};
+const isId = text => /^\d{1,9}$/.test(text);
 const pathOf = address => new URL(address).hash.split('?')[0].slice(2);
 
+let pages, loading;
+
+/** After the first view, but before they are needed: the node may be down by then. */
+async function loadPages() {
+  try {
+    pages = Object.assign({}, ...await Promise.all(['details', 'resources', 'runbook', 'charts'].map(name => import(`./${name}.js`))));
+    draw();
+  } catch {
+    loading = undefined;
+  }
+}
+
 function view(report) {
-  const [page, name, number] = pathOf(location.href).split('/');
+  const [page, name, number = ''] = pathOf(location.href).split('/');
+  if (page && !pages) return '';
+  if (page === 'runbooks') return pages.runbookPage(name || 'README');
+  if (!report?.cluster) return report && charts();
   switch (page) {
-    case 'brokers': return brokerPage(report, +name);
-    case 'partitions': return partitionPage(name, +number);
-    case 'history': return historyPage(report);
+    case 'brokers': return isId(name) ? pages.brokerPage(report, +name) : brokersPage(report.cluster);
+    case 'partitions':
+    case 'resources': return !name ? pages.resourcesPage(report.cluster) : isId(number) ? pages.partitionPage(name, +number) : pages.resourcePage(name);
+    case 'history': return pages.historyPage(report);
     default: return overview(report);
   }
 }
@@ -23,52 +41,55 @@ const elsewhere = () => otherPages.size === 0 ? 'Try the page of another node.'
   : html`The same page on ${joined([...otherPages].slice(0, 5).map(([id, page]) => html`<a href=${page + location.hash}>node ${id}</a>`))}.`;
 
 /** Without a controller, only the nodes themselves can say something new. */
-const nodes = report => card('nodes', 'Nodes, each asked itself', 'full', table(['Id', 'Listener', 'Roles', 'Says'], report.nodes.map(node =>
+const nodes = report => card('nodes', 'Nodes', 'full', table(['Id', 'Listener', 'Roles', 'Status'], report.nodes.map(node =>
     [node.id < 0 ? '?' : node.id, node.listener, node.roles.join(', '), node.failure || node.problems.join('; ') || 'ready'])));
 
 function verdict(report) {
   if (live.isLost) {
-    return ['bad', 'Not connected', html`<p>The node that serves this page does not answer. The page keeps trying.</p><p>${elsewhere()}</p>`];
+    return ['bad', 'Not connected', html`<p>The node that serves this page does not respond. Retrying…</p><p>${elsewhere()}</p>`];
   }
   if (!report) return ['', 'Connecting…', ''];
-  if (report.health === 'HEALTHY' && report.nodes.length === 0) return ['', 'Checking…', html`<p>The controller sees no problem. The nodes are being asked.</p>`];
+  if (report.health === 'HEALTHY' && report.nodes.length === 0) return ['', 'Checking…', html`<p>The controller reports no problem. Querying the nodes…</p>`];
   const mayBeCutOff = report.stale && report.nodes.some(node => node.failure);
   return [...HEALTH[report.health], report.findings.length === 0
-    ? html`<p>Nothing needs you. ${count(report.cluster.brokers.length, 'broker')}, ${count(report.cluster.partitions, 'partition')}.</p>`
-    : [mayBeCutOff ? html`<p><b>Node ${live.node} may be cut off while the others work, so look there first.</b> ${elsewhere()}</p>` : '', report.findings.map(finding)]];
+    ? html`<p>No problems. ${count(report.cluster.brokers.length, 'broker')}, ${count(report.cluster.partitions, 'partition')}.</p>`
+    : [report.findings.map(finding), mayBeCutOff ? html`<p><b>Node ${live.node} may be cut off from a working majority, so check the others first.</b> ${elsewhere()}</p>` : '']];
 }
 
 const finding = ({sentence, command, runbook}) =>
-  html`<p>${sentence} <code>${command}</code> ${runbook && html`<a href="status/${runbook}.md" aria-label="Runbook ${runbook}">Runbook</a>`}</p>`;
+  html`<p>${sentence} <code>${command}</code> ${runbook && html`<a href="#/runbooks/${runbook}" aria-label="Runbook ${runbook}">Runbook</a>`}</p>`;
 
 function jump(event) {
   event.preventDefault();
   const name = event.target.elements.name.value.trim();
   event.target.reset();
-  location.hash = /^\d+$/.test(name) ? `/brokers/${name}` : `/partitions/${name.includes('/') ? name : `${name}/0`}`;
+  location.hash = /^\d+$/.test(name) ? `/brokers/${name}` : `/${name.includes('/') ? 'partitions' : 'resources'}/${name}`;
 }
 
 function draw() {
   const {report} = live;
   const cluster = report?.cluster;
-  const isOld = live.isLost || report?.stale;
+  const [section] = pathOf(location.href).split('/');
+  const isRunbook = section === 'runbooks';
+  const isOld = cluster && !isRunbook && (live.isLost || report.stale);
   const [tone, title, details] = verdict(report);
   document.title = `${title} · Muster`;
   render(html`
     <header>
       <h1><a href="#/">Muster</a></h1>
-      <nav><a href="#/">Overview</a> <a href="#/history">History</a></nav>
-      <form role="search" @submit=${jump}><input name="name" required aria-label="Go to a broker or partition" placeholder="Broker id, or orders/3"></form>
+      <nav>${Object.entries(SECTIONS).map(([path, name]) => html`<a href="#/${path}" aria-current=${path === section ? 'page' : 'false'}>${name}</a> `)}</nav>
+      <form role="search" @submit=${jump}><input name="name" required aria-label="Go to a broker, resource or partition" placeholder="3, orders or orders/3"></form>
       <span class="quiet where">${cluster && `Cluster ${cluster.quorum.clusterId.slice(0, 8)}, seen from node ${live.node} at ${clock(isOld ? Date.now() : cluster.nowMs)}`}</span>
     </header>
     <main tabindex="-1">
-      <section id="verdict" class="full ${tone}" aria-label="Health"><h2 role="status">${title}</h2><div tabindex="0">${details}</div></section>
-      ${report?.stale && !live.isLost ? nodes(report) : ''}
-      ${cluster && isOld ? html`<p class="full big error">Out of date: the cards below show the state at ${clock(cluster.nowMs)}.</p>` : ''}
-      <div class="cards ${isOld ? 'old' : ''}">${cluster && view(report)}</div>
+      <section id="verdict" class="full ${tone}" aria-label="Health"><h2 role="status">${title}</h2><div>${details}</div></section>
+      ${report?.stale && !live.isLost && !isRunbook ? nodes(report) : ''}
+      ${isOld ? html`<p class="full big error">Out of date: the cards below show the state at ${clock(cluster.nowMs)}.</p>` : ''}
+      <div class="cards ${isOld ? 'old' : ''}">${view(report)}</div>
     </main>
     ${dialog()}`, document.body);
   if (cluster && performance.getEntriesByName('first-view').length === 0) performance.mark('first-view');
+  if (report) loading ??= setTimeout(loadPages);
 }
 
 addEventListener('redraw', draw);
@@ -80,5 +101,4 @@ addEventListener('hashchange', ({oldURL, newURL}) => {
   }
   draw();
 });
-follow();
 draw();

@@ -3,7 +3,7 @@
 const SILENCE_MS_MAX = 8000;
 const RECONNECT_MS = 1000;
 
-/** The last event of the node: node, hasActions, report. `isLost` says that the node sends no more. */
+/** @type {{isLost: boolean, node?: number, hasActions?: boolean, report?: any}} The node's last event, and whether the stream is lost. */
 export const live = {isLost: false};
 
 /** The addresses of this page on other nodes, by id. They are kept, because they are needed when those nodes cannot be asked. */
@@ -13,8 +13,16 @@ const answers = new Map();
 
 export const redraw = () => dispatchEvent(new Event('redraw'));
 
+/** A node that has not responded since this tab was opened probably uses the same HTTP port, unless it shares this node's host. */
+function guessOtherPages() {
+  const hostOf = node => node.listener.replace(/:\d+$/, '');
+  const own = live.report.nodes.find(({id, page}) => id === live.node && /^https?:/.test(page));
+  live.report.nodes.filter(node => own && node.failure && node.id >= 0 && !otherPages.has(node.id) && hostOf(node) !== hostOf(own))
+    .forEach(node => otherPages.set(node.id, Object.assign(new URL(own.page), {hostname: hostOf(node)}).href));
+}
+
 /** Follows the node while this tab is visible: a browser allows only six connections to a host. */
-export function follow() {
+function follow() {
   let events, timer;
   const close = () => {
     events?.close();
@@ -36,6 +44,7 @@ export function follow() {
       timer = setTimeout(lose, SILENCE_MS_MAX);
       Object.assign(live, JSON.parse(event.data), {isLost: false});
       live.report.nodes.filter(({id, page}) => id !== live.node && /^https?:/.test(page)).forEach(({id, page}) => otherPages.set(id, page));
+      guessOtherPages();
       redraw();
     };
   };
@@ -50,7 +59,7 @@ export async function call(method, request, token) {
       token === undefined ? {} : {method: 'POST', headers: {Authorization: `Bearer ${token}`}});
     return response.ok ? {reply: await response.json()} : {error: await response.text()};
   } catch {
-    return {error: `Node ${live.node} gave no answer.`};
+    return {error: `Node ${live.node} did not respond.`};
   }
 }
 
@@ -77,3 +86,5 @@ export function ask(method, request) {
 }
 
 export const forgetAnswers = () => answers.clear();
+
+follow(); // while the other modules are still loading

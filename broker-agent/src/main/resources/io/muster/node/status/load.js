@@ -17,27 +17,29 @@ function shares(brokers, counts) {
   });
 }
 
-export function load({brokers, resources}) {
+export function load({brokers, resources, weights}) {
+  const suffix = Object.keys(weights).length ? ' by weight' : '';
+  const weighted = key => brokers.map(broker => Math.round((weights[broker.id] ?? broker)[key] * 10) / 10);
   const views = [
-    {key: '', name: 'Leaders', counts: brokers.map(broker => broker.leaders)},
-    {key: 'replicas', name: 'Replicas', counts: brokers.map(broker => broker.replicas)},
+    {key: '', name: `Leaders${suffix}`, counts: weighted('leaders')},
+    {key: 'replicas', name: `Replicas${suffix}`, counts: weighted('replicas')},
     ...resources.map(resource => ({key: `of:${resource.name}`, name: `Replicas of ${resource.name}`, counts: resource.replicas}))];
   const view = views.find(({key}) => key === choices().get('load')) ?? views[0];
   const rows = shares(brokers, view.counts);
   const uneven = views.filter(({counts}) => shares(brokers, counts).some(({level}) => level === 'over' || level === 'under'));
   const out = rows.filter(({level}) => level === 'out').length;
-  return card('load', 'Load', 'tall', html`
+  return card('load', 'Load', '', html`
     <p>${uneven.length ? html`${badge('warn', 'Uneven')} ${uneven.map(({name}) => name).slice(0, 3).join(', ')}`
       : html`${badge('good', 'Even')} ${out ? html`among ${rows.length - out}; ${badge('warn', `${out} not taking work`)}` : 'by broker and resource'}`}</p>
     ${rows.length <= BARS_MAX ? bars(rows) : tiles(rows)}`, html`
-    <select aria-label="What is counted" @change=${e => choose('load', e.target.value)}>
+    <select aria-label="Measure" @change=${e => choose('load', e.target.value)}>
       ${views.map(({key, name}) => html`<option value=${key} .selected=${key === view.key}>${name}</option>`)}
     </select>`);
 }
 
 function bars(rows) {
   const most = Math.max(1, ...rows.map(row => row.has));
-  return table(['Broker', 'Rack', 'Count', 'Of fair share'], rows.map(({broker, has, share}) => [
+  return table(['Broker', 'Rack', 'Load', 'Of fair share'], rows.map(({broker, has, share}) => [
     brokerLink(broker.id), broker.rack || '–',
     html`<span class="line"><progress aria-label="Broker ${broker.id}" max=${most} value=${has}></progress> ${number(has)}</span>`,
     percent(has, share)]));

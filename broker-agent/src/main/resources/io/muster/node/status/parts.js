@@ -2,6 +2,9 @@
 import {html} from './lit-html.js';
 import {live} from './cluster.js';
 
+export const PAGE_ROWS = 50;
+const ACTIVITIES = {DRAIN: 'draining', DRAIN_LEADERS: 'draining leaders', DECOMMISSION: 'decommissioning', REPLACE: 'replacing', REMOVE: 'removing'};
+
 export const number = n => String(n).replace(/\B(?=(\d{3})+$)/g, ',');
 export const count = (n, noun) => `${number(n)} ${noun}${n === 1 ? '' : 's'}`;
 export const words = name => name.toLowerCase().replaceAll('_', ' ');
@@ -18,49 +21,31 @@ export function duration(ms) {
 export const age = ms => html`<time title=${new Date(+ms).toISOString()}>${duration(live.report.cluster.nowMs - ms)}</time>`;
 
 export const brokerLink = id => html`<a href="#/brokers/${id}" aria-label="Broker ${id}">${id}</a>`;
-export const partitionLink = p => html`<a href="#/partitions/${p.resource}/${p.partition}">${p.resource}/${p.partition}</a>`;
+export const partitionLink = p => html`<a class="name" href="#/partitions/${p.resource}/${p.partition}">${p.resource}/${p.partition}</a>`;
+export const resourceLink = name => html`<a class="name" href="#/resources/${encodeURIComponent(name)}">${name}</a>`;
 export const joined = items => items.map((item, i) => html`${i ? ', ' : ''}${item}`);
 export const badge = (tone, text) => html`<span class="badge ${tone}">${text}</span>`;
 export const list = items => html`<ul>${items.map(item => html`<li>${item}</li>`)}</ul>`;
+export const tags = map => Object.entries(map).map(entry => entry.join('=')).join(', ') || 'none';
+export const facts = map => html`<dl>${Object.entries(map).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
+export const replicas = p =>
+  joined(p.replicas.map(id => html`${brokerLink(id)}${p.ready.includes(id) ? '' : p.eligible?.includes(id) ? ' (not ready, eligible)' : ' (not ready)'}`));
 
-/** Cards have a fixed height and scroll inside, so that nothing jumps when the cluster changes. */
+/** @type {(id: string, title: string, size: string, body: unknown, tools?: unknown) => unknown} */
 export const card = (id, title, size, body, tools = '') => html`
   <section id=${id} class="card ${size}" aria-labelledby="${id}-title">
     <div class="head"><h2 id="${id}-title">${title}</h2>${tools}</div>
-    <div class="body" tabindex="0">${body}</div>
+    <div class="body">${body}</div>
   </section>`;
 
 export const table = (headings, rows) => html`
-  <table>
+  <table class=${headings.length > 4 ? 'many' : ''}>
     <thead><tr>${headings.map(heading => html`<th scope="col">${heading}</th>`)}</tr></thead>
     <tbody>${rows.map(cells => html`<tr>${cells.map((cell, i) => html`<td data-heading=${headings[i]}>${cell}</td>`)}</tr>`)}</tbody>
   </table>`;
 
 export const answered = ({reply, error}, view) =>
-  reply ? view(reply) : html`<p class=${error ? 'error' : 'quiet'}>${error ?? 'Asking the controller…'}</p>`;
-
-const changeRow = change => [
-  html`<span class="line">${clock(change.timestampMs)} <span class="quiet">${age(change.timestampMs)} ago</span></span>`,
-  html`<div class="sentence">${change.cause.sentence} <div class="quiet">${change.effects.join(', ')}</div></div>`,
-  html`<span class="line">${change.cause.actor}</span>`,
-  html`<span class="line">${words(change.cause.kind)}</span>`,
-  change.offset];
-
-/** An election is no entry of the log; it shows in the epochs. Only of the last one is it known who won, and when. */
-function electionRow(epoch) {
-  const {quorum, controllerSinceMs} = live.report.cluster;
-  const isLast = epoch === quorum.leaderEpoch;
-  const sentence = html`<b>${isLast ? `Node ${quorum.leaderId} became the controller` : 'A controller was elected'}</b> (epoch ${epoch})`;
-  const [time, ...rest] = changeRow({timestampMs: controllerSinceMs, cause: {sentence, actor: 'voters', kind: 'election'}, effects: []});
-  return [isLast ? time : '', ...rest];
-}
-
-export const changes = all => all.length === 0 ? html`<p class="quiet">No change matches.</p>` : table(
-  ['Time', 'What happened', 'By', 'Kind', 'Offset'],
-  all.flatMap((change, i) => {
-    const nextEpoch = all[i + 1]?.controllerEpoch ?? live.report.cluster.quorum.leaderEpoch;
-    return +nextEpoch > +change.controllerEpoch ? [changeRow(change), electionRow(nextEpoch)] : [changeRow(change)];
-  }).reverse());
+  reply ? view(reply) : html`<p class=${error ? 'error' : 'quiet'}>${error ?? 'Loading…'}</p>`;
 
 /** Its state in a word, with a tone, and who has caused that, why and when. */
 export function brokerState(broker) {
@@ -73,7 +58,7 @@ export function brokerState(broker) {
     const silentMs = +broker.lastContactMs < 0 ? cluster.controllerSinceMs : cluster.nowMs - broker.lastContactMs;
     return {tone: 'bad', word: 'silent', why: 'It sends no heartbeats.', sinceMs: silentMs};
   }
-  if (operation) return {tone: 'warn', word: words(operation.kind), by: operation.actor, why: operation.reason, sinceMs: operation.startedMs};
+  if (operation) return {tone: 'warn', word: ACTIVITIES[operation.kind] ?? words(operation.kind), by: operation.actor, why: operation.reason, sinceMs: operation.startedMs};
   if (broker.cordoned) return {tone: 'warn', word: 'cordoned', by: change?.cause.actor, why: change?.cause.sentence, sinceMs: change?.timestampMs ?? sinceMs};
   return {tone: 'good', word: 'up', sinceMs};
 }
@@ -94,6 +79,22 @@ export const choices = () => new URLSearchParams(location.hash.split('?')[1]);
 
 export function choose(name, value) {
   const all = choices();
+  all.delete('page');
   value ? all.set(name, value) : all.delete(name);
   location.replace(`${location.hash.split('?')[0] || '#/'}?${all}`);
 }
+
+export const field = (name, label, type = 'text', initial = '') =>
+  html`<label>${label} <input type=${type} .value=${choices().get(name) ?? initial} @change=${e => choose(name, e.target.value.trim())}></label>`;
+
+const pageNumber = () => /^[1-9]\d{0,6}$/.test(choices().get('page')) ? +choices().get('page') : 1;
+
+/** One extra row shows whether there is a next page. */
+export const pageRequest = () => ({skip: (pageNumber() - 1) * PAGE_ROWS, limit: PAGE_ROWS + 1});
+
+export const paged = (headings, rows) => html`
+  ${pageNumber() === 1 && rows.length <= PAGE_ROWS ? '' : html`<p class="fields">
+    <button ?disabled=${pageNumber() === 1} @click=${() => choose('page', pageNumber() - 1)}>Previous</button>
+    ${field('page', 'Page', 'number', '1')}
+    <button ?disabled=${rows.length <= PAGE_ROWS} @click=${() => choose('page', pageNumber() + 1)}>Next</button></p>`}
+  ${rows.length ? table(headings, rows.slice(0, PAGE_ROWS)) : html`<p class="quiet">Nothing matches.</p>`}`;

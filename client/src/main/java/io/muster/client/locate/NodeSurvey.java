@@ -17,6 +17,7 @@ import io.muster.rpc.v1.NodeDump;
 import io.muster.rpc.v1.NodeList;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.rpc.v1.NodeStatus;
+import io.muster.rpc.v1.Timeline;
 import io.muster.task.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,8 +61,8 @@ public final class NodeSurvey {
      */
     public NodeList inspectAll() {
         Map<String, Integer> known = new TreeMap<>();
-        List<NodeStatus> nodes = new ArrayList<>(
-                inspect(cluster.bootstrap().stream().map(HostPort::toString).toList(), true));
+        List<NodeStatus> nodes =
+                new ArrayList<>(inspectBootstrap(InspectNodeRequest.newBuilder().setWithPeers(true)));
         if (nodes.stream().noneMatch(NodeSurvey::answers)) {
             throw new MusterException(
                     ErrorCode.UNAVAILABLE,
@@ -74,8 +75,19 @@ public final class NodeSurvey {
         nodes.forEach(node -> node.getPeersMap().forEach((listener, id) -> known.merge(listener, id, Math::max)));
         Set<String> others = new TreeSet<>(known.keySet());
         nodes.forEach(node -> others.remove(node.getListener()));
-        nodes.addAll(inspect(others, false));
+        nodes.addAll(inspect(others, InspectNodeRequest.getDefaultInstance()));
         return merged(nodes, known);
+    }
+
+    /** The timelines of the bootstrap nodes; empty for one that does not respond. Blocks. */
+    public List<Timeline> timelines() {
+        return inspectBootstrap(InspectNodeRequest.newBuilder().setWithTimeline(true)).stream()
+                .map(NodeStatus::getTimeline)
+                .toList();
+    }
+
+    private List<NodeStatus> inspectBootstrap(InspectNodeRequest.Builder request) {
+        return inspect(cluster.bootstrap().stream().map(HostPort::toString).toList(), request.build());
     }
 
     /** Two addresses may lead to one node. It is listed once, with its answer if there is any. */
@@ -103,11 +115,11 @@ public final class NodeSurvey {
         return node.getFailure().isEmpty();
     }
 
-    private List<NodeStatus> inspect(Collection<String> listeners, boolean withPeers) {
+    private List<NodeStatus> inspect(Collection<String> listeners, InspectNodeRequest request) {
         ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, Threads.daemons("muster-survey"));
         try {
             List<CompletableFuture<NodeStatus>> answers = listeners.stream()
-                    .map(listener -> CompletableFuture.supplyAsync(() -> inspect(listener, withPeers), threads))
+                    .map(listener -> CompletableFuture.supplyAsync(() -> inspect(listener, request), threads))
                     .toList();
             return answers.stream().map(CompletableFuture::join).toList();
         } finally {
@@ -115,16 +127,14 @@ public final class NodeSurvey {
         }
     }
 
-    private NodeStatus inspect(String listener, boolean withPeers) {
+    private NodeStatus inspect(String listener, InspectNodeRequest request) {
         long limitMs = Math.min(ANSWER_MS_MAX, timeout.toMillis());
         try {
             return ask(listener, channel -> {
                 try {
                     return InspectionServiceGrpc.newBlockingStub(channel)
                             .withDeadlineAfter(limitMs, TimeUnit.MILLISECONDS)
-                            .inspectNode(InspectNodeRequest.newBuilder()
-                                    .setWithPeers(withPeers)
-                                    .build());
+                            .inspectNode(request);
                 } catch (StatusRuntimeException e) {
                     if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
                         throw e;

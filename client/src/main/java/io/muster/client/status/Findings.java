@@ -60,12 +60,12 @@ final class Findings {
                     .mapToLong(NodeStatus::getPartitionsWithoutQuorum)
                     .sum();
             String consequence = served == 0
-                    ? "Without one, all work stops."
+                    ? "Without a controller, all work stops."
                     : "Brokers still serve " + served
                             + " token-fenced partitions without a quorum; all other work stops.";
             findings.add(
                     CRITICAL,
-                    "No controller answers. " + consequence
+                    outage(report) + " " + consequence
                             + " Start a majority of the voters, and check that they reach each other.",
                     "muster nodes",
                     "MusterNoController");
@@ -82,6 +82,23 @@ final class Findings {
         findings.found.sort(Comparator.comparing(Finding::getSeverity).reversed());
         findings.found.stream().findFirst().ifPresent(worst -> report.setHealth(worst.getSeverity()));
         return report.addAllFindings(findings.found).build();
+    }
+
+    /** The node with the newest log knows the voters best; if no voter responds, the last controller does. */
+    private static String outage(StatusReport.Builder report) {
+        List<Integer> voters = report.getNodesList().stream()
+                .filter(node -> node.getVotersCount() > 0)
+                .max(Comparator.comparingLong(NodeStatus::getAppliedOffset))
+                .map(NodeStatus::getVotersList)
+                .orElseGet(() -> report.getCluster().getQuorum().getCurrentVotersList().stream()
+                        .map(voter -> voter.getNodeId())
+                        .toList());
+        long up = report.getNodesList().stream()
+                .filter(node -> node.getFailure().isEmpty() && voters.contains(node.getId()))
+                .count();
+        return voters.isEmpty() || report.getNodesCount() == 0 || 2 * up > voters.size()
+                ? "No controller responds."
+                : "Quorum lost: " + up + " of " + voters.size() + " voters up.";
     }
 
     private void brokers(ClusterStatus cluster) {
@@ -120,7 +137,10 @@ final class Findings {
             add(
                     WARNING,
                     named("Voter", cluster.getSilentVotersList()) + " cannot be reached. "
-                            + (left == 0 ? "If one more voter fails, all work stops." : left + " more may fail."),
+                            + (left == 0
+                                    ? "If one more voter fails, all work stops."
+                                    : "The quorum tolerates " + left
+                                            + (left == 1 ? " more failure." : " more failures.")),
                     "muster quorum status",
                     left == 0 ? "MusterQuorumAtRisk" : "MusterVotersDown");
         }
@@ -196,17 +216,17 @@ final class Findings {
     private void nodes(List<NodeStatus> nodes, long nowMs) {
         List<NodeStatus> others =
                 nodes.stream().filter(node -> !explained.contains(node.getId())).toList();
-        warn(others, node -> !node.getFailure().isEmpty(), "gave no answer when asked directly.", "MusterNodeDown");
+        warn(others, node -> !node.getFailure().isEmpty(), "did not respond.", "MusterNodeDown");
         warn(others, node -> node.getProblemsCount() > 0, "failed the readiness check.", "");
         warn(
                 nodes,
                 node -> node.getCallbacksHung() > 0,
-                "reported calls into the application that hang.",
+                "reported application callbacks that hang.",
                 "MusterCallbacksHung");
         warn(
                 nodes,
                 node -> node.getCallbacksDelayed() > 0,
-                "reported calls into the application that wait for a thread.",
+                "reported application callbacks that wait for a thread.",
                 "MusterCallbacksHung");
         warn(
                 nodes,
@@ -216,12 +236,12 @@ final class Findings {
         warn(
                 nodes,
                 node -> node.getPartitionsFailing() > 0,
-                "reported calls into the application that fail.",
+                "reported application callbacks that fail.",
                 "MusterCallbacksFail");
         warn(
                 nodes,
                 node -> node.getPartitionsWaiting() > 0,
-                "reported partitions that the application does not take yet.",
+                "reported partitions that the application has deferred.",
                 "MusterPartitionsWaiting");
         warn(
                 others,

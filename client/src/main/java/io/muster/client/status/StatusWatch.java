@@ -19,6 +19,7 @@ public final class StatusWatch {
     private final MusterAdmin admin;
     private final StatusReport.Builder known = StatusReport.newBuilder();
     private @Nullable CompletableFuture<NodeList> survey;
+    private boolean isFailing;
     private long surveyDueNs = System.nanoTime();
 
     public StatusWatch(MusterAdmin admin) {
@@ -42,6 +43,10 @@ public final class StatusWatch {
             survey = admin.listNodes().toCompletableFuture().exceptionally(nobody -> NodeList.getDefaultInstance());
         }
         MusterException failure = askController();
+        if (isFailing != (failure != null)) {
+            isFailing = failure != null;
+            surveyDueNs = System.nanoTime(); // the cached node states predate this change
+        }
         if (survey != null && survey.isDone()) {
             known.clearNodes().addAllNodes(survey.join().getNodesList());
             survey = null;

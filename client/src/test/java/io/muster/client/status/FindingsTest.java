@@ -131,4 +131,19 @@ class FindingsTest {
         failure = new MusterException(ErrorCode.FAILED_PRECONDITION, "earlier");
         assertThat(Findings.judge(report, failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.WARNING);
     }
+
+    @Test
+    void quorumIsLostOnlyWithoutAMajority() {
+        failure = new MusterException(ErrorCode.UNAVAILABLE, "timeout");
+        report.addNodesBuilder().setId(1).addAllVoters(List.of(1, 2, 3));
+        report.addNodesBuilder().setId(2).setFailure("connection refused");
+        report.addNodesBuilder().setId(4);
+        assertThat(Findings.judge(report.clone(), failure, NOW_MS)
+                        .getFindings(0)
+                        .getSentence())
+                .startsWith("Quorum lost: 1 of 3 voters up.");
+        report.addNodesBuilder().setId(3);
+        assertThat(Findings.judge(report, failure, NOW_MS).getFindings(0).getSentence())
+                .startsWith("No controller responds.");
+    }
 }

@@ -113,7 +113,7 @@ final class DeathProver {
             if (!mayBeDead(track) || track.heard) {
                 return;
             }
-            track.proof = "Its Raft streams were ended by its host, and its ports refuse connections.";
+            track.proof = "Process died (connections closed, ports refused).";
         }
         proved(tracks, track);
     }
@@ -171,7 +171,7 @@ final class DeathProver {
     }
 
     private void proved(BrokerTracks tracks, BrokerTrack track) {
-        LOG.info("The process of broker {} epoch {} is gone: {}", track.id, track.epoch, track.proof);
+        LOG.info("Broker {} epoch {}: {}", track.id, track.epoch, track.proof);
         tracks.attention.set(true);
         wakeLoop.run();
     }

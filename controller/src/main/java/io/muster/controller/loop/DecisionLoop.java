@@ -164,8 +164,7 @@ public final class DecisionLoop implements Submitter, DutyQueue {
     private MusterException overloaded() {
         return new MusterException(
                 ErrorCode.OVERLOADED,
-                "The controller has " + settings.maxQueue()
-                        + " commands waiting, which is its limit; try again after a pause.");
+                "The controller has " + settings.maxQueue() + " commands waiting, which is its limit; retry later.");
     }
 
     /** What is said to whoever asks a voter that does not lead. */
@@ -276,11 +275,11 @@ public final class DecisionLoop implements Submitter, DutyQueue {
             String why = Sentences.clause(String.valueOf(error.getMessage()));
             endSpeculation(l, entry, AppendOutcome.REFUSED, why, nowNs);
         } else if (outcome == AppendOutcome.REFUSED) {
-            endSpeculation(l, entry, AppendOutcome.REFUSED, "it is busy or leads no longer", nowNs);
+            endSpeculation(l, entry, AppendOutcome.REFUSED, "it is busy or no longer the leader", nowNs);
         } else if (outcome == AppendOutcome.COMMITTED) {
-            endSpeculation(l, entry, AppendOutcome.UNKNOWN, "it was committed but did not count", nowNs);
+            endSpeculation(l, entry, AppendOutcome.UNKNOWN, "it was committed but ignored", nowNs);
         } else {
-            endSpeculation(l, entry, AppendOutcome.UNKNOWN, "the log gave no answer", nowNs);
+            endSpeculation(l, entry, AppendOutcome.UNKNOWN, "the log did not confirm it", nowNs);
         }
     }
 

@@ -91,7 +91,7 @@ final class Speculation {
         } catch (RuntimeException e) {
             pending.fail(new MusterException(
                     ErrorCode.INTERNAL,
-                    "The change was made at offset " + offset + ", but its answer could not be: " + e.getMessage(),
+                    "The change was made at offset " + offset + ", but building its reply failed: " + e.getMessage(),
                     e));
         }
     }
@@ -199,8 +199,7 @@ final class Speculation {
     private static MusterException refused(InFlightBatch inFlight, String why) {
         return new MusterException(
                 ErrorCode.OVERLOADED,
-                "The log did not take " + inFlight.pending.command.name() + ": " + why
-                        + ". Nothing changed; try again after a pause.");
+                "The log rejected " + inFlight.pending.command.name() + ": " + why + ". Nothing changed; retry later.");
     }
 
     private static MusterException unknown(InFlightBatch inFlight, String why) {
@@ -210,9 +209,9 @@ final class Speculation {
                 ErrorCode.UNKNOWN_OUTCOME,
                 requestId.isEmpty()
                         ? "The outcome of " + command.name() + " is unknown: " + why
-                                + ". Look at the cluster before you repeat it."
+                                + ". Check the cluster before you retry."
                         : "The outcome of " + command.name() + " with request id " + requestId + " is unknown: " + why
-                                + ". Repeat it with the same request id to learn it.");
+                                + ". Retry with the same request id to get the result.");
     }
 
     /** What a broker or its application said may be in it, and it is printed for ever. */

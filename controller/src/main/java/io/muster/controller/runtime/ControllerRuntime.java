@@ -304,7 +304,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     @Override
     public void onLeading(long newEpoch, MetadataImage image) {
         long nowNs = environment.nanoClock().getAsLong();
-        liveness.deactivate("This node leads anew, in epoch " + newEpoch + ".");
+        liveness.deactivate("This node was re-elected in epoch " + newEpoch + ".");
         liveness.activate(newEpoch, image, nowNs);
         strictReads.start(newEpoch, nowNs);
         epoch = newEpoch;

@@ -94,7 +94,7 @@ final class LoopThread implements Executor, AutoCloseable {
         try {
             task.run();
         } catch (Throwable e) {
-            LOG.error("{}: a task failed; the thread goes on", name, e);
+            LOG.error("{}: a task failed; the thread continues", name, e);
         }
     }
 

@@ -32,7 +32,7 @@ public final class QuorumMeters {
     public static void bind(MetadataLog log, MeterRegistry registry) {
         for (State state : State.values()) {
             Gauge.builder("muster.raft.state", log, l -> State.of(l.leadership()) == state ? 1 : 0)
-                    .description("How this voter stands to the quorum: 1 for the present state, 0 for the others")
+                    .description("The Raft role of this voter: 1 for the current state, 0 for the others")
                     .tag("state", state.name().toLowerCase(Locale.ROOT))
                     .register(registry);
         }
@@ -70,7 +70,7 @@ public final class QuorumMeters {
                 registry,
                 log,
                 "muster.raft.voters.down",
-                "On the leader: voters that have not answered for five seconds; 0 on the others",
+                "On the leader: voters that have not responded for five seconds; 0 on the others",
                 l -> l.leadership().isLocal()
                         ? (double) l.replication().voters().stream()
                                 .filter(voter -> !voter.isRunning())

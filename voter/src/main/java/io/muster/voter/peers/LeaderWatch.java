@@ -146,10 +146,7 @@ public final class LeaderWatch implements AutoCloseable {
         }
         if (isGone(now.id, incarnation) || isProvedGone(now)) {
             if (!incarnation.equals(gone.put(now.id, incarnation))) {
-                LOG.info(
-                        "The process of leader {} is dead: it ended its Raft connections, and its listener and its"
-                                + " Raft port refuse connections",
-                        now.id);
+                LOG.info("Leader {}: process died (connections closed, ports refused)", now.id);
             }
             if (leader == now.id) {
                 quorum.leaderIsGone(now.id, () -> isProvedGone(now));

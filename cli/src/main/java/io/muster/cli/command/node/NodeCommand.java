@@ -82,6 +82,7 @@ public final class NodeCommand implements Callable<Integer> {
         NodeConfig config = starting(() -> AutoNodeId.resolve(given));
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logs) {
             logs.putProperty("node", Integer.toString(config.nodeId()));
+            logs.addTurboFilter(new ExpectedRaftErrors());
         }
         Thread.setDefaultUncaughtExceptionHandler(new UncaughtErrors());
         AtomicInteger exitCode = new AtomicInteger(ExitCodes.OK);
@@ -105,7 +106,7 @@ public final class NodeCommand implements Callable<Integer> {
         } catch (IOException e) {
             spec.commandLine()
                     .getErr()
-                    .println("muster: systemd was not told that this node is ready: " + e.getMessage());
+                    .println("muster: could not notify systemd that this node is ready: " + e.getMessage());
             spec.commandLine().getErr().flush();
         }
     }

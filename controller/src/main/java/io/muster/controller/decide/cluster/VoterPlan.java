@@ -50,12 +50,12 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
             int gone = request.getRemove();
             boolean isVoter = next.removeIf(seat -> seat.nodeId() == gone);
             if (!isVoter && !request.hasAdd()) {
-                return new VoterPlan(now, "Node " + gone + " is no voter");
+                return new VoterPlan(now, "Node " + gone + " is not a voter");
             }
             if (!isVoter) {
                 return finishedReplacement(request, clusterId, now, newcomer);
             }
-            parts.add("node " + gone + " votes no longer");
+            parts.add("node " + gone + " was removed from the quorum");
         }
         if (request.hasAdd()) {
             VoterSeat added = seat(request.getAdd(), clusterId, now, newcomer);
@@ -65,18 +65,19 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
                         + request.getRemove() + "'.");
             }
             if (now.contains(added)) {
-                return new VoterPlan(now, "Node " + added.nodeId() + " votes already");
+                return new VoterPlan(now, "Node " + added.nodeId() + " is already a voter");
             }
             boolean isReplaced = next.removeIf(seat -> seat.nodeId() == added.nodeId());
             next.add(added);
-            parts.add("node " + added.nodeId() + (isReplaced ? " votes with another directory" : " votes from now on"));
+            parts.add("node " + added.nodeId()
+                    + (isReplaced ? " rejoined the quorum with a new directory" : " joined the quorum"));
         }
         checkMajority(now, next, Voters.of(statuses, silentMs));
         int failures = (next.size() - 1) / 2;
         return new VoterPlan(
                 next,
-                Sentences.begin(String.join(", ", parts)) + "; of " + Sentences.count(next.size(), "voter") + ", "
-                        + failures + " may fail");
+                Sentences.begin(String.join(", ", parts)) + "; a quorum of " + next.size() + " tolerates "
+                        + Sentences.count(failures, "failure"));
     }
 
     /** The old node is no voter. That is a retry if the new one votes already, and otherwise a mistake. */
@@ -86,22 +87,22 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
         if (now.stream().anyMatch(seat -> seat.nodeId() == added)
                 && now.contains(seat(added, clusterId, now, newcomer))) {
             return new VoterPlan(
-                    now, "Node " + added + " votes already, and node " + request.getRemove() + " is no voter");
+                    now, "Node " + added + " is already a voter, and node " + request.getRemove() + " is not a voter");
         }
         throw new MusterException(
                 ErrorCode.NOT_FOUND,
                 "Node " + request.getRemove()
-                        + " is no voter, so it cannot be replaced. 'muster quorum status' shows the voters;"
-                        + " 'muster quorum add-voter " + added + "' adds one without removing another.");
+                        + " is not a voter, so it cannot be replaced. 'muster quorum status' shows the voters; 'muster quorum "
+                        + "add-voter " + added + "' adds one without removing another.");
     }
 
     private static VoterSeat seat(
             int node, String clusterId, List<VoterSeat> now, Optional<DescribeNodeReply> newcomer) {
         DescribeNodeReply answer = newcomer.orElseThrow(() -> refusal("Node " + node
-                + " does not answer. Start it with the controller role, and name its gRPC listener with --listener if it is no"
-                + " broker."));
+                + " does not respond. Start it with the controller role, and give its gRPC listener with --listener if it is"
+                + " not a broker."));
         if (answer.getNodeId() != node || !answer.getClusterId().equals(clusterId)) {
-            throw refusal("What answers there is node " + answer.getNodeId() + " of cluster " + answer.getClusterId()
+            throw refusal("That address belongs to node " + answer.getNodeId() + " of cluster " + answer.getClusterId()
                     + ", not node " + node + " of this cluster.");
         }
         if (answer.getRaftId().isEmpty()) {
@@ -113,7 +114,7 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
                 .findFirst();
         if (same.isPresent()) {
             if (!same.get().endpoint().equals(answer.getQuorumEndpoint())) {
-                throw refusal("Node " + node + " votes already, and the others know its quorum.listener as "
+                throw refusal("Node " + node + " is already a voter, and the others know its quorum.listener as "
                         + same.get().endpoint()
                         + ", which cannot change. Remove it, and add it with an empty log.dir.");
             }
@@ -140,8 +141,8 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
                         .collect(Collectors.toSet()));
         if (!after.haveMajority()) {
             throw refusal("Only " + after.running().size() + " of the " + next.size()
-                    + " voters that there would be answer, which is no majority: nothing could be decided any more. Replace or"
-                    + " restart the voters that are down first.");
+                    + " resulting voters respond, so the quorum would have no majority. Replace or restart the voters that are "
+                    + "down first.");
         }
     }
 

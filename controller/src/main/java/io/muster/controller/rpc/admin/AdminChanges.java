@@ -51,9 +51,9 @@ final class AdminChanges {
         return Errors.code(error) == ErrorCode.TIMED_OUT
                 ? new MusterException(
                         ErrorCode.UNKNOWN_OUTCOME,
-                        "The change was not confirmed in time and may be done all the same: the controller cannot"
-                                + " reach a majority of the voters, or is slow. Repeat it with the same request id: if it"
-                                + " was done, the answer comes from the log.",
+                        "The change was not confirmed in time and may still be applied: the controller cannot reach a majority of "
+                                + "the voters, or is slow. Retry with the same request id: if it was applied, the original reply is "
+                                + "returned.",
                         error)
                 : error;
     }

@@ -35,7 +35,7 @@ final class AdminReads {
     private final RunningVoters runningVoters;
     private final SerialExecutor slowAnswers = new SerialExecutor("muster-forecast", "forecasts");
     /** Separate, so that reads cannot delay a voter change. */
-    private final SerialExecutor slowChanges = new SerialExecutor("muster-slow-change", "changes of the quorum");
+    private final SerialExecutor slowChanges = new SerialExecutor("muster-slow-change", "quorum changes");
 
     private final Replies replies;
 
@@ -102,7 +102,7 @@ final class AdminReads {
         if (partitions > RpcLimits.DESCRIBED_PARTITIONS_MAX) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
-                    what + " has " + partitions + " partitions, too many for one answer (the limit is "
+                    what + " has " + partitions + " partitions, too many for one reply (the limit is "
                             + RpcLimits.DESCRIBED_PARTITIONS_MAX + "); use 'muster partitions list', which streams.");
         }
     }
@@ -131,7 +131,7 @@ final class AdminReads {
             if (value instanceof MessageLite message && message.getSerializedSize() > RpcLimits.ANSWER_BYTES_MAX) {
                 throw new MusterException(
                         ErrorCode.FAILED_PRECONDITION,
-                        "The answer has " + message.getSerializedSize()
+                        "The reply has " + message.getSerializedSize()
                                 + " bytes, too many for one message (the limit is "
                                 + RpcLimits.ANSWER_BYTES_MAX
                                 + "); ask for one resource or broker, or use 'muster partitions list', which streams.");

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 
 /** What the holder of a node's certificate may change about that node. Operators, and callers without TLS, pass. Stateless. */
 final class NodeRights {
-    private static final String OWN_DRAIN = "drain its own leaderships, and take that back.";
+    private static final String OWN_DRAIN = "drain its own leaderships, and undo that.";
 
     private NodeRights() {}
 
@@ -60,7 +60,7 @@ final class NodeRights {
                 && voters.stream().anyMatch(voter -> voter.nodeId() == request.getRemove() && voter.isRunning());
         require(
                 node -> request.hasAdd() && node.isNode(request.getAdd()) && !removesTheLiving,
-                "let itself vote, or take the place of a voter that does not answer.");
+                "add itself as a voter, or replace a voter that does not respond.");
         require(
                 node -> own.get(QuorumKeys.AUTO_JOIN) || voters.stream().anyMatch(voter -> node.isNode(voter.nodeId())),
                 "become a voter if the voters have controller.quorum.auto.join.enable=true. Set that, or run 'muster quorum add-voter "

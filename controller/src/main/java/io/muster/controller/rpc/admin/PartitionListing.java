@@ -27,6 +27,7 @@ final class PartitionListing {
     private final Iterator<Resource> resources;
     private @Nullable Resource resource;
     private int partition;
+    private long matches;
     private boolean sentAny;
     private boolean done;
 
@@ -97,14 +98,15 @@ final class PartitionListing {
             reply.onError(ErrorMapper.toStatus(
                     new MusterException(
                             ErrorCode.OVERLOADED,
-                            "Too many listings wait for their readers, and this reader took nothing for longest. Read"
-                                    + " faster, or ask for less."),
+                            "Too many listings are blocked by slow readers, and this one was idle longest. Read faster, or use a "
+                                    + "filter."),
                     ""));
         }
     }
 
     private @Nullable PartitionState next() {
-        while (true) {
+        long skip = Integer.toUnsignedLong(request.getSkip());
+        while (request.getLimit() <= 0 || matches < skip + request.getLimit()) {
             Resource current = resource;
             if (current == null || partition >= current.partitions()) {
                 if (!resources.hasNext()) {
@@ -121,9 +123,10 @@ final class PartitionListing {
             boolean leaderless = !request.getLeaderless() || state.leader() == PartitionState.NONE;
             boolean parked = !request.getParked() || image.isParked(state.slot());
             boolean underReplicated = !request.getUnderReplicated() || state.isUnderReplicated();
-            if (onBroker && leaderless && parked && underReplicated) {
+            if (onBroker && leaderless && parked && underReplicated && matches++ >= skip) {
                 return state;
             }
         }
+        return null;
     }
 }

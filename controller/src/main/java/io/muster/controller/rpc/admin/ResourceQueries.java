@@ -20,6 +20,7 @@ import io.muster.rpc.v1.ListPartitionsRequest;
 import io.muster.rpc.v1.ListResourcesReply;
 import io.muster.rpc.v1.ListResourcesRequest;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.StreamSupport;
 
 /** Answers queries about resources and partitions. Thread-safe. */
 final class ResourceQueries {
@@ -39,7 +40,11 @@ final class ResourceQueries {
             Iterable<Resource> wanted = request.getName().isEmpty()
                     ? image.resources()
                     : image.resource(request.getName()).stream().toList();
-            wanted.forEach(resource -> list.addResources(View.resource(image, resource)));
+            StreamSupport.stream(wanted.spliterator(), false)
+                    .filter(resource -> resource.name().contains(request.getNameContains()))
+                    .skip(Integer.toUnsignedLong(request.getSkip()))
+                    .limit(request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE)
+                    .forEach(resource -> list.addResources(View.resource(image, resource)));
             return list.build();
         });
     }

@@ -42,6 +42,7 @@ public final class StatusService extends StatusServiceGrpc.StatusServiceImplBase
     private final ControllerRuntime controller;
     private final LongSupplier nanoClock;
     private final AdminReads reads;
+    private final BrokerWeights weights = new BrokerWeights();
     private final Map<Kind, Long> sinceMs = new EnumMap<>(Kind.class);
     private RecentChanges changes = new RecentChanges();
     private volatile long controllerSinceMs;
@@ -93,6 +94,7 @@ public final class StatusService extends StatusServiceGrpc.StatusServiceImplBase
                     .setNowMs(System.currentTimeMillis())
                     .setControllerSinceMs(controllerSinceMs)
                     .setFencingHold(controller.liveness().failures().hold())
+                    .putAllWeights(weights.of(image, nanoClock.getAsLong()))
                     .setLeaseMs(liveness.leaseMs())
                     .setSessionTimeoutMs(TimeUnit.NANOSECONDS.toMillis(liveness.sessionTimeoutNs()));
             addNodes(image, status);

@@ -108,16 +108,16 @@ final class VoterChangeHandler {
     void cancel(CancelVoterChangeRequest request, StreamObserver<ChangeReply> reply) {
         Reconfiguration change = inProgress.get();
         if (change == null) {
-            throw new MusterException(ErrorCode.FAILED_PRECONDITION, "No change of the voters goes on.");
+            throw new MusterException(ErrorCode.FAILED_PRECONDITION, "No voter change is in progress.");
         }
         if (request.getOptions().getDryRun()) {
-            replies.answer(reply, OperatorDecision.unwritten("The change of the voters would end"));
+            replies.answer(reply, OperatorDecision.unwritten("The voter change would be cancelled"));
             return;
         }
         change.cancel();
         var unused = controller.log().cancelVoterChange().whenComplete((done, error) -> {
             if (error == null) {
-                replies.answer(reply, OperatorDecision.unwritten("The change of the voters has ended"));
+                replies.answer(reply, OperatorDecision.unwritten("The voter change was cancelled"));
             } else {
                 replies.refuse(reply, error);
             }
@@ -137,7 +137,7 @@ final class VoterChangeHandler {
                         reply,
                         new MusterException(
                                 ErrorCode.FAILED_PRECONDITION,
-                                "No other voter has taken over: none is caught up and answers."));
+                                "No other voter has taken over: none is both caught up and responding."));
             }
         });
     }

@@ -55,8 +55,9 @@ final class HistoryFilter {
     }
 
     static HistoryChange change(Applied applied, List<String> effects) {
-        return HistoryChange.newBuilder()
-                .setOffset(applied.offset())
+        HistoryChange.Builder change = HistoryChange.newBuilder();
+        OperationAttribution.of(applied).ifPresent(change::setOperation);
+        return change.setOffset(applied.offset())
                 .setTimestampMs(applied.batch().getTimestampMs())
                 .setControllerEpoch(applied.batch().getControllerEpoch())
                 .setCause(applied.batch().getCause())
@@ -117,7 +118,7 @@ final class HistoryFilter {
             return now.isCordoned() ? "is cordoned" : "is no longer cordoned";
         }
         if (!old.orderedTraits().equals(now.orderedTraits())) {
-            return "counts with capacity " + now.capacity() + (now.rack().isEmpty() ? "" : " in rack " + now.rack());
+            return "has capacity " + now.capacity() + (now.rack().isEmpty() ? "" : " in rack " + now.rack());
         }
         return old.state() == now.state()
                 ? state(now.state()) + ": " + now.reason()
@@ -186,7 +187,7 @@ final class HistoryFilter {
                 .filter(state -> state.resource().name().equals(name))
                 .count();
         if (loads > 0) {
-            effects.add(Sentences.count((int) loads, "partition") + " became heavier or lighter");
+            effects.add(Sentences.count((int) loads, "partition") + " changed load");
         }
         int changed = 0;
         int leaders = 0;

@@ -30,7 +30,7 @@ public final class HistoryHandler {
     private static final long POLL_NS = 5_000_000;
 
     private final MetadataLog log;
-    private final SerialExecutor thread = new SerialExecutor("muster-history", "requests for history");
+    private final SerialExecutor thread = new SerialExecutor("muster-history", "history requests");
 
     public HistoryHandler(MetadataLog log) {
         this.log = log;
@@ -136,8 +136,8 @@ public final class HistoryHandler {
                                 && othersWait.getAsBoolean())) {
                     throw new MusterException(
                             ErrorCode.TIMED_OUT,
-                            "The reader of the history was waited for during " + TimeUnit.NANOSECONDS.toMillis(waitedNs)
-                                    + " ms; others wait for their turn, so it is given up. Ask for less, or read faster.");
+                            "The history reader blocked for " + TimeUnit.NANOSECONDS.toMillis(waitedNs)
+                                    + " ms while other requests waited, so it was disconnected. Use a filter, or read faster.");
                 }
                 LockSupport.parkNanos(POLL_NS);
             }

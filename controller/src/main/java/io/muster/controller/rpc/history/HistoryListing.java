@@ -62,8 +62,7 @@ final class HistoryListing implements HistoryReader {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "The newest " + held.size() + " changes take more than " + RpcLimits.HISTORY_KEPT_BYTES_MAX
-                            + " bytes, and so many are not kept until the end of the log is reached; ask for fewer, or for"
-                            + " all.");
+                            + " bytes, the limit of the buffer; request fewer, or all.");
         } else if (limit == 0 && isFull(held.size(), heldBytes)) {
             send();
         }

@@ -157,4 +157,25 @@ class PartitionListingTest {
         @Override
         public void request(int count) {}
     }
+
+    @Test
+    void pagesEndAtTheLimitOrAtTheLastPartition() {
+        assertThat(page(5, 2)).containsExactly(5, 6);
+        assertThat(page(PARTITIONS - 1, 50)).containsExactly(PARTITIONS - 1);
+        assertThat(page(-1, 50)).isEmpty();
+    }
+
+    private List<Integer> page(int skip, int limit) {
+        Reader reader = new Reader();
+        reader.listing = new PartitionListing(
+                decider.image(),
+                ListPartitionsRequest.newBuilder().setSkip(skip).setLimit(limit).build(),
+                reader,
+                slowReaders);
+        reader.take(1);
+        assertThat(reader.completed).isTrue();
+        return reader.pieces.get(0).getPartitionsList().stream()
+                .map(info -> info.getPartition())
+                .toList();
+    }
 }

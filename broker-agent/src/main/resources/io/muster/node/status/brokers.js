@@ -1,0 +1,41 @@
+// @ts-check
+// The table of brokers; those with a problem come first.
+import {html} from './lit-html.js';
+import {ask} from './cluster.js';
+import {PAGE_ROWS, age, badge, brokerLink, brokerState, card, choices, field, number, pageRequest, paged, table, tags} from './parts.js';
+
+/** @typedef {Record<string, any>} Message A message of status.proto, as JSON. */
+
+const OVERVIEW_ROWS = 10;
+const TONES = ['bad', 'warn', 'good'];
+const HEADINGS = ['Id', 'State', 'For', 'Address', 'Rack', 'Leads', 'Replicas', 'Version', 'Reason'];
+
+/** @param {Message} cluster */
+const sorted = cluster => cluster.brokers.map(broker => ({...broker, ...brokerState(broker)})).sort((a, b) => TONES.indexOf(a.tone) - TONES.indexOf(b.tone));
+
+/** @param {Message} broker */
+const row = broker => [
+  brokerLink(broker.id), badge(broker.tone, broker.word + (broker.operation ? ` (operation ${broker.operation})` : '')), age(broker.sinceMs),
+  html`<span class="name">${broker.endpoint}</span>`, broker.rack || '–', number(broker.leaders), number(broker.replicas), broker.version || 'unknown',
+  broker.why || broker.by ? html`${broker.why} <span class="quiet">${broker.by && `(by ${broker.by})`}</span>` : ''];
+
+/** @param {Message} cluster */
+export function brokersCard(cluster) {
+  const all = sorted(cluster);
+  const totals = [...new Map(all.map(broker => [broker.word, broker.tone]))]
+    .map(([word, tone]) => badge(tone, `${all.filter(broker => broker.word === word).length} ${word}`));
+  return card('brokers', 'Brokers', 'full', table(HEADINGS, all.slice(0, OVERVIEW_ROWS).map(row)),
+    html`<span>${totals} <a href="#/brokers">All ${all.length}</a></span>`);
+}
+
+/** @param {Message} cluster */
+export function brokersPage(cluster) {
+  // The status stream omits tags, to stay small.
+  const tagsOf = new Map(ask('ListBrokers', {}).reply?.brokers.map(broker => [broker.id, tags(broker.tags)]));
+  const wanted = choices().get('find') ?? '';
+  const {skip} = pageRequest();
+  const page = sorted(cluster).filter(({id, word, endpoint, rack}) => [id, word, endpoint, rack, tagsOf.get(id)].join(' ').includes(wanted))
+    .slice(skip, skip + PAGE_ROWS + 1);
+  return card('brokers', `Brokers (${cluster.brokers.length})`, 'full',
+    paged([...HEADINGS, 'Tags'], page.map(broker => [...row(broker), tagsOf.get(broker.id) ?? 'unknown'])), field('find', 'Filter', 'search'));
+}

@@ -1,0 +1,70 @@
+package io.muster.controller.rpc.admin;
+
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta.BrokerChange;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.log.Leadership;
+import io.muster.metadata.log.LogListener;
+import io.muster.rpc.v1.PartitionTrouble.Kind;
+import io.muster.rpc.v1.TimelineSample;
+import java.util.stream.StreamSupport;
+
+/** Collects peaks and events between two samples of the timeline, so that a short outage is not missed. Thread-safe. */
+public final class ClusterSampler implements LogListener {
+    private final long startMs;
+    private final TimelineSample.Builder interval = TimelineSample.newBuilder();
+    private long epoch;
+
+    /** @param startMs batches from before this time are being replayed, and are not events */
+    public ClusterSampler(long startMs) {
+        this.startMs = startMs;
+    }
+
+    @Override
+    public synchronized void onApplied(Applied applied, long term) {
+        if (applied.batch().getTimestampMs() < startMs) {
+            return;
+        }
+        addPeaks(applied.after());
+        for (BrokerChange change : applied.delta().brokers()) {
+            Broker before = change.before();
+            Broker after = change.after();
+            if (before != null && after != null && !before.isFenced() && after.isFenced()) {
+                interval.setFencings(interval.getFencings() + 1);
+            }
+        }
+    }
+
+    @Override
+    public void onImageReplaced(MetadataImage image) {}
+
+    @Override
+    public synchronized void onLeaderKnown(Leadership leadership) {
+        if (leadership.leaderId() >= 0 && leadership.epoch() > epoch) {
+            if (epoch > 0) {
+                interval.setElections(interval.getElections() + 1);
+            }
+            epoch = leadership.epoch();
+        }
+    }
+
+    /** Returns the current interval and starts the next. Without a leader the image may be stale, so nothing is counted in it. */
+    public synchronized TimelineSample take(MetadataImage image, boolean hasLeader) {
+        if (hasLeader) {
+            addPeaks(image);
+            interval.setBrokersUp((int) StreamSupport.stream(image.brokers().spliterator(), false)
+                    .filter(Broker::isUnfenced)
+                    .count());
+        }
+        TimelineSample sample = interval.build();
+        interval.clear();
+        return sample;
+    }
+
+    private void addPeaks(MetadataImage image) {
+        int unserved = PartitionProblems.count(image, Kind.LEADERLESS) + PartitionProblems.count(image, Kind.PARKED);
+        interval.setUnserved(Math.max(interval.getUnserved(), unserved))
+                .setMoving(Math.max(interval.getMoving(), PartitionProblems.count(image, Kind.UNSETTLED)));
+    }
+}
