@@ -83,6 +83,9 @@ public final class SafeLogger {
 
     private static void write(Logger to, Level level, String format, @Nullable Object... arguments) {
         FormattingTuple line = MessageFormatter.arrayFormat(format, arguments);
+        if (level.toInt() >= Level.INFO.toInt()) {
+            RecentLog.add(level, line.getMessage(), line.getThrowable());
+        }
         if (to instanceof LocationAwareLogger aware) {
             // the reported source location is the caller's, not this class
             aware.log(null, SELF, level.toInt(), line.getMessage(), null, line.getThrowable());

@@ -80,4 +80,19 @@ class SafeLoggerTest {
 
         assertThatCode(() -> log.warn("of {}", unprintable)).doesNotThrowAnyException();
     }
+
+    @Test
+    void recentLogKeepsTheNewestLinesWithinItsBounds() {
+        var context = new LoggerContext();
+        var log = new SafeLogger(context.getLogger("recent"));
+        for (int i = 0; i < 600; i++) {
+            log.info("line {}.\n{}", i, "x".repeat(5_000));
+        }
+        log.debug("detail");
+        assertThat(RecentLog.text())
+                .hasLineCount(500)
+                .hasSizeLessThan(520_000)
+                .contains("line 599.")
+                .doesNotContain("line 99.", "detail");
+    }
 }

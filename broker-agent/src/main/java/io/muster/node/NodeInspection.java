@@ -2,6 +2,7 @@ package io.muster.node;
 
 import io.grpc.stub.StreamObserver;
 import io.muster.client.locate.NodeSurvey;
+import io.muster.logging.RecentLog;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.metrics.NodeMeters;
@@ -78,6 +79,7 @@ final class NodeInspection extends InspectionServiceGrpc.InspectionServiceImplBa
                 .setConfig(cut(
                         config.effective().stream().map(value -> value + "\n").collect(Collectors.joining())))
                 .setMetrics(cut(meters.text()))
+                .setLog(RecentLog.text())
                 .setThreads(cut(threads()))
                 .build());
         reply.onCompleted();

@@ -5,6 +5,7 @@ import io.muster.error.MusterException;
 import io.muster.exit.ExitHandler;
 import io.muster.exit.NodeExit;
 import io.muster.logging.SafeLogger;
+import io.muster.metadata.image.broker.NodeRemovedException;
 import io.muster.task.Threads;
 import io.muster.task.Waits;
 import java.time.Duration;
@@ -15,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a node once, by a close or by a failure, whichever comes first. That runs on a thread of its own, so that neither an interrupt
+ * Shuts a node down once, by a close or by a failure, whichever comes first. That runs on a thread of its own, so that neither an interrupt
  * of the caller nor a lock that the caller holds can stop it. The node is first <em>closed</em>, when nothing of it runs any more,
  * and then <em>ended</em>, when the failure handler has returned too. Thread-safe.
  */
@@ -47,7 +48,7 @@ final class NodeShutdown {
         this.abort = abort;
     }
 
-    /** The node cannot go on. Returns at once; from any thread, once or more. */
+    /** Starts the shutdown after a fatal error. Idempotent; does not block. */
     void fail(String reason, @Nullable Throwable cause) {
         if (!decided.compareAndSet(false, true)) {
             return;
@@ -68,7 +69,9 @@ final class NodeShutdown {
 
     private void log(String reason, @Nullable Throwable cause) {
         try {
-            if (cause instanceof MusterException) {
+            if (NodeRemovedException.isCauseOf(cause)) {
+                LOG.info("Node {} is stopping: {}", nodeId, reason);
+            } else if (cause instanceof MusterException) {
                 LOG.error("Node {} failed and is closing: {}", nodeId, reason);
             } else {
                 LOG.error("Node {} failed and is closing: {}", nodeId, reason, cause);

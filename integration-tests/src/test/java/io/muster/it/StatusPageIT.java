@@ -226,6 +226,7 @@ class StatusPageIT {
             cluster.awaitUnfenced(IntStream.rangeClosed(1, 300).toArray());
             int partitions = Integer.getInteger("muster.page.partitions", 100_000);
             cluster.setPatience(Duration.ofMinutes(3));
+            muster(cluster, "balance pause --for 1h"); // the stand-ins never complete a move
             createSmallResources(cluster, 9_999);
             cluster.create("orders", partitions, 3);
             browser.open(page(cluster.node(1)));

@@ -7,6 +7,7 @@ import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.NodeRemovedException;
 import io.muster.rpc.v1.AddressState;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
@@ -222,6 +223,11 @@ final class ControllerLink {
         String message = refusal.getMessage().isEmpty()
                 ? session.endpoint() + " refused the session: " + refusal.getCode()
                 : OneLine.of(refusal.getMessage());
+        if (refusal.getRemoved() && brokerEpoch >= 0) {
+            pause("the broker was removed", nowNs);
+            return Optional.of(NodeRemovedException.of(
+                    ErrorCode.ALREADY_EXISTS, "Broker " + me + " was permanently removed from this cluster."));
+        }
         boolean firstJoin = isRegistering() && brokerEpoch < 0;
         return switch (refusal.getCode()) {
             case NOT_CONTROLLER -> {

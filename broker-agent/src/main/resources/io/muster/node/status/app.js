@@ -79,7 +79,7 @@ function draw() {
       <h1><a href="#/">Muster</a></h1>
       <nav>${Object.entries(SECTIONS).map(([path, name]) => html`<a href="#/${path}" aria-current=${path === section ? 'page' : 'false'}>${name}</a> `)}</nav>
       <form role="search" @submit=${jump}><input name="name" required aria-label="Go to a broker, resource or partition" placeholder="3, orders or orders/3"></form>
-      <span class="quiet where">${cluster && `Cluster ${cluster.quorum.clusterId.slice(0, 8)}, seen from node ${live.node} at ${clock(isOld ? Date.now() : cluster.nowMs)}`}</span>
+      <span class="quiet where">${cluster && `Cluster ${cluster.quorum.clusterId.slice(0, 8)}, seen from node ${live.node} at ${clock(live.isLost || report.stale ? Date.now() : cluster.nowMs)}`}</span>
     </header>
     <main tabindex="-1">
       <section id="verdict" class="full ${tone}" aria-label="Health"><h2 role="status">${title}</h2><div>${details}</div></section>
@@ -101,4 +101,4 @@ addEventListener('hashchange', ({oldURL, newURL}) => {
   }
   draw();
 });
-draw();
+if (live.report) draw(); else setTimeout(draw, 300); // a placeholder would only delay the first view

@@ -1,12 +1,21 @@
 // @ts-check
 // The table of changes. The changes of one operation fold into one row, and so does a long run of one kind.
 import {html} from './lit-html.js';
-import {live} from './cluster.js';
+import {live, redraw} from './cluster.js';
 import {age, clock, list, table, words} from './parts.js';
 
 /** @typedef {Record<string, any>} Change A HistoryChange of admin.proto. */
 
 const RUN_MAX = 8;
+
+/** By group and not by position, because new rows arrive at the top. */
+const expanded = new Set();
+
+/** @type {(key: string, isOpen: boolean) => void} */
+function expand(key, isOpen) {
+  isOpen ? expanded.add(key) : expanded.delete(key);
+  redraw();
+}
 
 /** @param {Change} change */
 const description = change => html`${change.cause.sentence} <div class="quiet">${change.effects.join(', ')}</div>`;
@@ -14,12 +23,14 @@ const description = change => html`${change.cause.sentence} <div class="quiet">$
 /** @param {Change[]} group oldest first */
 function row(group) {
   const last = group[group.length - 1];
-  const request = last.operation && group.find(change => change.cause.kind === 'OPERATOR') || last;
+  const request = last.operation ? group[0] : last;
+  const key = last.operation ?? `from ${group[0].offset}`;
   return [
     last.timestampMs ? html`<span class="line">${clock(last.timestampMs)} <span class="quiet">${age(last.timestampMs)} ago</span></span>` : '',
     html`${description(request)} ${group.length === 1 ? '' : html`
-      <details><summary>${group.length} events${last.operation ? ` of operation ${last.operation}; latest: ${last.cause.sentence}` : ' of this kind'}</summary>
-        ${list(group.map(change => html`${clock(change.timestampMs)} ${description(change)}`))}</details>`}`,
+      <details .open=${expanded.has(key)} @toggle=${event => expand(key, event.target.open)}>
+        <summary>${group.length} events${last.operation ? ` of operation ${last.operation}; latest: ${last.cause.sentence}` : ' of this kind'}</summary>
+        ${expanded.has(key) ? list(group.map(change => html`${clock(change.timestampMs)} ${description(change)}`)) : ''}</details>`}`,
     request.cause.actor, words(last.operation ? 'OPERATION' : last.cause.kind), last.offset ?? ''];
 }
 

@@ -7,11 +7,10 @@ const sum = numbers => numbers.reduce((a, b) => a + b, 0);
 const percent = (has, share) => share ? `${Math.round(100 * has / share)} %` : '–';
 
 /** A share is in proportion to capacity, among the brokers that take work. */
-function shares(brokers, counts) {
-  const capacities = brokers.map(broker => brokerState(broker).tone === 'good' ? broker.capacity : 0);
+function shares(brokers, capacities, counts) {
   const perCapacity = sum(counts.filter((_, i) => capacities[i])) / (sum(capacities) || 1);
   return brokers.map((broker, i) => {
-    const [has, share] = [counts[i], capacities[i] * perCapacity];
+    const has = counts[i], share = capacities[i] * perCapacity;
     const isEven = Math.abs(has - share) <= Math.max(1, share / 10);
     return {broker, has, share, level: !capacities[i] ? 'out' : isEven ? 'even' : has > share ? 'over' : 'under'};
   });
@@ -20,13 +19,14 @@ function shares(brokers, counts) {
 export function load({brokers, resources, weights}) {
   const suffix = Object.keys(weights).length ? ' by weight' : '';
   const weighted = key => brokers.map(broker => Math.round((weights[broker.id] ?? broker)[key] * 10) / 10);
+  const capacities = brokers.map(broker => brokerState(broker).tone === 'good' ? broker.capacity : 0);
   const views = [
     {key: '', name: `Leaders${suffix}`, counts: weighted('leaders')},
     {key: 'replicas', name: `Replicas${suffix}`, counts: weighted('replicas')},
     ...resources.map(resource => ({key: `of:${resource.name}`, name: `Replicas of ${resource.name}`, counts: resource.replicas}))];
   const view = views.find(({key}) => key === choices().get('load')) ?? views[0];
-  const rows = shares(brokers, view.counts);
-  const uneven = views.filter(({counts}) => shares(brokers, counts).some(({level}) => level === 'over' || level === 'under'));
+  const rows = shares(brokers, capacities, view.counts);
+  const uneven = views.filter(({counts}) => shares(brokers, capacities, counts).some(({level}) => level === 'over' || level === 'under'));
   const out = rows.filter(({level}) => level === 'out').length;
   return card('load', 'Load', '', html`
     <p>${uneven.length ? html`${badge('warn', 'Uneven')} ${uneven.map(({name}) => name).slice(0, 3).join(', ')}`

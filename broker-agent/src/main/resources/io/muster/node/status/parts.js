@@ -5,7 +5,7 @@ import {live} from './cluster.js';
 export const PAGE_ROWS = 50;
 const ACTIVITIES = {DRAIN: 'draining', DRAIN_LEADERS: 'draining leaders', DECOMMISSION: 'decommissioning', REPLACE: 'replacing', REMOVE: 'removing'};
 
-export const number = n => String(n).replace(/\B(?=(\d{3})+$)/g, ',');
+export const number = n => n < 1000 ? String(n) : String(n).replace(/\B(?=(\d{3})+$)/g, ',');
 export const count = (n, noun) => `${number(n)} ${noun}${n === 1 ? '' : 's'}`;
 export const words = name => name.toLowerCase().replaceAll('_', ' ');
 export const clock = ms => new Date(+ms).toTimeString().slice(0, 8);

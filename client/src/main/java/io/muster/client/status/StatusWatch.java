@@ -39,13 +39,18 @@ public final class StatusWatch {
 
     /** Asks the controller, and waits for it. The nodes are asked in the background, so what is said of them is some seconds old. */
     public StatusReport next() {
-        if (survey == null && System.nanoTime() - surveyDueNs >= 0) {
-            survey = admin.listNodes().toCompletableFuture().exceptionally(nobody -> NodeList.getDefaultInstance());
-        }
+
+        boolean isFirst = !known.hasCluster();
         MusterException failure = askController();
         if (isFailing != (failure != null)) {
             isFailing = failure != null;
             surveyDueNs = System.nanoTime(); // the cached node states predate this change
+        }
+        if (isFirst && known.getCluster().getBrokersCount() * SURVEY_MS_PER_NODE > SURVEY_MS_MIN) {
+            return judge(failure); // hundreds of new connections would delay the first report
+        }
+        if (survey == null && System.nanoTime() - surveyDueNs >= 0) {
+            survey = admin.listNodes().toCompletableFuture().exceptionally(nobody -> NodeList.getDefaultInstance());
         }
         if (survey != null && survey.isDone()) {
             known.clearNodes().addAllNodes(survey.join().getNodesList());

@@ -13,8 +13,8 @@ import org.roaringbitmap.RoaringBitmap;
 public final class BrokerWork {
     static final BrokerWork EMPTY = new BrokerWork(new RoaringBitmap(), new RoaringBitmap(), 0, 0);
 
-    public final RoaringBitmap slots;
-    public final RoaringBitmap releasing;
+    final RoaringBitmap slots;
+    final RoaringBitmap releasing;
     private final int leaders;
     private final long reportsValidFrom;
 
@@ -42,6 +42,17 @@ public final class BrokerWork {
     /** Replicas of partitions of {@code resource}. */
     public int replicasIn(Resource resource) {
         return PartitionSets.count(slots, resource);
+    }
+
+    /** True if the broker has a replica of {@code resource}, or must still release one of its partitions. */
+    public boolean concerns(Resource resource) {
+        return replicasIn(resource) > 0 || PartitionSets.count(releasing, resource) > 0;
+    }
+
+    /** Adds the slots of its replicas and of its pending releases. */
+    public void addSlotsTo(RoaringBitmap target) {
+        target.or(slots);
+        target.or(releasing);
     }
 
     public int leaders() {

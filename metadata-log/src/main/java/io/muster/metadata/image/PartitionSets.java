@@ -125,7 +125,7 @@ public final class PartitionSets {
     }
 
     /** How many of the slots are of a resource. */
-    public static int count(RoaringBitmap slots, Resource resource) {
+    static int count(RoaringBitmap slots, Resource resource) {
         long count = 0;
         for (SlotRuns.Range range : resource.slots().ranges(resource.partitions())) {
             count += slots.rangeCardinality(range.from(), range.to());

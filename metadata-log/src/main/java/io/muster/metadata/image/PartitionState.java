@@ -129,7 +129,7 @@ public sealed class PartitionState {
         return replicas.clone();
     }
 
-    public int[] sharedReplicas() {
+    int[] sharedReplicas() {
         return replicas;
     }
 

@@ -52,6 +52,7 @@ public final class VoterAdmission {
     private final String run = UUID.randomUUID().toString();
     private volatile VoterPosition reached = VoterPosition.NONE;
     private volatile boolean takesPart;
+    private volatile boolean wasRemoved;
     private volatile Supplier<List<Voter>> present;
     /** Index of the newest configuration that other voters have reported; -1 for none. */
     private long learnedSince = -1;
@@ -413,6 +414,7 @@ public final class VoterAdmission {
         reached = now;
         List<PeerLog> answers = questions.renew(claim());
         Optional<String> removed = removal(answers);
+        wasRemoved = removed.isPresent() && newest(storage, answers).isEmpty();
         if (removed.isPresent()) {
             return removed;
         }
@@ -424,6 +426,11 @@ public final class VoterAdmission {
             }
         }
         return Optional.empty();
+    }
+
+    /** True if the last {@link #show} found this voter removed from a quorum that was not recovered. */
+    public boolean wasRemoved() {
+        return wasRemoved;
     }
 
     /** Lets the next {@link #show} reach every voter, including those that have not replied to the last one. */

@@ -1,11 +1,13 @@
 package io.muster.quorum.engine;
 
+import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.LogEntry;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.InvariantViolation;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.NodeRemovedException;
 import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.Replica;
@@ -285,25 +287,25 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean allServers) {
-        failure.report(
-                members.hasSelf()
-                        ? "Ratis shut this voter down as " + role.getRole() + "; see the log lines above for the cause."
-                        : REMOVED,
-                null);
+        reportClosed("Ratis shut this voter down as " + role.getRole() + "; see the log lines above for the cause.");
     }
 
     @Override
     public void notifyGroupRemove() {
-        failure.report(REMOVED, null);
+        failure.report(REMOVED, NodeRemovedException.of(ErrorCode.FAILED_PRECONDITION, REMOVED));
+    }
+
+    private void reportClosed(String reason) {
+        if (members.hasSelf()) {
+            failure.report(reason, null);
+        } else {
+            notifyGroupRemove();
+        }
     }
 
     @Override
     public void close() {
-        failure.report(
-                members.hasSelf()
-                        ? "Ratis closed the log of this voter unexpectedly; see the log lines above for the cause."
-                        : REMOVED,
-                null);
+        reportClosed("Ratis closed the log of this voter unexpectedly; see the log lines above for the cause.");
     }
 
     /** Forwards all notifications, and remembers whether an entry was a no-op. */

@@ -100,6 +100,7 @@ final class DebugBundle {
             add(folder + "config.txt", dump.getConfig());
             add(folder + "metrics.txt", dump.getMetrics());
             add(folder + "threads.txt", dump.getThreads());
+            add(folder + "log.txt", dump.getLog());
             return "";
         } catch (MusterException e) {
             return String.valueOf(e.getMessage());

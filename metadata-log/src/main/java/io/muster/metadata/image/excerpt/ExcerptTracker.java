@@ -83,7 +83,8 @@ public final class ExcerptTracker {
         if (state == null) {
             return;
         }
-        for (int broker : state.sharedReplicas()) {
+        for (int i = 0; i < state.replicaCount(); i++) {
+            int broker = state.replica(i);
             if (other == null || !state.isSameTo(broker, other)) {
                 markDirty(broker, state.slot());
             }

@@ -11,7 +11,6 @@ import io.muster.metadata.image.BrokerWork;
 import io.muster.metadata.image.ImageWriter;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionChanges;
-import io.muster.metadata.image.PartitionSets;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Suspect;
 import io.muster.metadata.image.broker.Broker;
@@ -56,8 +55,7 @@ public final class ExcerptWriter implements Iterator<Excerpt> {
     public static ExcerptWriter whole(MetadataImage image, int broker) {
         ExcerptChanges all = new ExcerptChanges(true);
         image.brokers().forEach(each -> all.brokers.add(each.id()));
-        all.slots.or(image.work(broker).slots);
-        all.slots.or(image.work(broker).releasing);
+        image.work(broker).addSlotsTo(all.slots);
         return new ExcerptWriter(image, broker, all, 0);
     }
 
@@ -96,7 +94,7 @@ public final class ExcerptWriter implements Iterator<Excerpt> {
     /** True if the broker has partitions of the resource, or has some to release. */
     private boolean concerns(Resource resource) {
         BrokerWork work = image.work(broker);
-        return work.replicasIn(resource) > 0 || PartitionSets.count(work.releasing, resource) > 0;
+        return work.concerns(resource);
     }
 
     private int brokers(Excerpt.Builder piece) {
