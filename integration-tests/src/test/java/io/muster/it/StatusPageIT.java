@@ -90,6 +90,11 @@ class StatusPageIT {
             muster(cluster, "brokers drain 1 --detach");
             browser.sees("#history summary", "events of operation");
             inspect(browser, "draining");
+            browser.sees("#brokers", "1 cordoned");
+            assertThat(browser.evaluate("[...document.querySelectorAll('#history tr')]"
+                            + ".filter(row => /drain of broker 1/i.test(row.innerText)).length"))
+                    .as("rows of the drain")
+                    .isEqualTo("1");
         }
     }
 

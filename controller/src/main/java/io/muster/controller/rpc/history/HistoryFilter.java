@@ -56,7 +56,7 @@ final class HistoryFilter {
 
     static HistoryChange change(Applied applied, List<String> effects) {
         HistoryChange.Builder change = HistoryChange.newBuilder();
-        OperationAttribution.of(applied).ifPresent(change::setOperation);
+        OperationAttribution.of(applied.batch()).ifPresent(change::setOperation);
         return change.setOffset(applied.offset())
                 .setTimestampMs(applied.batch().getTimestampMs())
                 .setControllerEpoch(applied.batch().getControllerEpoch())

@@ -1,43 +1,28 @@
 package io.muster.controller.rpc.history;
 
-import io.muster.log.v1.CauseKind;
-import io.muster.log.v1.OperationRecord;
+import io.muster.log.v1.Batch;
 import io.muster.log.v1.Record;
-import io.muster.metadata.image.Applied;
-import io.muster.metadata.image.ImageDelta.PartitionChange;
-import io.muster.metadata.image.PartitionState;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Derives the operation that a batch belongs to, which the log does not store. Stateless. */
+/** Reads from a batch which operation it belongs to. Stateless. */
 final class OperationAttribution {
-    private static final Set<CauseKind> STEPS =
-            Set.of(CauseKind.OPERATION, CauseKind.READY_CHANGE, CauseKind.HAND_OVER);
+    /** As {@link io.muster.controller.decide.Attribution} writes it. A shared batch counts for its first operation. */
+    private static final Pattern ACTOR = Pattern.compile("operation (\\d{1,18})(,.*)?");
 
     private OperationAttribution() {}
 
-    /** The operation that the batch changes, or else the one whose brokers are involved in all of its partition changes. */
-    static Optional<Long> of(Applied applied) {
-        CauseKind kind = applied.batch().getCause().getKind();
-        if (kind != CauseKind.OPERATOR && !STEPS.contains(kind)) {
-            return Optional.empty(); // a failure keeps its own row
+    static Optional<Long> of(Batch batch) {
+        Matcher actor = ACTOR.matcher(batch.getCause().getActor());
+        if (actor.matches() && batch.getCause().getRequestId().isEmpty()) {
+            return Optional.of(Long.parseLong(actor.group(1)));
         }
-        List<PartitionChange> changes = applied.delta().partitions();
-        return applied.batch().getRecordsList().stream()
+        // A new operation has no id yet: it gets the offset of its batch.
+        return batch.getRecordsList().stream()
                 .filter(Record::hasOperation)
-                .map(Record::getOperation)
-                .findFirst()
-                .or(() -> changes.isEmpty() || !STEPS.contains(kind)
-                        ? Optional.empty()
-                        : applied.before().operations().open().stream()
-                                .filter(open -> changes.stream().allMatch(change -> involves(change, open)))
-                                .findFirst())
-                .map(OperationRecord::getOperationId);
-    }
-
-    private static boolean involves(PartitionChange change, OperationRecord operation) {
-        PartitionState before = change.before();
-        return before != null && operation.getBrokersList().stream().anyMatch(before::concerns);
+                .map(record -> record.getOperation().getOperationId())
+                .map(id -> id == 0 ? batch.getBaseOffset() : id)
+                .findFirst();
     }
 }
