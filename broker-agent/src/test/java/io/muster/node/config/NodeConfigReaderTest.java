@@ -56,7 +56,7 @@ class NodeConfigReaderTest {
     void tlsNeedsItsFiles() throws IOException {
         assertThat(problemsOf(BROKER + "security.mode=required\n"))
                 .contains("security.key.file", "security.certificate.file", "security.ca.file");
-        assertThat(problemsOf(BROKER + "security.mode=on\n")).contains("'on' is none of off, permissive, required");
+        assertThat(problemsOf(BROKER + "security.mode=on\n")).contains("'on' is not one of off, permissive, required");
         assertThat(problemsOf(BROKER + "security.dial.tls=true\n")).contains("security.mode is off");
         assertThat(problemsOf(BROKER + "security.mode=required\nsecurity.dial.tls=false\n"))
                 .contains("reject connections without TLS");
@@ -153,16 +153,16 @@ class NodeConfigReaderTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "\"/data/q\" | the quotes are a part of it",
-                "'/data/q' | the quotes are a part of it",
-                "~/muster | only a shell knows what ~ is",
+                "\"/data/q\" | the quotes are part of the value",
+                "'/data/q' | the quotes are part of the value",
+                "~/muster | ~ is not expanded",
                 "$HOME/muster | write ${NAME}",
-                "/data/i   # the data disk | a comment behind a value",
+                "/data/i   # the data disk | a trailing comment",
                 "/data/a,/data/b | not a list",
                 "C:\\data\\muster | backslash before 'd' would be lost",
                 "C:\\temp | control character \\t",
-                "C:/data | no path of this system",
-                "file:/data | no path of this system",
+                "C:/data | not a valid path on this system",
+                "file:/data | not a valid path on this system",
             })
     void aDirectoryThatWasSurelyMeantOtherwiseIsRefused(String written, String why) throws IOException {
         assertThat(problemsOf(BROKER.replace("/tmp/x", written))).contains("n.properties:3", why);
@@ -196,7 +196,7 @@ class NodeConfigReaderTest {
                 .replace("1@h1:9093,2@h2:9093", "1@h1:9093,1@h2:9093,2@h2:9093"));
         assertThat(message)
                 .contains(
-                        "'controler' is no role",
+                        "'controler' is not a role",
                         "node id 1 is in the list twice",
                         "voters 1 and 2 have the same address");
         assertThat(problemsOf(VOTER.replace("1@h1:9093,2@h2:9093", "x@h1:9093,1@h1:0")))
@@ -295,7 +295,7 @@ class NodeConfigReaderTest {
     void listenersMustNotClashAndMustBeReachable() throws IOException {
         assertThat(problemsOf(VOTER + "http.listener=:9090\n"))
                 .contains("n.properties:8: http.listener", "conflicts with listener");
-        assertThat(problemsOf(VOTER + "http.listener=127.0.0.1:9093\n")).contains("clashes with quorum.listener");
+        assertThat(problemsOf(VOTER + "http.listener=127.0.0.1:9093\n")).contains("conflicts with quorum.listener");
         assertThat(problemsOf(BROKER.replace("127.0.0.1", ""))).contains("advertised.listener: required");
         assertThat(problemsOf(BROKER + "advertised.listener=0.0.0.0:9090\n"))
                 .contains("cannot advertise the wildcard address");
@@ -308,12 +308,13 @@ class NodeConfigReaderTest {
                 .contains("n.properties:8: broker.lease.ms", "two brokers");
         assertThat(problemsOf(VOTER + "broker.clock.drift.margin.ms=1000\n")).contains("drift margin of 1000 ms");
         assertThat(problemsOf(VOTER + "broker.heartbeat.interval.ms=1000\n"))
-                .contains("one lost heartbeat ends every ownership", "below 750");
+                .contains("the lease would expire after one lost heartbeat", "below 750");
         assertThat(problemsOf(VOTER + "broker.heartbeat.interval.ms=4000\n")).contains("n.properties:8");
-        assertThat(problemsOf(VOTER + "broker.rpc.timeout.ms=1600\n")).contains("an answer of 1600 ms");
-        assertThat(problemsOf(VOTER + "quorum.election.timeout.ms=3000\n")).contains("is not over before a session");
+        assertThat(problemsOf(VOTER + "broker.rpc.timeout.ms=1600\n")).contains("an RPC timeout of 1600 ms");
+        assertThat(problemsOf(VOTER + "quorum.election.timeout.ms=3000\n"))
+                .contains("is not shorter than the session timeout");
         assertThat(problemsOf(VOTER + "fencing.flap.wait.ms=400000\n"))
-                .contains("default: fencing.flap.wait.max.ms: the longest wait of 300000 ms");
+                .contains("default: fencing.flap.wait.max.ms: the maximum backoff of 300000 ms");
         assertThat(read(VOTER + "broker.session.timeout.ms=9000\nbroker.heartbeat.interval.ms=2000\n")
                         .get(BrokerKeys.LEASE_MS))
                 .isEqualTo(6000);
