@@ -200,7 +200,7 @@ class NodeConfigReaderTest {
                         "node id 1 is in the list twice",
                         "voters 1 and 2 have the same address");
         assertThat(problemsOf(VOTER.replace("1@h1:9093,2@h2:9093", "x@h1:9093,1@h1:0")))
-                .contains("'x@h1:9093' must begin with a node id", "port 0");
+                .contains("'x@h1:9093' must start with a node id", "port 0");
     }
 
     @Test
