@@ -93,7 +93,7 @@ class SetSettingsTest {
         refused("two brokers could own one partition; lower broker.lease.ms below 2900", "broker.lease.ms=2900");
         change("broker.lease.ms=2900", "broker.session.timeout.ms=5000");
         refused("must total less than the session timeout of 3000 ms", "broker.session.timeout.ms");
-        refused("one lost heartbeat ends every ownership", "broker.heartbeat.interval.ms=1200");
+        refused("the lease would expire after one lost heartbeat", "broker.heartbeat.interval.ms=1200");
     }
 
     /** By what this node is configured with: another one may need longer answers. */
