@@ -1,5 +1,7 @@
+// @ts-check
 // Adds a copy button to each code block, and scrolls the navigation to the current page.
 
+/** @type {(block: HTMLElement, button: HTMLButtonElement) => Promise<void>} */
 async function copy(block, button) {
   button.focus(); // Safari does not focus a clicked button, and blur resets the label
   try {
@@ -7,12 +9,12 @@ async function copy(block, button) {
     await navigator.clipboard.writeText(block.textContent.trimEnd());
     button.textContent = 'Copied';
   } catch { // plain HTTP has no clipboard API, and the user may deny access
-    getSelection().selectAllChildren(block);
+    getSelection()?.selectAllChildren(block);
     button.textContent = 'Selected';
   }
 }
 
-for (const block of document.querySelectorAll('article pre')) {
+for (const block of document.querySelectorAll('pre')) {
   const frame = Object.assign(document.createElement('div'), {className: 'code'});
   const button = Object.assign(document.createElement('button'), {textContent: 'Copy', ariaLive: 'polite'});
   button.addEventListener('click', () => copy(block, button));
@@ -23,4 +25,5 @@ for (const block of document.querySelectorAll('article pre')) {
 }
 
 const contents = document.querySelector('nav');
-contents.scrollTop = (contents.querySelector('[aria-current]')?.offsetTop ?? 0) - contents.clientHeight / 2;
+const current = contents?.querySelector('[aria-current]');
+if (contents && current instanceof HTMLElement) contents.scrollTop = current.offsetTop - contents.clientHeight / 2;

@@ -1,5 +1,7 @@
 package io.muster.cli.demo;
 
+import io.muster.cli.output.OutputOption;
+import picocli.CommandLine.Mixin;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
 import io.muster.cli.output.Narrator;
@@ -96,12 +98,7 @@ public final class DemoCommand implements Callable<Integer> {
             description = "Add a line to every node's config file, as in --set broker.session.timeout.ms=6000.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "table|json",
-            defaultValue = "table",
-            description = "Output format. Default: ${DEFAULT-VALUE}.")
-    private OutputFormat output = OutputFormat.table;
+    @Mixin private OutputOption output = new OutputOption();
 
     @Override
     public Integer call() throws Exception {
@@ -112,10 +109,10 @@ public final class DemoCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), problem);
         }
         PrintWriter out = spec.commandLine().getOut();
-        Narrator narrator = new Narrator(output, out, spec.commandLine().getErr());
+        Narrator narrator = new Narrator(output.format(), out, spec.commandLine().getErr());
         try {
             new Demo(demo, narrator).run(report -> {
-                if (output == OutputFormat.json) {
+                if (output.isJson()) {
                     out.println(Json.of(report.toJson()));
                     out.flush();
                 }
