@@ -7,7 +7,9 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -66,5 +68,14 @@ public final class HostLookup {
             }
         }
         return new String(letters);
+    }
+
+    /** All addresses to which the name resolves now, IPv4 and IPv6; empty if it cannot be resolved. */
+    public static Set<InetAddress> addressesOf(String host) {
+        try {
+            return new LinkedHashSet<>(List.of(resolve(host)));
+        } catch (UnknownHostException | SecurityException e) {
+            return Set.of();
+        }
     }
 }

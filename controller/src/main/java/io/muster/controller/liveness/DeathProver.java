@@ -1,10 +1,7 @@
 package io.muster.controller.liveness;
 
-import io.muster.controller.liveness.VoterSigns.RaftEndpoint;
 import io.muster.logging.SafeLogger;
-import io.muster.net.HostPort;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeathProver {
     private static final SafeLogger LOG = SafeLogger.of(DeathProver.class);
+    private static final String PROOF = "Process died (connections closed, ports refused).";
     private static final long MS = 1_000_000;
     /** A kernel needs a moment to close what a killed process had open; then there is no hurry. */
     private static final long FIRST_GAP_NS = 5 * MS;
@@ -113,7 +111,7 @@ final class DeathProver {
             if (!mayBeDead(track) || track.heard) {
                 return;
             }
-            track.proof = "Process died (connections closed, ports refused).";
+            track.proof = PROOF;
         }
         proved(tracks, track);
     }
@@ -123,18 +121,19 @@ final class DeathProver {
         long sessionLostNs = track.sessionLostNs;
         boolean votes = signs.voters().isVoter(track.id);
         CompletionStage<Dialled> own = signs.dialer().knock(track.host, track.port, verified);
-        CompletionStage<Boolean> raft = votes ? raftPortRefuses(track.id) : CompletableFuture.completedStage(true);
-        own.thenCombine(raft, (met, raftRefuses) -> raftRefuses ? met : null)
+        CompletionStage<List<Dialled>> raft =
+                votes ? probeRaftPort(track.id).thenApply(List::of) : CompletableFuture.completedStage(List.of());
+        own.thenCombine(raft, Probes::new)
                 .whenComplete((met, error) -> answered(tracks, track, sessionLostNs, votes, met, nowNs));
     }
 
-    private CompletionStage<Boolean> raftPortRefuses(int node) {
-        Optional<RaftEndpoint> endpoint = signs.voters().raftEndpoint(node);
-        return endpoint.isEmpty()
-                ? CompletableFuture.completedStage(false)
-                : signs.dialer()
-                        .knock(endpoint.get().host(), endpoint.get().port(), List.of())
-                        .thenApply(Dialled::isRefusedEverywhere);
+    private record Probes(Dialled listener, List<Dialled> raftPorts) {}
+
+    private CompletionStage<Dialled> probeRaftPort(int node) {
+        return signs.voters()
+                .raftEndpoint(node)
+                .map(raft -> signs.dialer().knock(raft.host(), raft.port(), List.of()))
+                .orElseGet(() -> CompletableFuture.completedStage(Dialled.nowhere()));
     }
 
     private void answered(
@@ -142,7 +141,7 @@ final class DeathProver {
             BrokerTrack track,
             long sessionLostNs,
             boolean votes,
-            @Nullable Dialled met,
+            @Nullable Probes met,
             long startedNs) {
         inFlight.decrementAndGet();
         boolean silent = !votes || isSilent(track.id, sessionLostNs, startedNs);
@@ -150,7 +149,7 @@ final class DeathProver {
             track.probing = false;
             // A session that came back in between outweighs what was met.
             boolean current = mayBeDead(track) && track.sessionLostNs == sessionLostNs && hasSigns(track, startedNs);
-            if (met == null || !current || !track.address.provesDeath(met)) {
+            if (met == null || !DeathRule.isProved(current, track.address.verified(), met::listener, met::raftPorts)) {
                 return;
             }
             if (!silent) {
@@ -158,8 +157,7 @@ final class DeathProver {
                 wake.run();
                 return;
             }
-            track.proof = "Its host ended its session and refuses connections to "
-                    + HostPort.format(track.host, track.port) + ".";
+            track.proof = PROOF;
         }
         proved(tracks, track);
     }

@@ -78,11 +78,4 @@ final class ListenerAddress {
     AddressState state() {
         return state;
     }
-
-    /** Whether nobody answers for this broker, wherever its address leads at present, for all dialled addresses. */
-    boolean provesDeath(Dialled dialled) {
-        return !verified.isEmpty()
-                && dialled.isRefusedEverywhere()
-                && dialled.answers().keySet().containsAll(verified);
-    }
 }

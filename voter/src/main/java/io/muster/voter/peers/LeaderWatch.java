@@ -1,13 +1,15 @@
 package io.muster.voter.peers;
 
 import io.muster.client.transport.Channels;
+import io.muster.controller.liveness.DeathRule;
+import io.muster.controller.liveness.Dialled;
+import io.muster.controller.rpc.session.TcpDialer;
 import io.muster.logging.SafeLogger;
-import io.muster.net.ConnectionRefused;
 import io.muster.net.HostPort;
 import io.muster.task.Threads;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -162,11 +164,13 @@ public final class LeaderWatch implements AutoCloseable {
     }
 
     private boolean isProvedGone(Watched now) {
-        return quorum.hasHungUp(now.id)
-                && now.listener.isRefused()
-                && quorum.raftOf(now.id)
-                        .filter(raft -> ConnectionRefused.isEverywhere(raft.host(), raft.port(), Set.of(), TIMEOUT_MS))
-                        .isPresent();
+        return DeathRule.isProved(
+                quorum.hasHungUp(now.id),
+                now.listener.verified(),
+                now.listener::probe,
+                () -> List.of(quorum.raftOf(now.id)
+                        .map(raft -> TcpDialer.probe(raft, List.of(), TIMEOUT_MS))
+                        .orElseGet(Dialled::nowhere)));
     }
 
     private void unwatch() {

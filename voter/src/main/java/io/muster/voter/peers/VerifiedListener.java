@@ -4,8 +4,10 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.Channels;
+import io.muster.controller.liveness.Dialled;
+import io.muster.controller.rpc.session.TcpDialer;
 import io.muster.logging.SafeLogger;
-import io.muster.net.ConnectionRefused;
+import io.muster.net.HostLookup;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
@@ -80,7 +82,7 @@ final class VerifiedListener implements AutoCloseable {
     }
 
     private @Nullable ManagedChannel open() {
-        List<InetAddress> meanings = List.copyOf(ConnectionRefused.resolve(listener.host()));
+        List<InetAddress> meanings = List.copyOf(HostLookup.addressesOf(listener.host()));
         if (meanings.isEmpty()) {
             return null;
         }
@@ -126,10 +128,12 @@ final class VerifiedListener implements AutoCloseable {
         return true;
     }
 
-    /** True if connections are refused at every address where the process has answered, and at every one its host name has now. */
-    boolean isRefused() {
-        return !verified.isEmpty()
-                && ConnectionRefused.isEverywhere(listener.host(), listener.port(), verified, timeoutMs);
+    List<String> verified() {
+        return verified.stream().map(InetAddress::getHostAddress).toList();
+    }
+
+    Dialled probe() {
+        return TcpDialer.probe(listener, verified(), timeoutMs);
     }
 
     private void closeChannel() {

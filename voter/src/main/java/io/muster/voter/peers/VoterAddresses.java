@@ -3,7 +3,7 @@ package io.muster.voter.peers;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.log.VoterSeat;
 import io.muster.net.ConnectProbe;
-import io.muster.net.ConnectionRefused;
+import io.muster.net.HostLookup;
 import io.muster.net.HostPort;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ public final class VoterAddresses {
 
     /** Whether any address of the endpoint accepts a connection. Blocks. */
     public static boolean accepts(HostPort endpoint) {
-        return ConnectionRefused.resolve(endpoint.host()).stream()
+        return HostLookup.addressesOf(endpoint.host()).stream()
                 .anyMatch(address -> ConnectProbe.at(address, endpoint.port(), ConnectProbe.TIMEOUT_MS_MAX)
                         == ConnectProbe.ACCEPTED);
     }

@@ -8,6 +8,7 @@ import io.muster.controller.liveness.Dialled;
 import io.muster.controller.liveness.Dialled.Answer;
 import io.muster.net.ConnectProbe;
 import io.muster.net.HostLookup;
+import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
@@ -79,15 +80,15 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     @Override
     public CompletionStage<Dialled> knock(String host, int port, Collection<String> also) {
         List<String> more = List.copyOf(also);
-        return on(knocking, () -> dial(host, port, more, address -> knock(address, port)));
+        return on(knocking, () -> dial(names, host, port, more, address -> knock(address, port, connectMs)));
     }
 
     @Override
     public CompletionStage<Dialled> ask(String host, int port) {
         return on(
                 asking,
-                () -> dial(host, port, List.of(), address -> {
-                    Answer met = knock(address, port);
+                () -> dial(names, host, port, List.of(), address -> {
+                    Answer met = knock(address, port, connectMs);
                     return met.kind() == Dialled.Kind.ANSWERED ? who(address, port) : met;
                 }));
     }
@@ -110,7 +111,18 @@ public final class TcpDialer implements Dialer, AutoCloseable {
         return result;
     }
 
-    private Dialled dial(String host, int port, List<String> also, Function<InetAddress, Answer> at) {
+    /** Like {@link #knock}, on the calling thread. */
+    public static Dialled probe(HostPort target, List<String> also, int connectMs) {
+        return dial(
+                HostLookup::resolve,
+                target.host(),
+                target.port(),
+                also,
+                address -> knock(address, target.port(), connectMs));
+    }
+
+    private static Dialled dial(
+            Names names, String host, int port, List<String> also, Function<InetAddress, Answer> at) {
         Map<String, Answer> answers = new LinkedHashMap<>();
         try {
             List<InetAddress> addresses = new ArrayList<>(List.of(names.resolve(host)));
@@ -126,7 +138,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
         }
     }
 
-    private Answer knock(InetAddress address, int port) {
+    private static Answer knock(InetAddress address, int port, int connectMs) {
         return switch (ConnectProbe.at(address, port, connectMs)) {
             case ACCEPTED -> Answer.by("");
             case REFUSED -> Answer.REFUSED;

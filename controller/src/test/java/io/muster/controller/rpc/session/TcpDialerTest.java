@@ -8,13 +8,17 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.Channels;
+import io.muster.controller.liveness.DeathRule;
 import io.muster.controller.liveness.Dialled;
 import io.muster.controller.liveness.Dialled.Answer;
+import io.muster.net.HostLookup;
+import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -119,5 +123,35 @@ class TcpDialerTest {
                     .join();
             assertThat(met.answers()).containsValue(Answer.by(""));
         }
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the loopback address 127.0.0.2")
+    void oneAddressThatAnswersIsEnoughForNoRefusal() throws IOException {
+        InetAddress other = InetAddress.getByName("127.0.0.2");
+        int port;
+        try (ServerSocket listener = new ServerSocket()) {
+            listener.bind(new InetSocketAddress(other, 0));
+            port = listener.getLocalPort();
+            assertThat(isProved("127.0.0.1", port, "127.0.0.1")).isTrue();
+            assertThat(isProved("127.0.0.1", port, "127.0.0.2"))
+                    .as("it answered at 127.0.0.2, and listens there still")
+                    .isFalse();
+        }
+        assertThat(isProved("127.0.0.1", port, "127.0.0.2")).isTrue();
+    }
+
+    @Test
+    void nameThatMeansNothingIsNoRefusal() throws IOException {
+        assertThat(HostLookup.addressesOf("no-such-name.invalid")).isEmpty();
+        assertThat(isProved("no-such-name.invalid", 9, "127.0.0.1")).isFalse();
+    }
+
+    private static boolean isProved(String host, int port, String verified) {
+        return DeathRule.isProved(
+                true,
+                List.of(verified),
+                () -> TcpDialer.probe(new HostPort(host, port), List.of(verified), 800),
+                List::of);
     }
 }
