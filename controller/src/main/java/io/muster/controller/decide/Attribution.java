@@ -3,18 +3,26 @@ package io.muster.controller.decide;
 import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationRecord;
+import io.muster.log.v1.Record;
+import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The operations that one batch advances. They become the actor of its cause, by which the history is filtered and grouped: "operation 59",
+ * The operations that one batch advances. They become the actor of its cause, by which the history is filtered: "operation 59",
  * or "operation 59, operation 61" for a shared batch. Not thread-safe.
  */
 public final class Attribution {
+    private static final Set<CauseKind> STEPS = Set.of(
+            CauseKind.OPERATION, CauseKind.BALANCE, CauseKind.REPLACEMENT, CauseKind.READY_CHANGE, CauseKind.HAND_OVER);
+
     private final Map<Long, OperationRecord> operations = new TreeMap<>();
     private boolean hasOtherChanges;
 
@@ -31,6 +39,27 @@ public final class Attribution {
             }
             hasOtherChanges |= !found;
         }
+    }
+
+    /** The operation that a committed batch starts, changes or advances; the oldest, if there are several. */
+    public static Optional<Long> operationOf(Applied applied) {
+        for (Record record : applied.batch().getRecordsList()) {
+            if (record.hasOperation()) {
+                long id = record.getOperation().getOperationId();
+                return Optional.of(id == 0 ? applied.offset() : id); // a new operation's id is its offset
+            }
+        }
+        if (applied.before().operations().open().isEmpty()
+                || !STEPS.contains(applied.batch().getCause().getKind())) {
+            return Optional.empty();
+        }
+        List<PartitionState> changed = applied.delta().partitions().stream()
+                .filter(change -> change.before() != null)
+                .map(change -> change.after())
+                .filter(Objects::nonNull)
+                .toList();
+        return new Attribution(applied.before(), changed)
+                .operations.keySet().stream().findFirst();
     }
 
     private static boolean leaves(int broker, PartitionState before, PartitionState after) {

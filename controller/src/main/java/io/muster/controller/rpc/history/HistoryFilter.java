@@ -1,5 +1,6 @@
 package io.muster.controller.rpc.history;
 
+import io.muster.controller.decide.Attribution;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.resource.SetPolicy;
 import io.muster.log.v1.BrokerState;
@@ -56,7 +57,7 @@ final class HistoryFilter {
 
     static HistoryChange change(Applied applied, List<String> effects) {
         HistoryChange.Builder change = HistoryChange.newBuilder();
-        OperationAttribution.of(applied.batch()).ifPresent(change::setOperation);
+        Attribution.operationOf(applied).ifPresent(change::setOperation);
         return change.setOffset(applied.offset())
                 .setTimestampMs(applied.batch().getTimestampMs())
                 .setControllerEpoch(applied.batch().getControllerEpoch())
