@@ -88,9 +88,9 @@ class CommandLineTest {
         Outcome run = at(controller.address(), "restart", "run", "--exec", "exit 9");
 
         assertThat(plan.code()).isZero();
-        assertThat(plan.out()).contains("BATCH", "Cannot start: Broker 1 is the only one");
+        assertThat(plan.out()).contains("BATCH", "Cannot start: Broker 1 is the only broker");
         assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
-        assertThat(run.err()).startsWith("muster: Broker 1 is the only one").hasLineCount(1);
+        assertThat(run.err()).startsWith("muster: Broker 1 is the only broker").hasLineCount(1);
         assertThat(at(controller.address(), "restart", "plan", "--at-once", "0").code())
                 .isEqualTo(ExitCodes.USAGE);
         assertThat(at(controller.address(), "restart", "plan", "--skip", "1").out())

@@ -80,7 +80,7 @@ class OperatorToolsTest {
         assertThat(muster("brokers lst").err()).contains("Did you mean: muster brokers list --bootstrap 127.0.0.1:");
         Outcome.at(cluster.bootstrap(), "balance", "pause", "--reason", "password=\"a hunter4\"");
         assertThat(bundle("whole.zip"))
-                .contains("node-3/threads.txt", "muster-agent", "RESOURCE_CHANGE", "pg://REDACTED@db")
+                .contains("node-3/threads.txt", "node-3/log.txt", "muster-agent", "RESOURCE_CHANGE", "pg://REDACTED@db")
                 .doesNotContain("hunter");
         assertThat(muster("debug bundle " + dir.resolve("whole.zip")).err()).contains("exists and was left unchanged");
         muster("resources pause orders");
@@ -105,7 +105,7 @@ class OperatorToolsTest {
         await().atMost(SOON)
                 .untilAsserted(
                         () -> assertThat(muster("nodes").out()).containsPattern("(?s)1  NOT-READY.*2  DOWN.*3  DOWN"));
-        assertThat(muster("health --timeout 2s").out()).startsWith("CRITICAL").contains("No controller answers");
+        assertThat(muster("health --timeout 2s").out()).startsWith("CRITICAL").contains("No controller responds");
 
         cluster.kill(1);
         assertThat(muster("health").code()).isEqualTo(3);

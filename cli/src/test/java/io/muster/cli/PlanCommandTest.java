@@ -160,7 +160,7 @@ class PlanCommandTest extends ControllerCommandTest {
         assertRefused(
                 muster("plan apply " + plan),
                 ExitCodes.FAILED,
-                "it was made for the cluster 'c-1', and this is the cluster 'c-2'");
+                "it was made for cluster 'c-1', but this is cluster 'c-2'");
     }
 
     @Test
@@ -168,7 +168,7 @@ class PlanCommandTest extends ControllerCommandTest {
         Outcome lost = muster("what-if --lose broker=4 -o json");
 
         assertRefused(
-                muster("plan apply " + file(lost.out())), ExitCodes.USAGE, "it supposes that brokers are lost or join");
+                muster("plan apply " + file(lost.out())), ExitCodes.USAGE, "it simulates lost or joining brokers");
     }
 
     @ParameterizedTest

@@ -175,7 +175,7 @@ class IdentityTest {
                 .authority()
                 .issue(new Principal("elsewhere", Kind.OPERATOR, "x"), java.util.List.of(), HOUR, dir);
         try (Identity identity = Identity.open(one)) {
-            assertThat(peer(identity, foreign).problem()).contains("for another trust domain than test");
+            assertThat(peer(identity, foreign).problem()).contains("is not in the trust domain test");
         }
     }
 

@@ -118,7 +118,7 @@ class OperationsIT {
         muster("brokers", "decommission", "4");
 
         assertThat(cluster.brokers()).containsOnlyKeys(1, 2, 3, 5);
-        awaitPrinted(cluster.node(4), "Broker 4 was removed from this cluster for good");
+        awaitPrinted(cluster.node(4), "Broker 4 was permanently removed from this cluster");
         cluster.node(4).stop();
         NodeProcess newMachine = cluster.twin(cluster.node(4), "data-4-new");
         cluster.format(newMachine);

@@ -101,7 +101,7 @@ class PutBackIT {
             cluster.node(2).kill();
             putBack(copy, cluster.node(2));
             cluster.node(2).start();
-            assertRefused(cluster.node(2), "took part with this very directory");
+            assertRefused(cluster.node(2), "participated with the same directory");
             cluster.awaitUnfenced(1, 3);
         }
     }

@@ -85,7 +85,7 @@ class RecoveryIT {
             assertThat(run(survivor, page.get(1), Map.of()).err()).contains("in use by another process");
             survivor.stop();
             cluster.awaitAllLedByAsking(1, 2, 4);
-            assertThat(run(survivor, page.get(1), Map.of()).err()).contains("The quorum works: node");
+            assertThat(run(survivor, page.get(1), Map.of()).err()).contains("The quorum is available: node");
 
             cluster.node(1).kill();
             cluster.node(2).kill();
@@ -121,7 +121,7 @@ class RecoveryIT {
                 cluster.node(id).start();
                 cluster.awaitUnfenced(id);
                 assertThat(done(run(survivor, page.get(4), Map.of("NODE_ID", Integer.toString(id)))))
-                        .contains("Node " + id + " votes from now on");
+                        .contains("Node " + id + " joined the quorum");
             }
             survivor.kill();
             cluster.awaitAllLedByAsking(1, 2, 4);

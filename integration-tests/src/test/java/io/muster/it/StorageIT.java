@@ -55,7 +55,7 @@ class StorageIT {
             Files.writeString(data.resolve("meta.properties.tmp"), "");
             NodeProcess early = cluster.node(1);
             early.start();
-            assertRefused(early, "half formatted");
+            assertRefused(early, "partly formatted");
             Distribution.Result again = Distribution.run(
                     "storage",
                     "format",

@@ -167,7 +167,7 @@ class TlsIT {
 
             assertThat(cluster.nodes())
                     .as("each step is one reload")
-                    .allSatisfy(node -> assertThat(Script.found("(TLS uses new files)", node.output()))
+                    .allSatisfy(node -> assertThat(Script.found("(Reloaded TLS files)", node.output()))
                             .hasSize(3));
             assertThat(cluster.tryController(stub -> stub.describeQuorum(DescribeQuorumRequest.getDefaultInstance())))
                     .as("an answer on the open connections")
@@ -240,6 +240,9 @@ class TlsIT {
             restartEach(cluster, "security.mode=required");
             cluster.awaitAllLedBy(1, 2, 3);
             witness.seesAllServedByOneOwner(cluster);
+            assertThat(cluster.nodes())
+                    .allSatisfy(node ->
+                            assertThat(node.output().lines()).noneMatch(line -> line.matches(".* (ERROR|SEVERE) .*")));
             assertThat(refusedWithoutTls(cluster)).contains("TLS");
         }
     }

@@ -82,7 +82,7 @@ class UpgradeIT {
             late.setHome(old);
             late.start();
             assertThat(late.awaitExit(60)).as(late.tail()).isNotZero();
-            assertThat(late.output()).containsAnyOf("upgrade this node", "run a version of it that fits");
+            assertThat(late.output()).containsAnyOf("upgrade this node", "run a compatible version");
             late.setHome(NEW);
             late.start();
             cluster.awaitUnfenced(1, 2, 3, 4);

@@ -97,11 +97,11 @@ class VotersIT {
                                 "127.0.0.1:" + cluster.freePort()));
                 node.start();
                 cluster.awaitUnfenced(1, 2, 3); // it waits to be added, and its broker works
-                done("Node " + id + " votes from now on", "add-voter", Integer.toString(id));
+                done("Node " + id + " joined the quorum", "add-voter", Integer.toString(id));
             }
             done("FailuresLeft", "status");
             assertThat(cluster.node(2).metrics()).contains("ratis_log_worker_flush_time");
-            assertThat(quorum("add-voter", "3").out()).contains("Node 3 votes already");
+            assertThat(quorum("add-voter", "3").out()).contains("Node 3 is already a voter");
 
             assertThat(Distribution.run(LIMIT, operator, "features", "describe", "--bootstrap", servers)
                             .out())
@@ -112,7 +112,7 @@ class VotersIT {
             cluster.node(1).kill();
             cluster.awaitAllLedByAsking(2, 3);
             cluster.create("without-the-first", 4, 2);
-            assertThat(quorum("remove-voter", "2").err()).contains("which is no majority");
+            assertThat(quorum("remove-voter", "2").err()).contains("would have no majority");
             FileTree.delete(cluster.node(1).dir());
             cluster.format(cluster.node(1));
             cluster.node(1).start(); // by its config it is the only voter, and could decide alone
@@ -121,9 +121,9 @@ class VotersIT {
             configure(cluster.node(1), Map.of("controller.quorum.voters", ""));
             cluster.node(1).start();
             cluster.awaitUnfenced(1, 2, 3);
-            done("Node 1 votes with another directory", "add-voter", "1");
+            done("Node 1 rejoined the quorum with a new directory", "add-voter", "1");
 
-            done("Node 2 votes no longer", "remove-voter", "2");
+            done("Node 2 was removed from the quorum", "remove-voter", "2");
             assertThat(cluster.node(2).awaitExit(40)).as(cluster.node(2).tail()).isNotZero();
             assertThat(cluster.node(2).output()).contains("removed from the quorum", "process.roles=broker");
             configure(cluster.node(2), Map.of("process.roles", "broker", "quorum.listener", ""));
@@ -139,7 +139,7 @@ class VotersIT {
                     .contains("1@127.0.0.1", "3@127.0.0.1")
                     .doesNotContain("2@127.0.0.1");
             Distribution.Result history = Distribution.run(LIMIT, operator, "history", "--bootstrap", servers);
-            assertThat(history.out()).contains("Node 3 votes from now on");
+            assertThat(history.out()).contains("Node 3 joined the quorum");
         }
     }
 
@@ -173,7 +173,7 @@ class VotersIT {
             awaitVoters(cluster, 1, 2, 3, 4);
             witness.seesAllServedByOneOwner(cluster);
             assertThat(Distribution.run("history", "--bootstrap", servers).out())
-                    .contains("voter 1 did not answer for 6000 ms", "node 4");
+                    .contains("voter 1 did not respond for 6000 ms", "node 4");
         }
     }
 
@@ -199,11 +199,11 @@ class VotersIT {
             }
             cluster.awaitUnfenced(1, 2, 3, 4, 5, 6);
             cluster.create("orders", 12, 2);
-            done("Node 4 votes from now on", "add-voter", "4");
-            done("Node 5 votes from now on", "add-voter", "5");
+            done("Node 4 joined the quorum", "add-voter", "4");
+            done("Node 5 joined the quorum", "add-voter", "5");
             awaitVoters(cluster, 1, 2, 3, 4, 5);
-            done("Node 1 votes no longer", "remove-voter", "1");
-            done("Node 2 votes no longer", "remove-voter", "2");
+            done("Node 1 was removed from the quorum", "remove-voter", "1");
+            done("Node 2 was removed from the quorum", "remove-voter", "2");
             done("ode 6 votes", "replace-voter", "3", "6");
 
             cluster.nodes().forEach(NodeProcess::destroy);

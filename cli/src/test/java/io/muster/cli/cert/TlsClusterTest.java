@@ -267,7 +267,7 @@ class TlsClusterTest {
             assertThatThrownBy(() -> AdminServiceGrpc.newBlockingStub(anonymous)
                             .withDeadlineAfter(10, TimeUnit.SECONDS)
                             .listBrokers(ListBrokersRequest.getDefaultInstance()))
-                    .hasMessageContaining("the caller has shown none");
+                    .hasMessageContaining("none was presented");
         } finally {
             anonymous.shutdownNow();
         }

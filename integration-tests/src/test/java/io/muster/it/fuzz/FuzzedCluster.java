@@ -182,7 +182,7 @@ final class FuzzedCluster {
         add(
                 ChangeVotersRequest.newBuilder().setAdd(4).setReason("why not").build(),
                 ChangeVotersRequest.parser(),
-                request -> new NoteVoters(request, "Node 4 votes from now on"));
+                request -> new NoteVoters(request, "Node 4 joined the quorum"));
         requests.add(new Request<>(
                 registration(9), Registration.parser(), registration -> new RegisterBroker(registration, false)));
     }

@@ -72,11 +72,11 @@ class VoterPlanTest {
     @Test
     void aVoterIsAddedAndItsLostDiskIsReplaced() {
         VoterPlan four = plan(add(4), initial(3), 0, node(4, "4-a"));
-        assertThat(four.sentence()).isEqualTo("Node 4 votes from now on; of 4 voters, 1 may fail");
+        assertThat(four.sentence()).isEqualTo("Node 4 joined the quorum; a quorum of 4 tolerates 1 failure");
         assertThat(plan(add(4), four.next(), 0, node(4, "4-a")).next()).isEqualTo(four.next());
         VoterPlan replaced = plan(add(4), four.next(), 4, node(4, "4-b"));
         assertThat(replaced.next()).extracting(VoterSeat::raftId).containsExactly("1", "2", "3", "4-b");
-        assertThat(replaced.sentence()).startsWith("Node 4 votes with another directory");
+        assertThat(replaced.sentence()).startsWith("Node 4 rejoined the quorum with a new directory");
         assertThat(plan(add(5).setRemove(2), initial(3), 2, node(5, "5-a")).next())
                 .extracting(VoterSeat::nodeId)
                 .containsExactly(1, 3, 5);
@@ -84,7 +84,7 @@ class VoterPlanTest {
 
     @Test
     void aChangeThatWouldEndAllDecisionsIsRefused() {
-        refused("which is no majority", remove(2), initial(3), 3);
+        refused("would have no majority", remove(2), initial(3), 3);
         assertThat(plan(remove(3), initial(3), 3).next()).hasSize(2);
         refused("last voter", remove(1), initial(1), 0);
     }
@@ -92,21 +92,21 @@ class VoterPlanTest {
     @Test
     void whatCannotVoteIsRefusedWithTheWayToIt() {
         refused("names no voter", ChangeVotersRequest.newBuilder(), initial(3), 0);
-        assertThat(plan(remove(7), initial(3), 0).sentence()).isEqualTo("Node 7 is no voter");
-        assertThat(plan(add(2), initial(3), 0, node(2, "2")).sentence()).isEqualTo("Node 2 votes already");
+        assertThat(plan(remove(7), initial(3), 0).sentence()).isEqualTo("Node 7 is not a voter");
+        assertThat(plan(add(2), initial(3), 0, node(2, "2")).sentence()).isEqualTo("Node 2 is already a voter");
         DescribeNodeReply moved =
                 node(2, "2").toBuilder().setQuorumEndpoint("elsewhere:1").build();
         refused("which cannot change", add(2), initial(3), 0, moved);
-        refused("does not answer", add(4), initial(3), 0);
-        refused("What answers there is node 5", add(4), initial(3), 0, node(5, "5-a"));
+        refused("does not respond", add(4), initial(3), 0);
+        refused("That address belongs to node 5", add(4), initial(3), 0, node(5, "5-a"));
         refused("no controller role", add(4), initial(3), 0, node(4, ""));
         refused("configured as an initial voter", add(4), initial(3), 0, node(4, "4"));
     }
 
     @Test
     void onlyAVoterCanBeReplaced() {
-        refused("Node 7 is no voter, so it cannot be replaced", add(4).setRemove(7), initial(3), 0, node(4, "4-a"));
-        refused("Node 7 is no voter, so it cannot be replaced", add(2).setRemove(7), initial(3), 0, node(2, "2-a"));
+        refused("Node 7 is not a voter, so it cannot be replaced", add(4).setRemove(7), initial(3), 0, node(4, "4-a"));
+        refused("Node 7 is not a voter, so it cannot be replaced", add(2).setRemove(7), initial(3), 0, node(2, "2-a"));
         refused("Node 2 is a voter already", add(2).setRemove(1), initial(3), 0, node(2, "2"));
     }
 

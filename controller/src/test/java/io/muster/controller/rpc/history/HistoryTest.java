@@ -142,7 +142,7 @@ class HistoryTest {
                 .setDurationMs(60_000)
                 .build());
         assertThat(read(all().setBroker(2)).stream().flatMap(c -> c.getEffectsList().stream()))
-                .containsSubsequence("is cordoned", "counts with capacity 300", "MAINTENANCE is RUNNING");
+                .containsSubsequence("is cordoned", "has capacity 300", "MAINTENANCE is RUNNING");
     }
 
     @Test
@@ -167,7 +167,7 @@ class HistoryTest {
                         .build()))));
 
         assertThat(read(all().setResource("orders")).stream().flatMap(c -> c.getEffectsList().stream()))
-                .endsWith("now has weight 300 instead of 100", "1 partition became heavier or lighter");
+                .endsWith("now has weight 300 instead of 100", "1 partition changed load");
         assertThat(read(all().setResource("orders").setPartition(0)))
                 .last()
                 .satisfies(change -> assertThat(change.getEffectsList()).containsExactly("load 100 -> 800"));
@@ -238,7 +238,7 @@ class HistoryTest {
         StatusRuntimeException refused = catchThrowableOfType(
                 StatusRuntimeException.class, () -> admin.replayHistory(supposing("balance.interval.ms")));
         assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-        assertThat(refused.getStatus().getDescription()).contains("a replay can suppose broker.session.timeout.ms");
+        assertThat(refused.getStatus().getDescription()).contains("a replay supports broker.session.timeout.ms");
     }
 
     private static ReplayHistoryRequest supposing(String key) {
