@@ -37,7 +37,7 @@ plant "a joiner starts with the full list" RatisMetadataLog 'settings.voters() :
 plant "finalize skips fenced brokers" ClusterSoftware 'for (Broker broker : image.brokers()) {' \
     'for (Broker broker : image.brokers()) { if (broker.isFenced()) { continue; }' controller FinalizeLevelTest
 plant "the writer takes its own newest level" Speculation 'image.formatLevel(),' 'LogCodec.NEWEST_LEVEL,' controller SpeculationTest
-plant "the name in a message is believed" QuorumGuard 'why = whyRefused(peer, sender.getRequestorId());' '' cli TlsClusterTest
+plant "the name in a message is believed" QuorumGuard 'why = whyCertificateRefused(peer, sender.getRequestorId());' '' cli TlsClusterTest
 plant "offsets are not raised at a recovery" Generation 'editor.build(firstOffset(generation),' 'editor.build(image.nextOffset(),' \
     metadata-log GenerationTest
 ((survivors == 0))

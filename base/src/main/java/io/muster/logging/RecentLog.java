@@ -20,6 +20,9 @@ public final class RecentLog {
                 + Thread.currentThread().getName() + "] " + message
                 + (cause == null ? "" : " (" + cause.getClass().getName() + ")");
         String bounded = OneLine.of(line, LINE_CHARS_MAX);
+        if (bounded.length() == LINE_CHARS_MAX) {
+            bounded = bounded.substring(0, bounded.lastIndexOf(' ')); // the bundle cannot redact half a URL
+        }
         synchronized (LINES) {
             LINES.add(bounded);
             if (LINES.size() > LINES_MAX) {

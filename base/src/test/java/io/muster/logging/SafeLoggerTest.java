@@ -86,13 +86,13 @@ class SafeLoggerTest {
         var context = new LoggerContext();
         var log = new SafeLogger(context.getLogger("recent"));
         for (int i = 0; i < 600; i++) {
-            log.info("line {}.\n{}", i, "x".repeat(5_000));
+            log.info("line {}.\n pg://user:{}@host", i, "x".repeat(5_000));
         }
         log.debug("detail");
         assertThat(RecentLog.text())
                 .hasLineCount(500)
                 .hasSizeLessThan(520_000)
                 .contains("line 599.")
-                .doesNotContain("line 99.", "detail");
+                .doesNotContain("line 99.", "detail", "pg://");
     }
 }

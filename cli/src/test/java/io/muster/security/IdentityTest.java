@@ -128,7 +128,7 @@ class IdentityTest {
     @Test
     void anAuthorityIsNotRenewedAsIfItWereACertificateOfANode() {
         assertThatThrownBy(() -> certificates.authority().renew(one.authorities(), Optional.empty()))
-                .hasMessageContaining("is the certificate of an authority");
+                .hasMessageContaining("is a CA certificate");
     }
 
     @Test

@@ -130,8 +130,8 @@ public final class ControllerKeys {
             KeyTypes.integer(1, 1_000_000),
             "1000000",
             Role.VOTERS,
-            "The maximum number of these concurrent moves per broker, as source or destination. Lower it if each move "
-                    + "copies a lot of data.");
+            "The largest number of these moves that one broker may take part in at the same time, as the one that gets"
+                    + " the replica or the one that gives it up. Lower it when each move copies much data.");
 
     /** In the order of the reference page. */
     static final List<ConfigKey<?>> ALL = List.of(

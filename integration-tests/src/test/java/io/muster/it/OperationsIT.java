@@ -207,10 +207,11 @@ class OperationsIT {
         int controller = cluster.controllerId();
         int drained = controller % 3 + 1;
         long last = lastOperation().getId();
+        long replicas = cluster.broker(drained).getReplicas();
         CompletableFuture<String> drain = CompletableFuture.supplyAsync(() -> muster("brokers", "drain", "" + drained));
-        cluster.awaitThat("something has moved", () -> {
+        cluster.awaitThat("a replica has moved", () -> {
             OperationInfo operation = lastOperation();
-            return operation.getId() > last && operation.getDone() > 0;
+            return operation.getId() > last && operation.getTotal() - operation.getDone() < replicas;
         });
         cluster.node(controller).kill();
 

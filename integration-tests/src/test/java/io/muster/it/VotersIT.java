@@ -204,7 +204,10 @@ class VotersIT {
             awaitVoters(cluster, 1, 2, 3, 4, 5);
             done("Node 1 was removed from the quorum", "remove-voter", "1");
             done("Node 2 was removed from the quorum", "remove-voter", "2");
-            done("ode 6 votes", "replace-voter", "3", "6");
+            Distribution.Result replaced = quorum("replace-voter", "3", "6");
+            assertThat(replaced.exitCode()).as(replaced.all()).isZero();
+            // The second is the reply to a retry.
+            assertThat(replaced.out()).containsAnyOf("node 6 joined the quorum", "Node 6 is already a voter");
 
             cluster.nodes().forEach(NodeProcess::destroy);
             cluster.nodes().forEach(NodeProcess::start);

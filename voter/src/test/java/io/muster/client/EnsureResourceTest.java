@@ -73,7 +73,7 @@ class EnsureResourceTest {
         try (MusterAdmin admin = connect(Duration.ofSeconds(3))) {
             assertThatThrownBy(() -> Answers.await(admin.ensureResource("wide", ResourceSpec.of(1, 3))))
                     .hasMessageContainingAll(
-                            "Too few brokers were available within 3", "wants 3 replicas", "start more brokers")
+                            "Too few brokers were available within 3", "requires 3 replicas", "start more brokers")
                     .isInstanceOfSatisfying(
                             MusterException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FAILED_PRECONDITION));
         }

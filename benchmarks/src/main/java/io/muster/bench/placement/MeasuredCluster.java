@@ -154,7 +154,7 @@ final class MeasuredCluster {
         while (!run(new StopBroker(id, epoch(id)))) {
             agentsWork();
         }
-        run(new FenceBroker(id, epoch(id), CauseKind.GRACEFUL_STOP, "It stopped as it had asked to."));
+        run(new FenceBroker(id, epoch(id), CauseKind.GRACEFUL_STOP, "It shut down gracefully."));
     }
 
     void begin(OperationKind kind, int id) {

@@ -9,11 +9,11 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations that one batch advances. They become the actor of its cause, by which the history is filtered: "operation 59",
@@ -32,7 +32,7 @@ public final class Attribution {
             PartitionState before = image.partitionAt(after.slot());
             boolean found = false;
             for (OperationRecord operation : image.operations().open()) {
-                if (operation.getBrokersList().stream().anyMatch(id -> leaves(id, before, after))) {
+                if (advances(operation, before, after)) {
                     add(operation);
                     found = true;
                 }
@@ -49,17 +49,21 @@ public final class Attribution {
                 return Optional.of(id == 0 ? applied.offset() : id); // a new operation's id is its offset
             }
         }
-        if (applied.before().operations().open().isEmpty()
-                || !STEPS.contains(applied.batch().getCause().getKind())) {
+        if (!STEPS.contains(applied.batch().getCause().getKind())) {
             return Optional.empty();
         }
-        List<PartitionState> changed = applied.delta().partitions().stream()
-                .filter(change -> change.before() != null)
-                .map(change -> change.after())
-                .filter(Objects::nonNull)
-                .toList();
-        return new Attribution(applied.before(), changed)
-                .operations.keySet().stream().findFirst();
+        return applied.before().operations().open().stream()
+                .filter(open -> applied.delta().partitions().stream()
+                        .anyMatch(change -> advances(open, change.before(), change.after())))
+                .map(OperationRecord::getOperationId)
+                .findFirst();
+    }
+
+    private static boolean advances(
+            OperationRecord operation, @Nullable PartitionState before, @Nullable PartitionState after) {
+        return before != null
+                && after != null
+                && operation.getBrokersList().stream().anyMatch(id -> leaves(id, before, after));
     }
 
     private static boolean leaves(int broker, PartitionState before, PartitionState after) {

@@ -65,6 +65,10 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final SnapshotWriter snapshots;
     private final LeadershipNotices leadership;
     private final Truncations truncations;
+
+    /** False while this voter waits to be added. */
+    private volatile boolean wasMember;
+
     private final Runnable onFirstCommit;
     private final Runnable onApplied;
     private final Replica replica;
@@ -245,6 +249,9 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         leadership.configured(term);
+        if (members.hasSelf()) {
+            wasMember = true;
+        }
         members.applied(index, configuration);
     }
 
@@ -296,8 +303,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     private void reportClosed(String reason) {
-        if (members.hasSelf()) {
-            failure.report(reason, null);
+        if (members.hasSelf() || !wasMember) {
+            failure.report(members.hasSelf() ? reason : REMOVED, null);
         } else {
             notifyGroupRemove();
         }

@@ -105,7 +105,9 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
     }
 
     private static @Nullable PreVoteInterceptor senderOf(RaftRpcRequestProto request) {
-        return VOTERS.get(ProtoUtils.toRaftGroupMemberId(request.getRequestorId(), request.getRaftGroupId()));
+        return request.getRequestorId().isEmpty()
+                ? null
+                : VOTERS.get(ProtoUtils.toRaftGroupMemberId(request.getRequestorId(), request.getRaftGroupId()));
     }
 
     private boolean grants(RequestVoteRequestProto request, RequestVoteReplyProto reply) {

@@ -20,7 +20,7 @@ public final class DebugCommand extends GroupCommand {
     @Command(
             name = "bundle",
             description = {
-                "Write a zip file with the state and history of the cluster, and the settings, metrics and threads of each node.",
+                "Write a zip file with the state and history of the cluster, and the settings, metrics, threads and recent log lines of each node.",
                 "Unavailable items are listed in missing.txt. Values that look like secrets are redacted; host names and "
                         + "user names are not."
             })

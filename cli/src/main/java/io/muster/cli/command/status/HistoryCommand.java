@@ -65,7 +65,7 @@ public final class HistoryCommand extends StreamCommand<ReadHistoryReply> {
             paramLabel = "NAME",
             defaultValue = "",
             description =
-                    "Only changes by this actor: operator/anna with a certificate, otherwise the account name. Or "
+                    "Only changes by this actor: operator/anna with a certificate, otherwise the account name. Or 'operation 59', "
                             + "'controller', or 'broker 3'.")
     private String actor = "";
 

@@ -51,7 +51,11 @@ final class VoterChangeHandler {
                 request,
                 image.clusterId(),
                 controller.log().seats(),
-                request.hasAdd() ? newcomer(request, image) : Optional.empty());
+                request.hasAdd()
+                                && image.request(request.getOptions().getRequestId())
+                                        .isEmpty()
+                        ? newcomer(request, image)
+                        : Optional.empty());
         perform(Step.POLL, change, reply);
     }
 
