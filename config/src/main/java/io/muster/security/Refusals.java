@@ -20,6 +20,8 @@ public final class Refusals {
     private static final long SAY_SO_AGAIN_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int CALLERS_REMEMBERED_MAX = 1_000;
     private static final int REASON_CHARS_MAX = 500;
+    /** The JDK's message for the unencrypted two-byte alert of a client that closes the connection before the server's hello arrives. */
+    private static final String CANCELLED = "AEAD cipher fragment (2)";
 
     private final BiConsumer<String, String> counter;
     /** When a refusal of a caller was logged last; {@link System#nanoTime}. */
@@ -41,7 +43,8 @@ public final class Refusals {
         while (true) {
             isRefusal |= cause instanceof SSLHandshakeException;
             if (cause.getCause() == null) {
-                return isRefusal ? Optional.of(String.valueOf(cause.getMessage())) : Optional.empty();
+                String why = String.valueOf(cause.getMessage());
+                return isRefusal && !why.contains(CANCELLED) ? Optional.of(why) : Optional.empty();
             }
             cause = cause.getCause();
         }
