@@ -61,9 +61,7 @@ class StatusPageIT {
             browser.sees("#verdict", "Broker " + controller + " is fenced", "If one more voter fails");
             browser.sees("#brokers", "2 up", "1 fenced", "(by controller)");
             browser.sees("#history", "became the controller");
-            browser.sees("#charts", "Brokers up: 2", "1 fencing");
-            assertThat(browser.evaluate("document.querySelector('#charts').innerText"))
-                    .doesNotContain(" 0 elections");
+            browser.sees("#charts", "Brokers up: 2", "elections (last near", "fencings (last near");
             browser.screen(1440, 1250, "dark");
             browser.inspect("controller-killed");
 

@@ -1,7 +1,7 @@
 // @ts-check
 // Charts of the last hour. The library and the samples load after the first view.
 import {call} from './cluster.js';
-import {clock, count, number} from './parts.js';
+import {clock, number} from './parts.js';
 
 /** @typedef {Record<string, number>} Sample A TimelineSample of status.proto. */
 
@@ -40,16 +40,19 @@ customElements.define('timeline-charts', class extends HTMLElement {
   plots = new Map();
   summary = Object.assign(document.createElement('p'), {className: 'full quiet', textContent: 'Loading…'});
   resizes = new ResizeObserver(() => this.plots.forEach(plot => plot.setSize({width: plot.root.parentElement?.clientWidth ?? 0, height: HEIGHT})));
+  scheme = matchMedia('(prefers-color-scheme: dark)');
   timer = 0;
 
   connectedCallback() {
     this.replaceChildren(this.summary);
+    this.scheme.onchange = () => this.plots.forEach(plot => plot.redraw());
     this.timer = setTimeout(() => this.refresh());
   }
 
   disconnectedCallback() {
     clearTimeout(this.timer);
     this.resizes.disconnect();
+    this.scheme.onchange = null;
     this.plots.forEach(plot => plot.destroy());
     this.plots.clear();
   }
@@ -63,8 +66,9 @@ customElements.define('timeline-charts', class extends HTMLElement {
       return;
     }
     this.samples = withGaps(reply.samples);
-    const total = (/** @type {string} */ key) => this.samples.reduce((sum, sample) => sum + (sample[key] ?? 0), 0);
-    this.summary.textContent = `Vertical lines: ${count(total('elections'), 'election')} (dashed), ${count(total('fencings'), 'fencing')} (solid).
+    // No totals: two voters can record one event in adjacent intervals.
+    const last = (/** @type {string} */ key) => this.samples.filter(sample => sample[key]).map(({timeMs}) => `last near ${clock(timeMs)}`).at(-1) ?? 'none';
+    this.summary.textContent = `Dashed lines: elections (${last('elections')}). Solid lines: fencings (${last('fencings')}).
       A gap means no quorum or no data.`;
     for (const key of Object.keys(CHARTS)) {
       (this.plots.get(key) ?? this.addPlot(key)).setData([this.samples.map(sample => sample.timeMs), this.samples.map(sample => sample[key] ?? null)]);
