@@ -2,7 +2,7 @@ import js from '@eslint/js';
 import globals from 'globals';
 
 export default [js.configs.recommended, {
-  languageOptions: {globals: {...globals.browser, uPlot: 'readonly', sections: 'readonly'}},
+  languageOptions: {globals: {...globals.browser, uPlot: 'readonly'}},
 }, {
   files: ['broker-agent/**/*.js'],
   rules: {

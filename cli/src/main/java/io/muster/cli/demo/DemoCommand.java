@@ -1,11 +1,9 @@
 package io.muster.cli.demo;
 
-import io.muster.cli.output.OutputOption;
-import picocli.CommandLine.Mixin;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
 import io.muster.cli.output.Narrator;
-import io.muster.cli.output.OutputFormat;
+import io.muster.cli.output.OutputOption;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import java.io.PrintWriter;
@@ -15,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -98,7 +97,8 @@ public final class DemoCommand implements Callable<Integer> {
             description = "Add a line to every node's config file, as in --set broker.session.timeout.ms=6000.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
-    @Mixin private OutputOption output = new OutputOption();
+    @Mixin
+    private OutputOption output = new OutputOption();
 
     @Override
     public Integer call() throws Exception {
@@ -109,7 +109,8 @@ public final class DemoCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), problem);
         }
         PrintWriter out = spec.commandLine().getOut();
-        Narrator narrator = new Narrator(output.format(), out, spec.commandLine().getErr());
+        Narrator narrator =
+                new Narrator(output.format(), out, spec.commandLine().getErr());
         try {
             new Demo(demo, narrator).run(report -> {
                 if (output.isJson()) {
