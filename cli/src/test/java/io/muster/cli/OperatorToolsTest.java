@@ -105,7 +105,9 @@ class OperatorToolsTest {
         await().atMost(SOON)
                 .untilAsserted(
                         () -> assertThat(muster("nodes").out()).containsPattern("(?s)1  NOT-READY.*2  DOWN.*3  DOWN"));
-        assertThat(muster("health --timeout 2s").out()).startsWith("CRITICAL").contains("Quorum lost: 1 of 3 voters up");
+        assertThat(muster("health --timeout 2s").out())
+                .startsWith("CRITICAL")
+                .contains("Quorum lost: 1 of 3 voters up");
 
         cluster.kill(1);
         assertThat(muster("health").code()).isEqualTo(3);
