@@ -237,16 +237,20 @@ public final class Rig implements AutoCloseable {
         }
 
         public Client register() {
+            send(Register.newBuilder());
+            settle();
+            return this;
+        }
+
+        /** Sends the registration without letting the controller or the log proceed. */
+        public void send(Register.Builder register) {
             session.onMessage(
                     SessionUp.newBuilder()
-                            .setRegister(Register.newBuilder()
-                                    .setClusterId(CLUSTER)
+                            .setRegister(register.setClusterId(CLUSTER)
                                     .setEnforcesReleaseTimeout(enforcesReleaseTimeout)
                                     .setBroker(broker(id, "i" + id)))
                             .build(),
                     nowNs);
-            settle();
-            return this;
         }
 
         public void beat() {

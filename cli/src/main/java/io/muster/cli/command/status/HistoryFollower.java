@@ -9,6 +9,7 @@ import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.ReadHistoryReply;
 import io.muster.rpc.v1.ReadHistoryRequest;
 import java.io.PrintWriter;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -21,7 +22,7 @@ final class HistoryFollower {
     private final ReadHistoryRequest.Builder request;
     private final Consumer<ReadHistoryReply> out;
     private final PrintWriter err;
-    private long logId;
+    private OptionalLong logId = OptionalLong.empty();
 
     HistoryFollower(MusterAdmin admin, ReadHistoryRequest first, Consumer<ReadHistoryReply> out, PrintWriter err) {
         this.admin = admin;
@@ -32,7 +33,7 @@ final class HistoryFollower {
 
     /** Returns when the thread is interrupted. */
     void run() {
-        logId = currentLogId();
+        checkLog();
         readDisk();
         request.clearLimit();
         try {
@@ -48,11 +49,7 @@ final class HistoryFollower {
     private void readNew() throws InterruptedException {
         try {
             ReadHistoryReply recent = Answers.await(admin.readRecentHistory(request.build()));
-            if (currentLogId() != logId) {
-                throw new MusterException(
-                        ErrorCode.FAILED_PRECONDITION,
-                        "The cluster has a different metadata log: its voters were formatted again. Run the command again to follow it.");
-            }
+            checkLog();
             boolean needsEffects = request.hasBroker() || !request.getResource().isEmpty();
             if (recent.getFirstOffset() > request.getFromOffset() || (needsEffects && recent.getChangesCount() > 0)) {
                 catchUp(recent.getOffset());
@@ -98,9 +95,16 @@ final class HistoryFollower {
         advance(end.get());
     }
 
-    private long currentLogId() {
-        return Answers.await(admin.describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
-                .getLogId();
+    private void checkLog() {
+        var quorum = Answers.await(admin.describeQuorum(DescribeQuorumRequest.getDefaultInstance()));
+        if (logId.isPresent() && logId.getAsLong() != quorum.getLogId()) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "The cluster has a different metadata log: its voters were formatted again. Run the command again to follow it.");
+        }
+        if (quorum.getMetadataOffset() > 0) { // an empty log has no id yet
+            logId = OptionalLong.of(quorum.getLogId());
+        }
     }
 
     private void advance(long offset) {
