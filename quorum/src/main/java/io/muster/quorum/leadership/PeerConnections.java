@@ -48,6 +48,7 @@ public final class PeerConnections {
     private final CommitTeller teller;
     private final long timeoutMs;
     private final long probeTimeoutMs;
+    private final long stepDownMs;
     private final Map<RaftPeerId, FollowerSilence> silences = new HashMap<>();
     private final Map<RaftPeerId, Timestamp> lastReplies = new HashMap<>();
     private final Map<RaftPeerId, CompletableFuture<?>> probes = new HashMap<>();
@@ -62,6 +63,7 @@ public final class PeerConnections {
         this.members = members;
         this.channels = new PeerChannels(rpc);
         this.teller = teller;
+        this.stepDownMs = settings.electionTimeoutMaxMs();
         // Well above the silence after which PeerTraffic no longer takes a closed connection for a sign of death.
         // A follower that still received heartbeats takes it for one, but starts no election unless the leader's ports
         // refuse connections.
@@ -72,19 +74,31 @@ public final class PeerConnections {
     /** Checks the connections that this voter's role needs. Does not block. */
     public void look() {
         DivisionInfo info = division.getInfo();
+        boolean isLeaderless = info.getLeaderId() == null;
         if (info.isLeader()) {
             watchFollowers();
         } else {
+            if (isLeaderless) {
+                reconnectSilentFollowers();
+            }
             silences.clear();
             lastReplies.clear();
         }
-        boolean isLeaderless = info.getLeaderId() == null;
         if (isLeaderless && wasLeaderless) { // an ordinary election is over before the second check
             probeAll();
         } else {
             probes.clear();
         }
         wasLeaderless = isLeaderless;
+    }
+
+    /** A leader steps down before {@link #timeoutMs} has passed. Its pre-vote must not queue behind the stalled appends. */
+    private void reconnectSilentFollowers() {
+        lastReplies.forEach((follower, lastReply) -> {
+            if (lastReply.elapsedTimeMs() >= stepDownMs) {
+                reconnect(follower);
+            }
+        });
     }
 
     private void watchFollowers() {

@@ -108,6 +108,24 @@ class ReconnectTest {
         return Duration.ofNanos(System.nanoTime() - steppedDownNs);
     }
 
+    /** The election timeout is longer than the wait for the connection, so neither a vote request nor a failed probe opens it. */
+    @Test
+    void aLeaderThatStepsDownReplacesItsSilentConnections() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 2, settings -> settings.withElectionTimeoutMs(4_000, 4_100))) {
+            List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2));
+            quorum.startAll();
+            Node leader = quorum.awaitLeader();
+            QuorumHarness.appendMany(leader, 5);
+            Relay toFollower = relays.get(leader.storage.identity().nodeId() % 2);
+            int accepted = toFollower.accepted();
+
+            relays.forEach(Relay::cut);
+            await().atMost(Duration.ofSeconds(20)).until(quorum::hasNoLeader);
+
+            await().atMost(Duration.ofSeconds(3)).until(() -> toFollower.accepted() > accepted);
+        }
+    }
+
     @Test
     void votersElectALeaderAfterANetworkCut() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings)) {
