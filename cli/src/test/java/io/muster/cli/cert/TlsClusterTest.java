@@ -91,11 +91,18 @@ class TlsClusterTest {
             certificates.node(id);
         }
         cluster = secured(3);
-        first = firstOf(cluster);
+        first = HostPort.parse(cluster.bootstrap().split(",")[0]);
     }
 
-    private static HostPort firstOf(TestCluster nodes) {
-        return HostPort.parse(nodes.bootstrap().split(",")[0]);
+    /** The Raft listener of voter 1. Needs a controller. */
+    private static HostPort raftListenerOf(TestCluster nodes) {
+        return Answers.await(nodes.member(1).admin().describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
+                .getCurrentVotersList()
+                .stream()
+                .filter(voter -> voter.getNodeId() == 1)
+                .map(voter -> HostPort.parse(voter.getEndpoint()))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static TestCluster secured(int size) {
@@ -312,8 +319,7 @@ class TlsClusterTest {
 
     private static org.apache.ratis.thirdparty.io.grpc.ManagedChannel toRaftPort(
             HostPort node, @Nullable Identity identity) throws Exception {
-        // the ports of a test cluster alternate: a node's gRPC listener, then its Raft listener
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(node.host(), node.port() + 1);
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(node.host(), node.port());
         if (identity == null) {
             builder.usePlaintext();
         } else {
@@ -336,9 +342,10 @@ class TlsClusterTest {
     void voterWithoutALeaderTakesNoEntriesFromABroker() throws Exception {
         try (TestCluster lost = secured(3);
                 Identity broker = certificates.user(Principal.Kind.NODE, "6")) {
+            HostPort voter = raftListenerOf(lost);
             lost.kill(2);
             lost.kill(3);
-            var channel = toRaftPort(firstOf(lost), broker);
+            var channel = toRaftPort(voter, broker);
             var entries = AppendEntriesRequestProto.newBuilder()
                     .setLeaderTerm(FORGED_TERM)
                     .setServerRequest(header("6", "1"))
@@ -366,14 +373,15 @@ class TlsClusterTest {
                 Identity three = Identity.open(new SecurityFiles(
                         dir.resolve("node-3.key"), dir.resolve("node-3.pem"), dir.resolve("ca.pem")));
                 Identity broker = certificates.user(Principal.Kind.NODE, "18")) {
+            HostPort voter = raftListenerOf(lost);
             lost.kill(2);
             lost.kill(3);
 
             // Ratis rejects the missing group id, so the request has passed the guard.
             await().atMost(Duration.ofSeconds(60))
-                    .untilAsserted(() -> assertThatThrownBy(() -> askForPreVote(firstOf(lost), three, "3-abc"))
+                    .untilAsserted(() -> assertThatThrownBy(() -> askForPreVote(voter, three, "3-abc"))
                             .hasMessageContaining("INTERNAL: bytes.size()"));
-            assertThatThrownBy(() -> askForPreVote(firstOf(lost), broker, "18-abc"))
+            assertThatThrownBy(() -> askForPreVote(voter, broker, "18-abc"))
                     .hasMessageContaining("as far as this voter and its bootstrap servers know");
         }
     }
@@ -389,7 +397,10 @@ class TlsClusterTest {
     }
 
     private static void askForVote(@Nullable Identity identity, String sender, String receiver) throws Exception {
-        ask(first, identity, RequestVoteRequestProto.newBuilder().setServerRequest(header(sender, receiver)));
+        ask(
+                raftListenerOf(cluster),
+                identity,
+                RequestVoteRequestProto.newBuilder().setServerRequest(header(sender, receiver)));
     }
 
     private static void ask(HostPort node, @Nullable Identity identity, RequestVoteRequestProto.Builder vote)

@@ -1,9 +1,9 @@
 package io.muster.quorum.durability;
 
+import io.muster.quorum.wire.SenderId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -18,26 +18,23 @@ import org.apache.ratis.util.CodeInjectionForTesting;
  * Thread-safe.
  */
 final class VoteDurability {
-    private static final Map<Member, DurableTerm> TERMS = new ConcurrentHashMap<>();
+    private static final Map<SenderId, DurableTerm> TERMS = new ConcurrentHashMap<>();
 
     private VoteDurability() {}
 
-    private record Member(ByteString group, ByteString peer) {}
-
     /** Covers a voter of this process from now on. */
     static void cover(ByteString groupId, ByteString peerId, DurableTerm term) {
-        TERMS.put(new Member(groupId, peerId), term);
+        TERMS.put(new SenderId(groupId, peerId), term);
         CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, VoteDurability::beforeRequest);
     }
 
     static void forget(ByteString groupId, ByteString peerId) {
-        TERMS.remove(new Member(groupId, peerId));
+        TERMS.remove(new SenderId(groupId, peerId));
     }
 
     private static boolean beforeRequest(Object localId, Object remoteId, Object... args) {
         if (args.length > 0 && args[0] instanceof RequestVoteRequestProto vote && !vote.getPreVote()) {
-            RaftRpcRequestProto request = vote.getServerRequest();
-            DurableTerm term = TERMS.get(new Member(request.getRaftGroupId().getId(), request.getRequestorId()));
+            DurableTerm term = TERMS.get(SenderId.of(vote.getServerRequest()));
             if (term != null) {
                 term.sync();
                 return true;

@@ -3,6 +3,7 @@ package io.muster.quorum.leadership;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.wire.QuorumMembers;
 import io.muster.quorum.wire.RatisIds;
+import io.muster.quorum.wire.SenderId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +13,6 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
@@ -28,7 +28,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /** Applies a voter's {@link PreVoteTieBreak} and {@link PendingVoteCalls}. Never turns a refusal of a vote into a grant. Thread-safe. */
@@ -37,18 +36,18 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
             RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName();
 
     /** Ratis's channels can be configured only for the whole JVM, so {@link Outgoing} looks the sender up here. */
-    private static final Map<RaftGroupMemberId, PreVoteInterceptor> VOTERS = new ConcurrentHashMap<>();
+    private static final Map<SenderId, PreVoteInterceptor> VOTERS = new ConcurrentHashMap<>();
 
-    private final RaftGroupMemberId self;
+    private final SenderId self;
     private final QuorumMembers members;
     private final PreVoteTieBreak tieBreak;
     private final PendingVoteCalls pendingCalls = new PendingVoteCalls();
 
     public PreVoteInterceptor(RaftGroupId group, QuorumMembers members, QuorumSettings settings) {
-        this.self = RaftGroupMemberId.valueOf(members.self(), group);
+        this.self = new SenderId(group.toByteString(), members.self().toByteString());
         this.members = members;
         this.tieBreak = new PreVoteTieBreak(
-                RatisIds.nodeId(self.getPeerId()), TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMinMs()) / 2);
+                RatisIds.nodeId(members.self()), TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMinMs()) / 2);
     }
 
     /** Covers this voter's own requests, too, until this is closed. */
@@ -104,12 +103,6 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
                         .equals(vote.getServerRequest().getRequestorId()));
     }
 
-    private static @Nullable PreVoteInterceptor senderOf(RaftRpcRequestProto request) {
-        return request.getRequestorId().isEmpty()
-                ? null
-                : VOTERS.get(ProtoUtils.toRaftGroupMemberId(request.getRequestorId(), request.getRaftGroupId()));
-    }
-
     private boolean grants(RequestVoteRequestProto request, RequestVoteReplyProto reply) {
         boolean ratisGrants = reply.getServerReply().getSuccess();
         boolean isBehind =
@@ -125,7 +118,7 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
     private static boolean counts(RequestVoteRequestProto request, RequestVoteReplyProto reply) {
         boolean isGranted = reply.getServerReply().getSuccess();
         RaftRpcRequestProto header = request.getServerRequest();
-        PreVoteInterceptor sender = senderOf(header);
+        PreVoteInterceptor sender = VOTERS.get(SenderId.of(header));
         if (!isGranted || sender == null || !sender.appliesTo(request, reply)) {
             return isGranted;
         }
@@ -185,7 +178,7 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
         public void halfClose() {
             super.halfClose();
             if (request instanceof RequestVoteRequestProto vote && !VoterPoll.IS_POLL.get()) {
-                PreVoteInterceptor sender = senderOf(vote.getServerRequest());
+                PreVoteInterceptor sender = VOTERS.get(SenderId.of(vote.getServerRequest()));
                 if (sender != null) {
                     sender.pendingCalls.add(this, vote);
                     unregister = () -> sender.pendingCalls.remove(this);
