@@ -58,4 +58,8 @@ final class FollowerSilence {
         acknowledgedAtReconnect = acknowledged;
         return true;
     }
+
+    long silentMs() {
+        return silentMs;
+    }
 }

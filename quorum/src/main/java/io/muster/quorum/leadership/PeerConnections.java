@@ -74,11 +74,12 @@ public final class PeerConnections {
     /** Checks the connections that this voter's role needs. Does not block. */
     public void look() {
         DivisionInfo info = division.getInfo();
-        boolean isLeaderless = info.getLeaderId() == null;
+        RaftPeerId leader = info.getLeaderId();
+        boolean isLeaderless = leader == null;
         if (info.isLeader()) {
             watchFollowers();
         } else {
-            if (isLeaderless) {
+            if (isLeaderless || division.getId().equals(leader)) { // Ratis changes the role first
                 reconnectSilentFollowers();
             }
             silences.clear();
@@ -95,7 +96,11 @@ public final class PeerConnections {
     /** A leader steps down before {@link #timeoutMs} has passed. Its pre-vote must not queue behind the stalled appends. */
     private void reconnectSilentFollowers() {
         lastReplies.forEach((follower, lastReply) -> {
-            if (lastReply.elapsedTimeMs() >= stepDownMs) {
+            // The silence counted in checks excludes a pause of this process, but lags by up to two checks.
+            FollowerSilence silence = silences.get(follower);
+            if (lastReply.elapsedTimeMs() >= stepDownMs
+                    && silence != null
+                    && silence.silentMs() + 2 * LOOK_MS >= stepDownMs) {
                 reconnect(follower);
             }
         });

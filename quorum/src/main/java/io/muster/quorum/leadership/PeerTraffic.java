@@ -84,8 +84,8 @@ public final class PeerTraffic extends ServerTransportFilter implements ServerIn
         long nowNs = clock.getAsLong();
         boolean isKnown = voters.containsKey(voter);
         Heard heard = voters.computeIfAbsent(voter, id -> new Heard());
-        // A leader replaces silent connections after twice silenceNsMax at the earliest.
-        if (isKnown && nowNs - heard.lastNs > silenceNsMax + silenceNsMax / 2) {
+        // A leader replaces silent connections after silenceNsMax at the earliest, when it steps down.
+        if (isKnown && nowNs - heard.lastNs > silenceNsMax * 3 / 4) {
             heard.resumedNs = nowNs;
         }
         heard.lastNs = nowNs;

@@ -11,6 +11,8 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a voter has hung up, by the connections through which it spoke. */
 class PeerTrafficTest {
@@ -112,11 +114,12 @@ class PeerTrafficTest {
         assertThat(traffic.hasHungUp(LEADER)).isFalse();
     }
 
-    @Test
-    void connectionThatWasReplacedDuringAPauseOfThisProcessIsNoSign() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void connectionThatWasReplacedDuringAPauseOfThisProcessIsNoSign(int timeouts) {
         Attributes old = connect();
         append(stream(old));
-        now += 2 * SILENCE_NS_MAX;
+        now += timeouts * SILENCE_NS_MAX;
         append(stream(old)); // it waited in the socket
         traffic.transportTerminated(old);
         now += APPEND_NS;
