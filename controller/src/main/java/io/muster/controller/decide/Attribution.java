@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * or "operation 59, operation 61" for a shared batch. Not thread-safe.
  */
 public final class Attribution {
+    private static final String ACTOR = "operation ";
     private static final Set<CauseKind> STEPS = Set.of(
             CauseKind.OPERATION, CauseKind.BALANCE, CauseKind.REPLACEMENT, CauseKind.READY_CHANGE, CauseKind.HAND_OVER);
 
@@ -49,7 +50,11 @@ public final class Attribution {
                 return Optional.of(id == 0 ? applied.offset() : id); // a new operation's id is its offset
             }
         }
-        if (!STEPS.contains(applied.batch().getCause().getKind())) {
+        Cause cause = applied.batch().getCause();
+        // Evictions and lost replicas keep the broker as their actor.
+        boolean isFault =
+                cause.getKind() == CauseKind.READY_CHANGE && !cause.getActor().startsWith(ACTOR);
+        if (isFault || !STEPS.contains(cause.getKind())) {
             return Optional.empty();
         }
         return applied.before().operations().open().stream()
@@ -80,7 +85,7 @@ public final class Attribution {
 
     /** The batch's cause; {@code defaultActor} applies if it advances no operation. */
     public Cause cause(CauseKind kind, String defaultActor, String sentence) {
-        String actor = operations.keySet().stream().map(id -> "operation " + id).collect(Collectors.joining(", "));
+        String actor = operations.keySet().stream().map(id -> ACTOR + id).collect(Collectors.joining(", "));
         return Decision.cause(kind, actor.isEmpty() ? defaultActor : actor, sentence);
     }
 

@@ -3,10 +3,12 @@ package io.muster.controller.decide.operation;
 import static io.muster.controller.decide.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.controller.decide.Attribution;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.handover.LeaseOver;
+import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.SetFence;
 import io.muster.controller.decide.resource.CreateResource;
@@ -24,6 +26,7 @@ import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.FreeBrokerIdRequest;
 import io.muster.rpc.v1.OperationAction;
 import io.muster.rpc.v1.OperationInfo;
+import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
@@ -174,6 +177,32 @@ class OperationsTest {
                     assertThat(cause.getActor()).isEqualTo("operation " + id);
                     assertThat(cause.getSentence()).doesNotStartWith("Balance");
                 });
+    }
+
+    @Test
+    void aFailedReplicaIsNotFoldedIntoTheDrainOfItsPartition() {
+        decider.create("orders", 40, 2);
+        decider.settle();
+        start(of(OperationKind.DRAIN_LEADERS, 4));
+        decider.run(new AdvanceOperations(100));
+        decider.balance();
+        var moving = decider.partitions().stream()
+                .filter(state -> state.releasing() == 4)
+                .findFirst()
+                .orElseThrow();
+        int standby = Arrays.stream(moving.readyBrokers())
+                .filter(id -> id != 4)
+                .findFirst()
+                .orElseThrow();
+        var lost = PartitionRefs.newBuilder()
+                .setResourceId(moving.resource().id())
+                .addPartitions(moving.partition())
+                .build();
+        var before = decider.image();
+
+        decider.run(new ReportReady(standby, decider.epoch(standby), List.of(), List.of(lost)));
+
+        assertThat(Attribution.operationOf(before.apply(decider.lastBatch()))).isEmpty();
     }
 
     @Test
