@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,6 +63,9 @@ class SharedClassesIT {
                         Distribution.run(Duration.ofSeconds(60), environment, command.split(" ", -1));
                 assertThat(result.exitCode()).as(result.all()).isZero();
             }
+            for (NodeProcess node : cluster.nodes()) {
+                openStatusPage(node);
+            }
             // a start from stored data, and an election
             NodeProcess controller = cluster.node(cluster.controllerId());
             controller.stop();
@@ -87,6 +93,18 @@ class SharedClassesIT {
         assertThat(missing)
                 .as("classes that %s lacks; write it anew by running this test with -Drewrite=true", LIST)
                 .hasSizeLessThan(ours.size() / 5);
+    }
+
+    private static void openStatusPage(NodeProcess node) throws IOException {
+        for (String path : List.of("/", "/status/events")) {
+            var connection = URI.create("http://" + node.host() + ":" + node.httpPort() + path)
+                    .toURL()
+                    .openConnection(Proxy.NO_PROXY);
+            connection.setRequestProperty("Accept-Encoding", "gzip");
+            try (InputStream in = connection.getInputStream()) {
+                assertThat(in.read()).isNotNegative();
+            }
+        }
     }
 
     private Map<String, String> recorded(String name) {

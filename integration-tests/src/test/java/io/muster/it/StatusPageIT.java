@@ -45,9 +45,8 @@ class StatusPageIT {
             int controller = cluster.controllerId();
             NodeProcess own = cluster.node(controller % 3 + 1);
             NodeProcess third = cluster.node(own.id() % 3 + 1);
-            browser.open(page(own));
-            browser.sees("#verdict", "Healthy");
             measure(browser, own, "3 brokers");
+            browser.sees("#verdict", "Healthy");
             browser.sees("#controller", "Node " + controller, "3 of 3 voters up; tolerates 1 more failure");
             browser.sees("#versions", "Versions agree", "Settings agree", "3 of 3 nodes");
             browser.sees("#limits", "of 6,000 ms");
@@ -232,13 +231,13 @@ class StatusPageIT {
             muster(cluster, "balance pause --for 1h"); // the stand-ins never complete a move
             createSmallResources(cluster, 9_999);
             cluster.create("orders", partitions, 3);
-            browser.open(page(cluster.node(1)));
+            measure(browser, cluster.node(1), "300 brokers");
             browser.sees("#partitions", String.format(Locale.ROOT, "%,d in 10,000 resources", partitions + 9_999));
             assertThat(browser.evaluate("document.querySelector('#history').innerText"))
                     .as("pieces of the creation")
                     .doesNotContain(" of its ");
             browser.sees("#load", "Rack zone-2");
-            measure(browser, cluster.node(1), "300 brokers");
+
             browser.open(page(cluster.node(1)) + "#/resources?page=200");
             browser.sees("#resources", "Resources (10,000)", "tenant-9998");
             inspect(browser, "large-resources");
@@ -262,9 +261,10 @@ class StatusPageIT {
     }
 
     /** Prints the figures for docs/benchmarks.md. Only the size is checked, because times depend on the machine. */
-    private static void measure(Browser browser, NodeProcess node, String what) {
+    private static void measure(Browser browser, NodeProcess node, String what) throws InterruptedException {
         for (int i = 0; i < Integer.getInteger("muster.page.loads", 5); i++) {
             browser.open("about:blank");
+            Thread.sleep(Long.getLong("muster.page.pause.ms", 0)); // lets the machine and the status stream go idle
             browser.open(page(node));
             browser.sees("#controller", "Node");
             browser.sees("#charts", "Brokers up");
@@ -272,13 +272,14 @@ class StatusPageIT {
                     "performance.getEntries().reduce((sum, entry) => sum + (entry.decodedBodySize ?? 0), 0)"));
             int status = Integer.parseInt(
                     browser.evaluate(
-                            "import('./status/cluster.js').then(module => new Blob([JSON.stringify(module.live)]).stream())"
+                            "new Promise(done => new EventSource('status/events').onmessage = done).then(event => (event.target.close(), new Blob([event.data]).stream()))"
                                     + ".then(json => new Response(json.pipeThrough(new CompressionStream('gzip'))).blob()).then(sent => sent.size)"));
             System.out.println(
                     "status page, " + what + ": files " + bytes + " bytes, status " + status
-                            + " bytes with gzip; loaded, first view (ms): "
+                            + " bytes with gzip; loaded, first view, painted (ms): "
                             + browser.evaluate(
-                                    "[performance.getEntriesByType('navigation')[0].loadEventEnd, performance.getEntriesByName('first-view')[0].startTime].map(Math.round)"));
+                                    "[performance.getEntriesByType('navigation')[0].loadEventEnd, "
+                                            + "...['first-view', 'first-contentful-paint'].map(name => performance.getEntriesByName(name)[0]?.startTime)].map(Math.round)"));
             assertThat(bytes + status).isBetween(10_000, 300_000);
         }
     }

@@ -17,22 +17,15 @@ import io.muster.node.http.HttpReply;
 import io.muster.node.http.Site;
 import io.muster.rpc.v1.Timeline;
 import io.muster.task.Threads;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Serves {@code /} and {@code /status/*}. It sends nothing and starts no thread while nobody looks. Thread-safe. */
 public final class StatusSite implements Site, AutoCloseable {
@@ -49,18 +42,6 @@ public final class StatusSite implements Site, AutoCloseable {
 
     private static final String PREFIX = "/status/";
     private static final String API = "api/";
-    private static final Pattern FILE = Pattern.compile("[A-Za-z-]+(?:\\.[a-z]+){0,2}\\.(html|js|css|svg|md)");
-    private static final Map<String, String> TYPES = Map.of(
-            "html",
-            "text/html; charset=utf-8",
-            "js",
-            "text/javascript",
-            "css",
-            "text/css",
-            "svg",
-            "image/svg+xml",
-            "md",
-            "text/plain; charset=utf-8");
     /** Each question that waits for the controller takes a thread. */
     private static final int QUESTIONS_MAX = 8;
 
@@ -112,8 +93,11 @@ public final class StatusSite implements Site, AutoCloseable {
                     channel,
                     request.headers().get(HttpHeaderNames.ACCEPT_ENCODING, "").contains("gzip")));
         }
+        if (name.equals("index.html") && isGet) {
+            stream.prefetch();
+        }
         return isGet || request.method().equals(HttpMethod.HEAD)
-                ? file(name).map(CompletableFuture::completedFuture)
+                ? PageFiles.get(name).map(CompletableFuture::completedFuture)
                 : Optional.empty();
     }
 
@@ -154,20 +138,6 @@ public final class StatusSite implements Site, AutoCloseable {
             case FAILED_PRECONDITION, ALREADY_EXISTS -> 409;
             default -> 503;
         };
-    }
-
-    private static Optional<HttpReply> file(String name) {
-        Matcher file = FILE.matcher(name);
-        try (InputStream in = file.matches() ? StatusSite.class.getResourceAsStream(name) : null) {
-            return in == null
-                    ? Optional.empty()
-                    : Optional.of(new HttpReply(
-                            200,
-                            Objects.requireNonNull(TYPES.get(file.group(1))),
-                            Unpooled.wrappedBuffer(in.readAllBytes())));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     @Override

@@ -35,6 +35,7 @@ final class StatusStream implements AutoCloseable {
     private final List<Viewer> viewers = new ArrayList<>();
     private @Nullable ScheduledFuture<?> rounds;
     private String newest = "";
+    private boolean expectsViewer;
 
     StatusStream(MusterAdmin admin, int nodeId, boolean hasActions) {
         this.admin = admin;
@@ -50,30 +51,44 @@ final class StatusStream implements AutoCloseable {
         thread.execute(() -> {
             Viewer viewer = new Viewer(channel, acceptsGzip);
             viewers.add(viewer);
-            if (rounds == null) {
-                StatusWatch watch = new StatusWatch(admin);
-                rounds = thread.scheduleWithFixedDelay(
-                        Surviving.failures("the update of the status page", () -> round(watch)),
-                        0,
-                        INTERVAL_MS,
-                        TimeUnit.MILLISECONDS);
-            } else {
+            startRounds();
+            if (!newest.isEmpty()) {
                 viewer.send(newest);
             }
         });
         return new CompletableFuture<>();
     }
 
+    /** Fetches the status for a page that is still loading its scripts. */
+    void prefetch() {
+        thread.execute(() -> {
+            expectsViewer = true;
+            startRounds();
+        });
+    }
+
+    private void startRounds() {
+        if (rounds == null) {
+            StatusWatch watch = new StatusWatch(admin);
+            rounds = thread.scheduleWithFixedDelay(
+                    Surviving.failures("the update of the status page", () -> round(watch)),
+                    0,
+                    INTERVAL_MS,
+                    TimeUnit.MILLISECONDS);
+        }
+    }
+
     private void round(StatusWatch watch) {
         int before = viewers.size();
         viewers.removeIf(Viewer::closeIfGone);
         places.release(before - viewers.size());
-        if (viewers.isEmpty()) {
+        if (viewers.isEmpty() && !expectsViewer) {
             Objects.requireNonNull(rounds).cancel(false);
             rounds = null;
             newest = "";
             return;
         }
+        expectsViewer = false;
         newest = head + PageJson.of(watch.next()) + "}\n\n";
         viewers.forEach(viewer -> viewer.send(newest));
     }

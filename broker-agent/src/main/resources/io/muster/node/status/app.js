@@ -3,36 +3,27 @@ import {html, render} from './lit-html.js';
 import {forgetAnswers, live, otherPages} from './cluster.js';
 import {dialog} from './actions.js';
 import {brokersPage} from './brokers.js';
+import './charts.js';
+import {brokerPage, historyPage, partitionPage} from './details.js';
 import {charts, overview} from './overview.js';
 import {card, clock, count, joined, table} from './parts.js';
+import {resourcePage, resourcesPage} from './resources.js';
+import {runbookPage} from './runbook.js';
 
 const HEALTH = {HEALTHY: ['good', 'Healthy'], WARNING: ['warn', 'Needs attention'], CRITICAL: ['bad', 'Critical']};
 const SECTIONS = {'': 'Overview', brokers: 'Brokers', resources: 'Resources', history: 'History', runbooks: 'Runbooks'};
 const isId = text => /^\d{1,9}$/.test(text);
 const pathOf = address => new URL(address).hash.split('?')[0].slice(2);
 
-let pages, loading;
-
-/** After the first view, but before they are needed: the node may be down by then. */
-async function loadPages() {
-  try {
-    pages = Object.assign({}, ...await Promise.all(['details', 'resources', 'runbook', 'charts'].map(name => import(`./${name}.js`))));
-    draw();
-  } catch {
-    loading = undefined;
-  }
-}
-
 function view(report) {
   const [page, name, number = ''] = pathOf(location.href).split('/');
-  if (page && !pages) return '';
-  if (page === 'runbooks') return pages.runbookPage(name || 'README');
+  if (page === 'runbooks') return runbookPage(name || 'README');
   if (!report?.cluster) return report && charts();
   switch (page) {
-    case 'brokers': return isId(name) ? pages.brokerPage(report, +name) : brokersPage(report.cluster);
+    case 'brokers': return isId(name) ? brokerPage(report, +name) : brokersPage(report.cluster);
     case 'partitions':
-    case 'resources': return !name ? pages.resourcesPage(report.cluster) : isId(number) ? pages.partitionPage(name, +number) : pages.resourcePage(name);
-    case 'history': return pages.historyPage(report);
+    case 'resources': return !name ? resourcesPage(report.cluster) : isId(number) ? partitionPage(name, +number) : resourcePage(name);
+    case 'history': return historyPage(report);
     default: return overview(report);
   }
 }
@@ -89,7 +80,6 @@ function draw() {
     </main>
     ${dialog()}`, document.body);
   if (cluster && performance.getEntriesByName('first-view').length === 0) performance.mark('first-view');
-  if (report) loading ??= setTimeout(loadPages);
 }
 
 addEventListener('redraw', draw);
@@ -101,4 +91,4 @@ addEventListener('hashchange', ({oldURL, newURL}) => {
   }
   draw();
 });
-if (live.report) draw(); else setTimeout(draw, 300); // a placeholder would only delay the first view
+setTimeout(draw, 300); // a placeholder would only delay the first view

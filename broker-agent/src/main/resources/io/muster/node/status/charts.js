@@ -46,7 +46,7 @@ customElements.define('timeline-charts', class extends HTMLElement {
   connectedCallback() {
     this.replaceChildren(this.summary);
     this.scheme.onchange = () => this.plots.forEach(plot => plot.redraw());
-    this.timer = setTimeout(() => this.refresh());
+    this.timer = setTimeout(() => this.refresh(), 100); // the rest of the view is painted first
   }
 
   disconnectedCallback() {

@@ -87,4 +87,4 @@ export function ask(method, request) {
 
 export const forgetAnswers = () => answers.clear();
 
-follow(); // while the other modules are still loading
+follow();

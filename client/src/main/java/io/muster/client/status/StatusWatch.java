@@ -8,6 +8,7 @@ import io.muster.rpc.v1.StatusReport;
 import io.muster.task.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Looks at a cluster again and again. While no controller answers, it reports that, with the last answer. Not thread-safe. */
@@ -16,10 +17,14 @@ public final class StatusWatch {
     /** Each question needs a connection, so a large cluster is asked less often: ten nodes a second. */
     private static final long SURVEY_MS_PER_NODE = 100;
 
+    /** The connections of the survey would delay the first report. */
+    private static final long FIRST_SURVEY_DELAY_MS = 400;
+
     private final MusterAdmin admin;
     private final StatusReport.Builder known = StatusReport.newBuilder();
     private @Nullable CompletableFuture<NodeList> survey;
     private boolean isFailing;
+    private boolean hasSurveyed;
     private long surveyDueNs = System.nanoTime();
 
     public StatusWatch(MusterAdmin admin) {
@@ -40,17 +45,17 @@ public final class StatusWatch {
     /** Asks the controller, and waits for it. The nodes are asked in the background, so what is said of them is some seconds old. */
     public StatusReport next() {
 
-        boolean isFirst = !known.hasCluster();
+        if (!hasSurveyed) {
+            hasSurveyed = true;
+            startSurvey(FIRST_SURVEY_DELAY_MS);
+        }
         MusterException failure = askController();
         if (isFailing != (failure != null)) {
             isFailing = failure != null;
             surveyDueNs = System.nanoTime(); // the cached node states predate this change
         }
-        if (isFirst && known.getCluster().getBrokersCount() * SURVEY_MS_PER_NODE > SURVEY_MS_MIN) {
-            return judge(failure); // hundreds of new connections would delay the first report
-        }
         if (survey == null && System.nanoTime() - surveyDueNs >= 0) {
-            survey = admin.listNodes().toCompletableFuture().exceptionally(nobody -> NodeList.getDefaultInstance());
+            startSurvey(0);
         }
         if (survey != null && survey.isDone()) {
             known.clearNodes().addAllNodes(survey.join().getNodesList());
@@ -59,6 +64,14 @@ public final class StatusWatch {
                     Duration.ofMillis(Math.max(SURVEY_MS_MIN, SURVEY_MS_PER_NODE * known.getNodesCount())));
         }
         return judge(failure);
+    }
+
+    private void startSurvey(long delayMs) {
+        survey = CompletableFuture.supplyAsync(
+                        admin::listNodes,
+                        CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, Runnable::run))
+                .thenCompose(nodes -> nodes)
+                .exceptionally(nobody -> NodeList.getDefaultInstance());
     }
 
     /** Returns why it gave no answer; null if it did. */
