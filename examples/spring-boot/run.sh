@@ -29,7 +29,7 @@ writer() { # waits until another node than $1 has written the report, and sets $
         [[ -n $writer ]] && return
         sleep 0.2
     done
-    echo "Nobody has written the report for two minutes; see $PWD/$dir." >&2
+    echo "No report was written for two minutes; see $PWD/$dir." >&2
     exit 1
 }
 

@@ -48,7 +48,7 @@ public final class Client {
                 if (status != 503) {
                     return status;
                 }
-                problem = "nobody leads its partition";
+                problem = "its partition has no leader";
             } catch (IOException e) {
                 problem = e.toString();
             }

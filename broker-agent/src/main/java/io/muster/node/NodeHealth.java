@@ -3,6 +3,7 @@ package io.muster.node;
 import io.muster.agent.core.AgentState;
 import io.muster.agent.shell.Agent;
 import io.muster.agent.shell.AgentStatus;
+import io.muster.config.Voter;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.node.http.HealthCheck;
 import io.muster.node.voter.VoterRole;
@@ -104,7 +105,7 @@ final class NodeHealth {
                 .forEach(status::addProblems);
         if (voter != null) {
             voter.votersInLog()
-                    .forEach(member -> status.addVoters(Integer.parseInt(member, 0, member.indexOf('@'), 10)));
+                    .forEach(member -> status.addVoters(Voter.parse(member).id()));
         }
         broker().ifPresent(broker -> status.setCallbacksHung(broker.callbacksHung())
                 .setCallbacksDelayed(broker.callbacksDelayed())

@@ -17,7 +17,7 @@ public record Voter(int id, HostPort endpoint) {
      *
      * @throws IllegalArgumentException with the reason, fit for an operator
      */
-    static Voter parse(String text) {
+    public static Voter parse(String text) {
         int at = text.indexOf('@');
         if (at < 1) {
             throw new IllegalArgumentException("'" + text + "' must be id@host:port, as in 1@host1:9093");

@@ -114,7 +114,7 @@ final class CallFailure {
         }
         if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return isUnreachable(e, channel)
-                    ? "connected, but timed out waiting for a response; if it is a Muster node, it is overloaded or hung"
+                    ? "timed out; the node is unreachable, overloaded or hung, or is not a Muster node"
                     : "connected, but not responding";
         }
         String description = description(e.getStatus());

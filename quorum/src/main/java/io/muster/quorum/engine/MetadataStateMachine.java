@@ -54,9 +54,10 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private static final ByteString IGNORED = ByteString.copyFrom(new byte[] {0});
     private static final SafeLogger LOG = SafeLogger.of(MetadataStateMachine.class);
-    private static final String REMOVED =
-            "This voter was removed from the quorum. To continue as a broker, start this node with "
-                    + "process.roles=broker.";
+    private static final String AS_BROKER = " To continue as a broker, start this node with process.roles=broker.";
+    private static final String REMOVED = "This voter was removed from the quorum." + AS_BROKER;
+    private static final String NOT_A_VOTER =
+            "Ratis closed the log of this node, which was removed from the quorum or never added." + AS_BROKER;
 
     private final SnapshotStore store;
     private final LogListener listener;
@@ -304,7 +305,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private void reportClosed(String reason) {
         if (members.hasSelf() || !wasMember) {
-            failure.report(members.hasSelf() ? reason : REMOVED, null);
+            failure.report(members.hasSelf() ? reason : NOT_A_VOTER, null);
         } else {
             notifyGroupRemove();
         }

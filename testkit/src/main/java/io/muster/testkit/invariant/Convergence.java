@@ -37,7 +37,7 @@ final class Convergence {
             return unled;
         }
         for (OperationRecord operation : image.operations().open()) {
-            return Optional.of("operation " + operation.getOperationId() + " goes on: "
+            return Optional.of("operation " + operation.getOperationId() + " is in progress: "
                     + OperationProgress.of(image, operation, image.clockMs()).getWaitsFor());
         }
         for (Broker broker : image.brokers()) {
@@ -51,13 +51,13 @@ final class Convergence {
         }
         if (image.sets().isAnyOfWrongSize()) {
             PartitionState state = image.partitionAt(image.sets().wrongSize().nextInt());
-            return Optional.of(state + " is to have " + state.resource().replicationFactor() + " replicas");
+            return Optional.of(state + " needs " + state.resource().replicationFactor() + " replicas");
         }
         PrimitiveIterator.OfInt unsettled = image.sets().unsettled();
         while (unsettled.hasNext()) {
             PartitionState state = image.partitionAt(unsettled.nextInt());
             if (state.isHandingOver()) {
-                return Optional.of("a hand-over goes on: " + state);
+                return Optional.of("a hand-over is in progress: " + state);
             }
         }
         return AffinityInvariant.misplaced(image, unfenced);
@@ -74,7 +74,7 @@ final class Convergence {
                 boolean led = state.leader() != NONE && live.contains(state.leader());
                 boolean handedOver = state.isHandingOver() && live.contains(state.releasing());
                 if (!led && !handedOver && image.mayBeLed(state) && hasCandidate(image, state, live)) {
-                    return Optional.of("nobody alive leads " + state);
+                    return Optional.of("no live broker leads " + state);
                 }
             }
         }

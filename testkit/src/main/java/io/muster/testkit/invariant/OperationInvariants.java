@@ -145,7 +145,7 @@ final class OperationInvariants {
                 throw tally.broken(
                         13,
                         after + " was granted at offset " + applied.offset()
-                                + " to a broker that is to lead nothing, and" + " broker " + ready + " could lead it");
+                                + " to a broker that must not lead, and broker " + ready + " could lead it");
             }
         }
     }

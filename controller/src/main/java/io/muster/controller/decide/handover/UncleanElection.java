@@ -142,7 +142,7 @@ final class UncleanElection {
             return "no unclean election is needed: it gets a leader as soon as a broker is eligible";
         }
         if (!request.hasTo()) {
-            return mayBeLed ? "" : "it is paused or parked; name the broker whose copy is to be used with '--to'";
+            return mayBeLed ? "" : "it is paused or parked; choose a broker with '--to'";
         }
         BrokerIndex brokers = transitions.brokers();
         int index = brokers.indexOf(request.getTo());

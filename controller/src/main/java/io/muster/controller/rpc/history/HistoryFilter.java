@@ -144,7 +144,7 @@ final class HistoryFilter {
 
     private static void count(List<String> effects, String does, int n, String how) {
         if (n > 0) {
-            effects.add(does + " " + n + " " + (n == 1 ? "partition " : "partitions ") + how);
+            effects.add(does + " " + n + " " + how + (n == 1 ? " partition" : " partitions"));
         }
     }
 

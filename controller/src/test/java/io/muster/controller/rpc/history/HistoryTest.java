@@ -121,8 +121,8 @@ class HistoryTest {
         assertThat(changes.get(0).getEffects(0)).startsWith("registered with broker epoch");
         assertThat(changes.get(1).getEffectsList()).containsExactly("FENCED -> UNFENCED");
         assertThat(changes.get(2).getEffectsList())
-                .contains("leads 2 partitions more", "holds replicas of 4 partitions more");
-        assertThat(changes.get(3).getEffectsList()).contains("UNFENCED -> FENCED", "leads 2 partitions fewer");
+                .contains("leads 2 more partitions", "holds replicas of 4 more partitions");
+        assertThat(changes.get(3).getEffectsList()).contains("UNFENCED -> FENCED", "leads 2 fewer partitions");
         assertThat(read(all().setBroker(1)))
                 .as("broker 1 gained what broker 2 lost")
                 .last()

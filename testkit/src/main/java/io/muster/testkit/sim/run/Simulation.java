@@ -205,7 +205,7 @@ public final class Simulation {
 
     private void converge(String when) {
         long deadline = cluster.queue().nowNs() + CONVERGE_SECONDS * SECOND;
-        Optional<String> missing = Optional.of("it has only begun");
+        Optional<String> missing = Optional.of("it has just started");
         while (cluster.queue().nowNs() < deadline) {
             cluster.runFor(SECOND / 2);
             missing = missing();
