@@ -6,6 +6,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,9 +31,22 @@ final class PageFiles {
             "md",
             "text/plain; charset=utf-8");
 
-    private static final byte[] BUNDLE = ScriptBundle.of(
-                    "app.js", name -> new String(read(name).orElseThrow(), StandardCharsets.UTF_8))
-            .getBytes(StandardCharsets.UTF_8);
+    private static final Index INDEX = Index.build();
+
+    /** The page with its style and script inline, so that the first view needs only the status in addition. */
+    private record Index(String html, List<String> hashes) {
+        static Index build() {
+            String style = text("page.css");
+            String script = ScriptBundle.of("app.js", PageFiles::text).replace("import('./", "import('./status/");
+            return new Index(
+                    text("index.html")
+                            .replace(
+                                    "<link rel=\"stylesheet\" href=\"status/page.css\">",
+                                    "<style>" + style + "</style>")
+                            .replace(" src=\"status/app.js\">", ">" + script),
+                    List.of(hash(style), hash(script)));
+        }
+    }
 
     private PageFiles() {}
 
@@ -39,8 +56,13 @@ final class PageFiles {
             return Optional.empty();
         }
         String type = Objects.requireNonNull(TYPES.get(file.group(1)));
-        return (name.equals("bundle.js") ? Optional.of(BUNDLE) : read(name))
-                .map(bytes -> new HttpReply(200, type, Unpooled.wrappedBuffer(bytes)));
+        return name.equals("index.html")
+                ? Optional.of(new HttpReply(
+                        200,
+                        type,
+                        Unpooled.wrappedBuffer(INDEX.html().getBytes(StandardCharsets.UTF_8)),
+                        INDEX.hashes()))
+                : read(name).map(bytes -> new HttpReply(200, type, Unpooled.wrappedBuffer(bytes)));
     }
 
     private static Optional<byte[]> read(String name) {
@@ -48,6 +70,22 @@ final class PageFiles {
             return in == null ? Optional.empty() : Optional.of(in.readAllBytes());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Browsers normalize line ends before they check a hash. */
+    private static String text(String name) {
+        return new String(read(name).orElseThrow(), StandardCharsets.UTF_8).replace("\r", "");
+    }
+
+    private static String hash(String text) {
+        try {
+            return "sha256-"
+                    + Base64.getEncoder()
+                            .encodeToString(
+                                    MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
         }
     }
 }

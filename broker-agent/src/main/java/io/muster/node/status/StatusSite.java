@@ -27,7 +27,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Serves {@code /} and {@code /status/*}. It sends nothing and starts no thread while nobody looks. Thread-safe. */
+/** Serves {@code /} and {@code /status/*}. Apart from one warm-up on a voter, it is idle while no page is open. Thread-safe. */
 public final class StatusSite implements Site, AutoCloseable {
     /** Explains how to enable the page. */
     public static final Site DISABLED = (request, channel) -> new QueryStringDecoder(request.uri())
@@ -59,6 +59,9 @@ public final class StatusSite implements Site, AutoCloseable {
         this.actions = new Actions(config, admin);
         this.hosts = new HostCheck(config);
         this.stream = new StatusStream(clients.apply(StatusStream.TIMEOUT), config.nodeId(), actions.areEnabled());
+        if (config.isController()) { // hundreds of starting brokers must not all query the controller
+            stream.scheduleWarmUp();
+        }
     }
 
     /** @throws MusterException INVALID_ARGUMENT if the token file or the operator's file cannot be used */

@@ -1,6 +1,7 @@
 package io.muster.node.status;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.status.StatusWatch;
 import io.muster.node.http.HttpReply;
@@ -25,6 +26,7 @@ final class StatusStream implements AutoCloseable {
 
     private static final int VIEWERS_MAX = 32;
     private static final long INTERVAL_MS = 1_000;
+    private static final long WARM_UP_DELAY_S = 10;
 
     private final MusterAdmin admin;
     private final String head;
@@ -57,6 +59,17 @@ final class StatusStream implements AutoCloseable {
             }
         });
         return new CompletableFuture<>();
+    }
+
+    /** Renders the page and the status once, after the node has started. Otherwise the first viewer waits for class initialization. */
+    void scheduleWarmUp() {
+        var unused = thread.schedule(
+                () -> {
+                    PageFiles.get("index.html").ifPresent(page -> page.body().release());
+                    return PageJson.of(Answers.await(admin.describeStatus())); // a failure only leaves the node cold
+                },
+                WARM_UP_DELAY_S,
+                TimeUnit.SECONDS);
     }
 
     /** Fetches the status for a page that is still loading its scripts. */

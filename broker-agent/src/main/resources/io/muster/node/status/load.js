@@ -7,12 +7,27 @@ const sum = numbers => numbers.reduce((a, b) => a + b, 0);
 const percent = (has, share) => share ? `${Math.round(100 * has / share)} %` : '–';
 
 /** A share is in proportion to capacity, among the brokers that take work. */
+function perCapacity(capacities, counts) {
+  let held = 0, total = 0;
+  for (let i = 0; i < capacities.length; i++) {
+    total += capacities[i];
+    held += capacities[i] && counts[i];
+  }
+  return held / (total || 1);
+}
+
+const isEven = (has, share) => Math.abs(has - share) <= Math.max(1, share / 10);
+
+function isUneven(capacities, counts) {
+  const unit = perCapacity(capacities, counts);
+  return capacities.some((capacity, i) => capacity && !isEven(counts[i], capacity * unit));
+}
+
 function shares(brokers, capacities, counts) {
-  const perCapacity = sum(counts.filter((_, i) => capacities[i])) / (sum(capacities) || 1);
+  const unit = perCapacity(capacities, counts);
   return brokers.map((broker, i) => {
-    const has = counts[i], share = capacities[i] * perCapacity;
-    const isEven = Math.abs(has - share) <= Math.max(1, share / 10);
-    return {broker, has, share, level: !capacities[i] ? 'out' : isEven ? 'even' : has > share ? 'over' : 'under'};
+    const has = counts[i], share = capacities[i] * unit;
+    return {broker, has, share, level: !capacities[i] ? 'out' : isEven(has, share) ? 'even' : has > share ? 'over' : 'under'};
   });
 }
 
@@ -26,7 +41,7 @@ export function load({brokers, resources, weights}) {
     ...resources.map(resource => ({key: `of:${resource.name}`, name: `Replicas of ${resource.name}`, counts: resource.replicas}))];
   const view = views.find(({key}) => key === choices().get('load')) ?? views[0];
   const rows = shares(brokers, capacities, view.counts);
-  const uneven = views.filter(({counts}) => shares(brokers, capacities, counts).some(({level}) => level === 'over' || level === 'under'));
+  const uneven = views.filter(({counts}) => isUneven(capacities, counts));
   const out = rows.filter(({level}) => level === 'out').length;
   return card('load', 'Load', '', html`
     <p>${uneven.length ? html`${badge('warn', 'Uneven')} ${uneven.map(({name}) => name).slice(0, 3).join(', ')}`

@@ -8,7 +8,12 @@ const ACTIVITIES = {DRAIN: 'draining', DRAIN_LEADERS: 'draining leaders', DECOMM
 export const number = n => n < 1000 ? String(n) : String(n).replace(/\B(?=(\d{3})+$)/g, ',');
 export const count = (n, noun) => `${number(n)} ${noun}${n === 1 ? '' : 's'}`;
 export const words = name => name.toLowerCase().replaceAll('_', ' ');
-export const clock = ms => new Date(+ms).toTimeString().slice(0, 8);
+
+/** Not toTimeString, which loads the names of the time zones. */
+export function clock(ms) {
+  const date = new Date(+ms);
+  return [date.getHours(), date.getMinutes(), date.getSeconds()].map(n => String(n).padStart(2, '0')).join(':');
+}
 
 export function duration(ms) {
   const s = Math.max(0, Math.round(ms / 1000));

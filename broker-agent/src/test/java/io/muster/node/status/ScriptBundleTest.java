@@ -26,8 +26,9 @@ class ScriptBundleTest {
 
     @Test
     void thePageUsesOnlySupportedImportsAndExports() {
-        assertThat(PageFiles.get("bundle.js").orElseThrow().body().toString(StandardCharsets.UTF_8))
-                .contains("$modules['lit-html.js'] =", "$modules['app.js'] =")
+        assertThat(PageFiles.get("index.html").orElseThrow().body().toString(StandardCharsets.UTF_8))
+                .contains("$modules['lit-html.js'] =", "$modules['app.js'] =", "<style>")
+                .containsOnlyOnce("</script")
                 .doesNotContainPattern("(?m)(^|;)(import|export)[ {]")
                 .doesNotContainPattern("const \\{[^}]* as ");
     }

@@ -8,6 +8,7 @@ import io.muster.rpc.v1.StatusReport;
 import io.muster.task.Waits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,8 @@ public final class StatusWatch {
     private static final long SURVEY_MS_PER_NODE = 100;
 
     /** The connections of the survey would delay the first report. */
-    private static final long FIRST_SURVEY_DELAY_MS = 400;
+    private static final Executor AFTER_FIRST_REPORT =
+            CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final MusterAdmin admin;
     private final StatusReport.Builder known = StatusReport.newBuilder();
@@ -45,17 +47,20 @@ public final class StatusWatch {
     /** Asks the controller, and waits for it. The nodes are asked in the background, so what is said of them is some seconds old. */
     public StatusReport next() {
 
+        CompletableFuture<Boolean> replied = new CompletableFuture<>();
         if (!hasSurveyed) {
             hasSurveyed = true;
-            startSurvey(FIRST_SURVEY_DELAY_MS);
+            survey = replied.completeOnTimeout(false, 1, TimeUnit.SECONDS)
+                    .thenComposeAsync(unused -> surveyNodes(), AFTER_FIRST_REPORT);
         }
         MusterException failure = askController();
+        replied.complete(true);
         if (isFailing != (failure != null)) {
             isFailing = failure != null;
             surveyDueNs = System.nanoTime(); // the cached node states predate this change
         }
         if (survey == null && System.nanoTime() - surveyDueNs >= 0) {
-            startSurvey(0);
+            survey = surveyNodes();
         }
         if (survey != null && survey.isDone()) {
             known.clearNodes().addAllNodes(survey.join().getNodesList());
@@ -66,12 +71,8 @@ public final class StatusWatch {
         return judge(failure);
     }
 
-    private void startSurvey(long delayMs) {
-        survey = CompletableFuture.supplyAsync(
-                        admin::listNodes,
-                        CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, Runnable::run))
-                .thenCompose(nodes -> nodes)
-                .exceptionally(nobody -> NodeList.getDefaultInstance());
+    private CompletableFuture<NodeList> surveyNodes() {
+        return admin.listNodes().toCompletableFuture().exceptionally(nobody -> NodeList.getDefaultInstance());
     }
 
     /** Returns why it gave no answer; null if it did. */
