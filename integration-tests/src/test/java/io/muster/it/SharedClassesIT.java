@@ -101,6 +101,7 @@ class SharedClassesIT {
                     .toURL()
                     .openConnection(Proxy.NO_PROXY);
             connection.setRequestProperty("Accept-Encoding", "gzip");
+            connection.setRequestProperty("Accept", "text/html");
             try (InputStream in = connection.getInputStream()) {
                 assertThat(in.read()).isNotNegative();
             }

@@ -262,6 +262,7 @@ class StatusPageIT {
 
     /** Prints the figures for docs/benchmarks.md. Only the size is checked, because times depend on the machine. */
     private static void measure(Browser browser, NodeProcess node, String what) throws InterruptedException {
+        browser.open(page(node) + "livez"); // a new browser starts its network service at the first request
         for (int i = 0; i < Integer.getInteger("muster.page.loads", 5); i++) {
             browser.open("about:blank");
             Thread.sleep(Long.getLong("muster.page.pause.ms", 0)); // lets the machine and the status stream go idle
@@ -269,18 +270,20 @@ class StatusPageIT {
             browser.sees("#controller", "Node");
             browser.sees("#charts", "Brokers up");
             int bytes = Integer.parseInt(browser.evaluate(
-                    "performance.getEntries().reduce((sum, entry) => sum + (entry.decodedBodySize ?? 0), 0)"));
+                    "performance.getEntries().reduce((sum, entry) => sum + (entry.decodedBodySize ?? 0), 0)"
+                            + " - document.getElementById('initial').textContent.length"));
             int status = Integer.parseInt(
                     browser.evaluate(
                             "new Promise(done => new EventSource('status/events').onmessage = done).then(event => (event.target.close(), new Blob([event.data]).stream()))"
                                     + ".then(json => new Response(json.pipeThrough(new CompressionStream('gzip'))).blob()).then(sent => sent.size)"));
             System.out.println(
                     "status page, " + what + ": files " + bytes + " bytes, status " + status
-                            + " bytes with gzip; loaded, first view, painted (ms): "
+                            + " bytes with gzip; first view, painted (ms): "
                             + browser.evaluate(
-                                    "[performance.getEntriesByType('navigation')[0].loadEventEnd, "
-                                            + "...['first-view', 'first-contentful-paint'].map(name => performance.getEntriesByName(name)[0]?.startTime)].map(Math.round)"));
-            assertThat(bytes + status).isBetween(10_000, 300_000);
+                                    "['first-view', 'first-contentful-paint'].map(name => performance.getEntriesByName(name)[0]?.startTime).map(Math.round)"));
+            assertThat(bytes + 2 * status)
+                    .as("the files, and the status in the page and in the stream")
+                    .isBetween(10_000, 300_000);
         }
     }
 }

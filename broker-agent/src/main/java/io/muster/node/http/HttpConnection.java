@@ -172,9 +172,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 .set(HttpHeaderNames.CONTENT_TYPE, reply.contentType())
                 .setInt(HttpHeaderNames.CONTENT_LENGTH, reply.body().readableBytes())
                 .set("X-Content-Type-Options", "nosniff")
-                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, reply.contentSecurityPolicy())
+                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, "default-src 'self'; frame-ancestors 'none'")
                 .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        reply.headers().forEach(response.headers()::set);
         if (!allow.isEmpty()) {
             response.headers().set(HttpHeaderNames.ALLOW, allow);
         }

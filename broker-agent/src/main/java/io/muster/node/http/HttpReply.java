@@ -8,8 +8,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Map;
 
 /**
  * An answer.
@@ -17,24 +16,18 @@ import java.util.stream.Collectors;
  * @param status HTTP status
  * @param contentType of the body
  * @param body owned by whoever sends it
- * @param inlineHashes Content-Security-Policy sources for the inline scripts and styles of the body
+ * @param headers added to the default headers, or replacing them
  */
-public record HttpReply(int status, String contentType, ByteBuf body, List<String> inlineHashes) {
+public record HttpReply(int status, String contentType, ByteBuf body, Map<CharSequence, String> headers) {
     private static final String PLAIN = "text/plain; charset=utf-8";
 
     public HttpReply(int status, String contentType, ByteBuf body) {
-        this(status, contentType, body, List.of());
+        this(status, contentType, body, Map.of());
     }
 
     /** A short plain text. */
     public HttpReply(int status, String text) {
         this(status, PLAIN, Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
-    }
-
-    String contentSecurityPolicy() {
-        return inlineHashes.stream()
-                .map(hash -> " '" + hash + "'")
-                .collect(Collectors.joining("", "default-src 'self'", "; frame-ancestors 'none'"));
     }
 
     /** What is sent before server-sent events. */

@@ -91,17 +91,23 @@ public final class StatusSite implements Site, AutoCloseable {
         if (name.startsWith(API) && isGet) {
             return Optional.of(ask(() -> Queries.ask(admin, timeline, name.substring(API.length()), json(uri))));
         }
+        boolean gzip =
+                request.headers().get(HttpHeaderNames.ACCEPT_ENCODING, "").contains("gzip");
         if (name.equals("events") && isGet) {
-            return Optional.of(stream.add(
-                    channel,
-                    request.headers().get(HttpHeaderNames.ACCEPT_ENCODING, "").contains("gzip")));
+            return Optional.of(stream.add(channel, gzip));
         }
-        if (name.equals("index.html") && isGet) {
-            stream.prefetch();
+        if (!isGet && !request.method().equals(HttpMethod.HEAD)) {
+            return Optional.empty();
         }
-        return isGet || request.method().equals(HttpMethod.HEAD)
-                ? PageFiles.get(name).map(CompletableFuture::completedFuture)
-                : Optional.empty();
+        if (!name.equals("index.html")) {
+            return PageFiles.get(name).map(CompletableFuture::completedFuture);
+        }
+        // A load balancer that probes this path must not cause calls to the controller.
+        boolean isBrowser =
+                isGet && request.headers().get(HttpHeaderNames.ACCEPT, "").contains("text/html");
+        CompletableFuture<String> status =
+                isBrowser ? stream.current() : CompletableFuture.completedFuture(IndexPage.NO_STATUS);
+        return Optional.of(status.thenApplyAsync(json -> IndexPage.of(json, gzip), channel.eventLoop()));
     }
 
     /** The request is in the query, because the endpoint reads no bodies. */

@@ -1,10 +1,10 @@
 package io.muster.node.status;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.status.StatusWatch;
 import io.muster.node.http.HttpReply;
+import io.muster.rpc.v1.StatusReport;
 import io.muster.task.Surviving;
 import io.muster.task.Threads;
 import java.time.Duration;
@@ -26,6 +26,7 @@ final class StatusStream implements AutoCloseable {
 
     private static final int VIEWERS_MAX = 32;
     private static final long INTERVAL_MS = 1_000;
+    private static final long EMBED_TIMEOUT_MS = 200;
     private static final long WARM_UP_DELAY_S = 10;
 
     private final MusterAdmin admin;
@@ -33,15 +34,18 @@ final class StatusStream implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-status"));
     private final Semaphore places = new Semaphore(VIEWERS_MAX);
+    private CompletableFuture<String> query = CompletableFuture.completedFuture(IndexPage.NO_STATUS);
+
+    /** Empty while no page is open. */
+    private volatile String newest = "";
+
     // The rest belongs to the thread.
     private final List<Viewer> viewers = new ArrayList<>();
     private @Nullable ScheduledFuture<?> rounds;
-    private String newest = "";
-    private boolean expectsViewer;
 
     StatusStream(MusterAdmin admin, int nodeId, boolean hasActions) {
         this.admin = admin;
-        this.head = "retry: 1000\ndata: {\"node\":" + nodeId + ",\"hasActions\":" + hasActions + ",\"report\":";
+        this.head = "{\"node\":" + nodeId + ",\"hasActions\":" + hasActions + ",\"report\":";
     }
 
     /** Completes only with a refusal. */
@@ -53,8 +57,14 @@ final class StatusStream implements AutoCloseable {
         thread.execute(() -> {
             Viewer viewer = new Viewer(channel, acceptsGzip);
             viewers.add(viewer);
-            startRounds();
-            if (!newest.isEmpty()) {
+            if (rounds == null) {
+                StatusWatch watch = new StatusWatch(admin);
+                rounds = thread.scheduleWithFixedDelay(
+                        Surviving.failures("the update of the status page", () -> round(watch)),
+                        0,
+                        INTERVAL_MS,
+                        TimeUnit.MILLISECONDS);
+            } else if (!newest.isEmpty()) {
                 viewer.send(newest);
             }
         });
@@ -64,45 +74,47 @@ final class StatusStream implements AutoCloseable {
     /** Renders the page and the status once, after the node has started. Otherwise the first viewer waits for class initialization. */
     void scheduleWarmUp() {
         var unused = thread.schedule(
-                () -> {
-                    PageFiles.get("index.html").ifPresent(page -> page.body().release());
-                    return PageJson.of(Answers.await(admin.describeStatus())); // a failure only leaves the node cold
-                },
+                () -> query().thenApply(
+                                status -> IndexPage.of(status, true).body().release()),
                 WARM_UP_DELAY_S,
                 TimeUnit.SECONDS);
     }
 
-    /** Fetches the status for a page that is still loading its scripts. */
-    void prefetch() {
-        thread.execute(() -> {
-            expectsViewer = true;
-            startRounds();
-        });
+    /** The status to embed in the page. If the controller is slow, the page goes without and waits for the stream. */
+    CompletableFuture<String> current() {
+        String streamed = newest;
+        return streamed.isEmpty()
+                ? query().copy().completeOnTimeout(IndexPage.NO_STATUS, EMBED_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                : CompletableFuture.completedFuture(streamed);
     }
 
-    private void startRounds() {
-        if (rounds == null) {
-            StatusWatch watch = new StatusWatch(admin);
-            rounds = thread.scheduleWithFixedDelay(
-                    Surviving.failures("the update of the status page", () -> round(watch)),
-                    0,
-                    INTERVAL_MS,
-                    TimeUnit.MILLISECONDS);
+    /** Concurrent callers share one call to the controller. */
+    private synchronized CompletableFuture<String> query() {
+        if (query.isDone()) {
+            query = admin.describeStatus()
+                    .thenApply(StatusWatch::withoutNodes)
+                    .thenApply(this::json)
+                    .exceptionally(failure -> IndexPage.NO_STATUS)
+                    .toCompletableFuture();
         }
+        return query;
+    }
+
+    private String json(StatusReport report) {
+        return head + PageJson.of(report) + "}";
     }
 
     private void round(StatusWatch watch) {
         int before = viewers.size();
         viewers.removeIf(Viewer::closeIfGone);
         places.release(before - viewers.size());
-        if (viewers.isEmpty() && !expectsViewer) {
+        if (viewers.isEmpty()) {
             Objects.requireNonNull(rounds).cancel(false);
             rounds = null;
             newest = "";
             return;
         }
-        expectsViewer = false;
-        newest = head + PageJson.of(watch.next()) + "}\n\n";
+        newest = json(watch.next());
         viewers.forEach(viewer -> viewer.send(newest));
     }
 

@@ -40,14 +40,14 @@ final class Viewer {
         this.sending = channel.newSucceededFuture();
     }
 
-    void send(String event) {
+    void send(String json) {
         if (!sending.isDone()) {
             missed++;
             return;
         }
         missed = 0;
         try {
-            out.write(event.getBytes(StandardCharsets.UTF_8));
+            out.write(("retry: 1000\ndata: " + json + "\n\n").getBytes(StandardCharsets.UTF_8));
             out.flush();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,6 +1,6 @@
 // The frame of every view: header, verdict, and the view that the address names.
 import {html, render} from './lit-html.js';
-import {forgetAnswers, live, otherPages} from './cluster.js';
+import {follow, forgetAnswers, live, otherPages} from './cluster.js';
 import {dialog} from './actions.js';
 import {brokersPage} from './brokers.js';
 import './charts.js';
@@ -91,4 +91,5 @@ addEventListener('hashchange', ({oldURL, newURL}) => {
   }
   draw();
 });
-setTimeout(draw, 300); // a placeholder would only delay the first view
+draw();
+setTimeout(follow, live.report ? 100 : 0); // the embedded status is painted first

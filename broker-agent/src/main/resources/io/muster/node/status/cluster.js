@@ -4,7 +4,7 @@ const SILENCE_MS_MAX = 8000;
 const RECONNECT_MS = 1000;
 
 /** @type {{isLost: boolean, node?: number, hasActions?: boolean, report?: any}} The node's last event, and whether the stream is lost. */
-export const live = {isLost: false};
+export const live = {isLost: false, ...JSON.parse(document.getElementById('initial')?.textContent ?? '{}')};
 
 /** The addresses of this page on other nodes, by id. They are kept, because they are needed when those nodes cannot be asked. */
 export const otherPages = new Map();
@@ -22,7 +22,7 @@ function guessOtherPages() {
 }
 
 /** Follows the node while this tab is visible: a browser allows only six connections to a host. */
-function follow() {
+export function follow() {
   let events, timer;
   const close = () => {
     events?.close();
@@ -86,5 +86,3 @@ export function ask(method, request) {
 }
 
 export const forgetAnswers = () => answers.clear();
-
-follow();

@@ -2,7 +2,6 @@ package io.muster.node.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -22,14 +21,5 @@ class ScriptBundleTest {
                           $modules['view.js'] = {price, draw}; }
                         { const {html, svg} = $modules['lib.js']; start(); $modules['app.js'] = {}; }
                         """);
-    }
-
-    @Test
-    void thePageUsesOnlySupportedImportsAndExports() {
-        assertThat(PageFiles.get("index.html").orElseThrow().body().toString(StandardCharsets.UTF_8))
-                .contains("$modules['lit-html.js'] =", "$modules['app.js'] =", "<style>")
-                .containsOnlyOnce("</script")
-                .doesNotContainPattern("(?m)(^|;)(import|export)[ {]")
-                .doesNotContainPattern("const \\{[^}]* as ");
     }
 }

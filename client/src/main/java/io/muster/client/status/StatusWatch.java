@@ -3,6 +3,7 @@ package io.muster.client.status;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.error.MusterException;
+import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.NodeList;
 import io.muster.rpc.v1.StatusReport;
 import io.muster.task.Waits;
@@ -42,6 +43,11 @@ public final class StatusWatch {
         // The nodes first: one that says that it is ready is then also known to the controller.
         known.clearNodes().addAllNodes(Answers.await(admin.listNodes()).getNodesList());
         return judge(askController());
+    }
+
+    /** A report from the controller's reply alone. */
+    public static StatusReport withoutNodes(ClusterStatus cluster) {
+        return Findings.judge(StatusReport.newBuilder().setCluster(cluster), null, System.currentTimeMillis());
     }
 
     /** Asks the controller, and waits for it. The nodes are asked in the background, so what is said of them is some seconds old. */
