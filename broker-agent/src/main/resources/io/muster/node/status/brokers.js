@@ -11,13 +11,13 @@ const TONES = ['bad', 'warn', 'good'];
 const HEADINGS = ['Id', 'State', 'For', 'Address', 'Rack', 'Leads', 'Replicas', 'Version', 'Reason'];
 
 /** @param {Message} cluster */
-const sorted = cluster => cluster.brokers.map(broker => ({...broker, ...brokerState(broker)})).sort((a, b) => TONES.indexOf(a.tone) - TONES.indexOf(b.tone));
+const sorted = cluster => cluster.brokers.map(broker => ({broker, ...brokerState(broker)})).sort((a, b) => TONES.indexOf(a.tone) - TONES.indexOf(b.tone));
 
-/** @param {Message} broker */
-const row = broker => [
-  brokerLink(broker.id), badge(broker.tone, broker.word + (broker.operation ? ` (operation ${broker.operation})` : '')), age(broker.sinceMs),
+/** @param {Message} entry a broker with its state */
+const row = ({broker, tone, word, sinceMs, why, by}) => [
+  brokerLink(broker.id), badge(tone, word + (broker.operation ? ` (operation ${broker.operation})` : '')), age(sinceMs),
   html`<span class="name">${broker.endpoint}</span>`, broker.rack || '–', number(broker.leaders), number(broker.replicas), broker.version || 'unknown',
-  broker.why || broker.by ? html`${broker.why} <span class="quiet">${broker.by && `(by ${broker.by})`}</span>` : ''];
+  why || by ? html`${why} <span class="quiet">${by && `(by ${by})`}</span>` : ''];
 
 /** @param {Message} cluster */
 export function brokersCard(cluster) {
@@ -34,8 +34,8 @@ export function brokersPage(cluster) {
   const tagsOf = new Map(ask('ListBrokers', {}).reply?.brokers.map(broker => [broker.id, tags(broker.tags)]));
   const wanted = choices().get('find') ?? '';
   const {skip} = pageRequest();
-  const page = sorted(cluster).filter(({id, word, endpoint, rack}) => [id, word, endpoint, rack, tagsOf.get(id)].join(' ').includes(wanted))
+  const page = sorted(cluster).filter(({word, broker: {id, endpoint, rack}}) => [id, word, endpoint, rack, tagsOf.get(id)].join(' ').includes(wanted))
     .slice(skip, skip + PAGE_ROWS + 1);
   return card('brokers', `Brokers (${cluster.brokers.length})`, 'full',
-    paged([...HEADINGS, 'Tags'], page.map(broker => [...row(broker), tagsOf.get(broker.id) ?? 'unknown'])), field('find', 'Filter', 'search'));
+    paged([...HEADINGS, 'Tags'], page.map(entry => [...row(entry), tagsOf.get(entry.broker.id) ?? 'unknown'])), field('find', 'Filter', 'search'));
 }
