@@ -100,7 +100,7 @@ public final class PeerConnections {
             FollowerSilence silence = silences.get(follower);
             if (lastReply.elapsedTimeMs() >= stepDownMs
                     && silence != null
-                    && silence.silentMs() + 2 * LOOK_MS >= stepDownMs) {
+                    && silence.silentMs() >= Math.max(LOOK_MS, stepDownMs - 2 * LOOK_MS)) {
                 reconnect(follower);
             }
         });
