@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -51,6 +53,10 @@ public final class StatusSite implements Site, AutoCloseable {
     private final HostCheck hosts;
     private final StatusStream stream;
     private final Semaphore questions = new Semaphore(QUESTIONS_MAX);
+
+    /** Compression must not delay the health probes on the event loop. */
+    private final ExecutorService rendering =
+            Threads.serial("muster-status-page", new ThreadPoolExecutor.DiscardPolicy());
 
     /** @param clients makes a client for the node's cluster with a timeout */
     public StatusSite(NodeConfig config, Function<Duration, MusterAdmin> clients, Supplier<Timeline> timeline) {
@@ -107,7 +113,7 @@ public final class StatusSite implements Site, AutoCloseable {
                 isGet && request.headers().get(HttpHeaderNames.ACCEPT, "").contains("text/html");
         CompletableFuture<String> status =
                 isBrowser ? stream.current() : CompletableFuture.completedFuture(IndexPage.NO_STATUS);
-        return Optional.of(status.thenApplyAsync(json -> IndexPage.of(json, gzip), channel.eventLoop()));
+        return Optional.of(status.thenApplyAsync(json -> IndexPage.of(json, gzip), rendering));
     }
 
     /** The request is in the query, because the endpoint reads no bodies. */
@@ -152,6 +158,7 @@ public final class StatusSite implements Site, AutoCloseable {
     @Override
     public void close() {
         stream.close();
+        rendering.shutdownNow();
         admin.close();
     }
 }

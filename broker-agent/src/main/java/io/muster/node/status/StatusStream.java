@@ -19,7 +19,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the status to all open pages once a second. The controller is asked once for all of them, and not at all for none. Thread-safe. */
+/** Sends the status to all open pages once a second. The controller is asked once for all of them. Thread-safe. */
 final class StatusStream implements AutoCloseable {
     /** Longer than an election, so that the page reports no outage for one. */
     static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -35,6 +35,7 @@ final class StatusStream implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-status"));
     private final Semaphore places = new Semaphore(VIEWERS_MAX);
     private CompletableFuture<String> query = CompletableFuture.completedFuture(IndexPage.NO_STATUS);
+    private long nextQueryNs = System.nanoTime();
 
     /** Empty while no page is open. */
     private volatile String newest = "";
@@ -71,7 +72,7 @@ final class StatusStream implements AutoCloseable {
         return new CompletableFuture<>();
     }
 
-    /** Renders the page and the status once, after the node has started. Otherwise the first viewer waits for class initialization. */
+    /** Renders the page after the node has started. Otherwise the first viewer waits for class initialization. */
     void scheduleWarmUp() {
         var unused = thread.schedule(
                 () -> query().thenApply(
@@ -88,9 +89,10 @@ final class StatusStream implements AutoCloseable {
                 : CompletableFuture.completedFuture(streamed);
     }
 
-    /** Concurrent callers share one call to the controller. */
+    /** All callers within one interval share a call to the controller. */
     private synchronized CompletableFuture<String> query() {
-        if (query.isDone()) {
+        if (query.isDone() && System.nanoTime() - nextQueryNs >= 0) {
+            nextQueryNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS);
             query = admin.describeStatus()
                     .thenApply(StatusWatch::withoutNodes)
                     .thenApply(this::json)

@@ -164,7 +164,7 @@ final class ControllerSearch {
             return new MusterException(
                     ErrorCode.TIMED_OUT,
                     "No node reported a controller within " + Lengths.words(timeout) + " (" + tried
-                            + "). If these are Muster nodes, they are overloaded or hung. Check their logs, or try a longer --timeout.");
+                            + "). If these are Muster nodes, they are unreachable, overloaded or hung. Check their logs, or try a longer --timeout.");
         }
         return everAnswered
                 ? new MusterException(

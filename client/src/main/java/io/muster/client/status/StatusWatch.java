@@ -52,7 +52,6 @@ public final class StatusWatch {
 
     /** Asks the controller, and waits for it. The nodes are asked in the background, so what is said of them is some seconds old. */
     public StatusReport next() {
-
         CompletableFuture<Boolean> replied = new CompletableFuture<>();
         if (!hasSurveyed) {
             hasSurveyed = true;
