@@ -7,6 +7,7 @@ import io.muster.log.v1.Record;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * or "operation 59, operation 61" for a shared batch. Not thread-safe.
  */
 public final class Attribution {
-    private static final String ACTOR = "operation ";
     private static final Set<CauseKind> STEPS = Set.of(
             CauseKind.OPERATION, CauseKind.BALANCE, CauseKind.REPLACEMENT, CauseKind.READY_CHANGE, CauseKind.HAND_OVER);
 
@@ -50,11 +50,8 @@ public final class Attribution {
                 return Optional.of(id == 0 ? applied.offset() : id); // a new operation's id is its offset
             }
         }
-        Cause cause = applied.batch().getCause();
-        // Evictions and lost replicas keep the broker as their actor.
-        boolean isFault =
-                cause.getKind() == CauseKind.READY_CHANGE && !cause.getActor().startsWith(ACTOR);
-        if (isFault || !STEPS.contains(cause.getKind())) {
+        CauseKind kind = applied.batch().getCause().getKind();
+        if (!STEPS.contains(kind) || (kind == CauseKind.READY_CHANGE && hasFailedReplica(applied))) {
             return Optional.empty();
         }
         return applied.before().operations().open().stream()
@@ -62,6 +59,17 @@ public final class Attribution {
                         .anyMatch(change -> advances(open, change.before(), change.after())))
                 .map(OperationRecord::getOperationId)
                 .findFirst();
+    }
+
+    /** An eviction or a lost replica is a fault, not a step of an operation. */
+    private static boolean hasFailedReplica(Applied applied) {
+        return applied.delta().partitions().stream().anyMatch(change -> {
+            PartitionState before = change.before();
+            PartitionState after = change.after();
+            return before != null
+                    && after != null
+                    && Arrays.stream(before.readyBrokers()).anyMatch(id -> after.keeps(id) && !after.isReady(id));
+        });
     }
 
     private static boolean advances(
@@ -85,7 +93,7 @@ public final class Attribution {
 
     /** The batch's cause; {@code defaultActor} applies if it advances no operation. */
     public Cause cause(CauseKind kind, String defaultActor, String sentence) {
-        String actor = operations.keySet().stream().map(id -> ACTOR + id).collect(Collectors.joining(", "));
+        String actor = operations.keySet().stream().map(id -> "operation " + id).collect(Collectors.joining(", "));
         return Decision.cause(kind, actor.isEmpty() ? defaultActor : actor, sentence);
     }
 
