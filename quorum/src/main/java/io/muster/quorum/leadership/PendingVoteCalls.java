@@ -9,7 +9,8 @@ import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 
 /**
  * Cancels a voter's outgoing vote calls while it handles a vote request of a later term. Ratis replies to that request only after its own
- * election or pre-vote has ended, which would wait for a silent leader until the election timeout. Thread-safe.
+ * election or pre-vote has ended, which would wait for a silent leader until the election timeout. The call to the candidate is cancelled,
+ * too: it uses another connection than the request, and that one may still be stalled. Thread-safe.
  */
 final class PendingVoteCalls {
     private final Map<ClientCall<?, ?>, RequestVoteRequestProto> calls = new ConcurrentHashMap<>();
@@ -37,15 +38,11 @@ final class PendingVoteCalls {
 
     private void cancelBefore(RequestVoteRequestProto vote) {
         calls.forEach((call, own) -> {
-            // The candidate is alive and replies by itself.
-            boolean isToCandidate = own.getServerRequest()
-                    .getReplyId()
-                    .equals(vote.getServerRequest().getRequestorId());
             // A pre-vote carries the current term, in which this voter can still vote.
             boolean isSuperseded = own.getPreVote()
                     ? own.getCandidateTerm() <= vote.getCandidateTerm()
                     : own.getCandidateTerm() < vote.getCandidateTerm();
-            if (isSuperseded && !isToCandidate && calls.remove(call, own)) {
+            if (isSuperseded && calls.remove(call, own)) {
                 call.cancel("another voter has started an election", null);
             }
         });

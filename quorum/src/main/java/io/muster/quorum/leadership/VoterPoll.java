@@ -194,7 +194,8 @@ final class VoterPoll implements AutoCloseable {
                         reply.getTerm(),
                         reply.getLastEntry().getTerm(),
                         reply.getLastEntry().getIndex()),
-                reply.getServerReply().getSuccess());
+                // Ratis ignores terms when it grants a pre-vote. A later term means that an election has started.
+                reply.getServerReply().getSuccess() && reply.getTerm() <= term);
     }
 
     /**

@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -24,6 +22,8 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The followers of a dead leader elect the next one in one election. The election timeout is so long that a second election
@@ -86,30 +86,35 @@ class LostLeaderTest {
         }
     }
 
-    @Test
-    void preVotesThatCrossDoNotSplitTheVote() throws Exception {
+    @ParameterizedTest(name = "the first is answered after the other election has started: {0}")
+    @ValueSource(booleans = {false, true})
+    void preVotesThatCrossDoNotSplitTheVote(boolean isFirstLate) throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(3_000, 4_000))) {
             quorum.startAll();
             Node leader = quorum.awaitLeader();
             QuorumHarness.appendMany(leader, 10);
             quorum.awaitOffset(10);
             long epoch = leader.listener.leadingEpoch;
-            Set<Object> candidates = ConcurrentHashMap.newKeySet();
+            var first = new CompletableFuture<Object>();
             var bothHaveAsked = new CompletableFuture<Boolean>();
+            var electionHasStarted = new CompletableFuture<Boolean>();
             CodeInjectionForTesting.put(BEFORE_VOTE, (voter, candidate, termAndLastEntry) -> {
                 if (((TermIndex) termAndLastEntry[1]).getTerm() == 0) {
                     return false; // a poll for positions
                 }
                 if ((long) termAndLastEntry[0] > epoch) {
+                    electionHasStarted.complete(true);
                     // A slow vote request leaves the other follower time to become a candidate, too.
                     return new CompletableFuture<Boolean>()
                             .completeOnTimeout(true, 500, TimeUnit.MILLISECONDS)
                             .join();
                 }
-                if (candidates.add(candidate) && candidates.size() == 2) {
+                first.complete(candidate);
+                boolean isFirst = first.join().equals(candidate);
+                if (!isFirst) {
                     bothHaveAsked.complete(true);
                 }
-                return bothHaveAsked
+                return (isFirst && isFirstLate ? electionHasStarted : bothHaveAsked)
                         .completeOnTimeout(false, 10, TimeUnit.SECONDS)
                         .join();
             });
@@ -123,8 +128,9 @@ class LostLeaderTest {
         }
     }
 
-    @Test
-    void voteIsGrantedWhileOwnPreVoteWaitsForSilentLeader() throws Exception {
+    @ParameterizedTest(name = "the connection to the candidate is silent, too: {0}")
+    @ValueSource(booleans = {false, true})
+    void voteIsGrantedWhileOwnPreVoteWaitsForSilentLeader(boolean isCandidateSilent) throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(4_000, 4_500))) {
             List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
             quorum.startAll();
@@ -142,6 +148,9 @@ class LostLeaderTest {
                     .setCandidateTerm(epoch + 1)
                     .setCandidateLastEntry(TermIndex.valueOf(epoch, 1_000).toProto())
                     .build();
+            if (isCandidateSilent) {
+                relays.get(candidate - 1).cut();
+            }
             quorum.stop(candidate);
             relays.get(id(leader) - 1).cut();
             quorum.stop(id(leader));
