@@ -35,15 +35,15 @@ final class Succession {
      * @param nowNs monotonic time
      */
     long waitNs(VoterPosition own, List<PollReply> others, long turnNs, long nowNs) {
-        if (!polled) {
-            polled = true;
-            firstPollNs = nowNs;
-        }
         if (others.stream().anyMatch(other -> other.at().term() > own.term())) {
             return turnNs; // it is a candidate already, and its request for a vote is on its way
         }
         if (1 + others.stream().filter(other -> mayVote(other, own)).count() < majority) {
             return turnNs;
+        }
+        if (!polled) { // not before: after a poll that timed out on both, two voters would get the same turn
+            polled = true;
+            firstPollNs = nowNs;
         }
         long turn = others.stream().filter(other -> precedes(other, own)).count();
         return Math.max(0, turn * turnNs - (nowNs - firstPollNs));

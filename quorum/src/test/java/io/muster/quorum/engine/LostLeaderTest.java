@@ -40,27 +40,37 @@ class LostLeaderTest {
         return node.storage.identity().nodeId();
     }
 
-    /** The last in line notices the death first. */
-    private static void tellAll(QuorumHarness quorum, int dead) {
+    /** The last in line notices the death first. The notice is repeated, because a follower ignores it until it has seen the connections close. */
+    private static Node tellAllUntilElected(QuorumHarness quorum, int dead) {
         List<Node> nodes = new ArrayList<>();
         quorum.nodes().forEach(nodes::add);
         Collections.reverse(nodes);
-        nodes.forEach(node -> node.log.leaderIsGone(dead, () -> true));
+        await("a new leader").atMost(QuorumHarness.PATIENCE).until(() -> {
+            nodes.forEach(node -> node.log.leaderIsGone(dead, () -> true));
+            return quorum.leader() != null;
+        });
+        return quorum.awaitLeader();
+    }
+
+    private static Node startAndElect(QuorumHarness quorum) throws Exception {
+        quorum.startAll();
+        quorum.awaitLeader();
+        Thread.sleep(500); // a follower's first election timeout is at most 300 ms, whatever the settings
+        Node leader = quorum.awaitLeader();
+        QuorumHarness.appendMany(leader, 10);
+        quorum.awaitOffset(10);
+        return leader;
     }
 
     @Test
     void firstInLineIsElectedAlthoughAllNoticeTheDeathAtOnce() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(5_000, 10_000))) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
-            QuorumHarness.appendMany(leader, 10);
-            quorum.awaitOffset(10);
+            Node leader = startAndElect(quorum);
             long epoch = leader.listener.leadingEpoch;
             quorum.stop(id(leader));
 
-            tellAll(quorum, id(leader));
+            Node next = tellAllUntilElected(quorum, id(leader));
 
-            Node next = quorum.awaitLeader();
             assertThat(id(next)).isEqualTo(id(leader) == 1 ? 2 : 1);
             assertThat(next.listener.leadingEpoch).isEqualTo(epoch + 1);
         }
@@ -69,18 +79,14 @@ class LostLeaderTest {
     @Test
     void nextInLineIsElectedIfTheFirstIsDeadToo() throws Exception {
         try (var quorum = new QuorumHarness(dir, 5, settings -> settings.withElectionTimeoutMs(5_000, 10_000))) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
-            QuorumHarness.appendMany(leader, 10);
-            quorum.awaitOffset(10);
+            Node leader = startAndElect(quorum);
             long epoch = leader.listener.leadingEpoch;
             int first = id(leader) == 1 ? 2 : 1;
             quorum.stop(first);
             quorum.stop(id(leader));
 
-            tellAll(quorum, id(leader));
+            Node next = tellAllUntilElected(quorum, id(leader));
 
-            Node next = quorum.awaitLeader();
             assertThat(id(next)).isEqualTo(id(quorum.nodes().iterator().next()));
             assertThat(next.listener.leadingEpoch).isEqualTo(epoch + 1);
         }
@@ -90,10 +96,7 @@ class LostLeaderTest {
     @ValueSource(booleans = {false, true})
     void preVotesThatCrossDoNotSplitTheVote(boolean isFirstLate) throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(3_000, 4_000))) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
-            QuorumHarness.appendMany(leader, 10);
-            quorum.awaitOffset(10);
+            Node leader = startAndElect(quorum);
             long epoch = leader.listener.leadingEpoch;
             var first = new CompletableFuture<Object>();
             var bothHaveAsked = new CompletableFuture<Boolean>();
@@ -133,10 +136,7 @@ class LostLeaderTest {
     void voteIsGrantedWhileOwnPreVoteWaitsForSilentLeader(boolean isCandidateSilent) throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(4_000, 4_500))) {
             List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
-            QuorumHarness.appendMany(leader, 10);
-            quorum.awaitOffset(10);
+            Node leader = startAndElect(quorum);
             long epoch = leader.listener.leadingEpoch;
             int candidate = id(leader) % 3 + 1;
             int voter = candidate % 3 + 1;

@@ -49,7 +49,7 @@ public final class QuorumHarness implements AutoCloseable {
     public static final UnaryOperator<QuorumSettings> PATIENT = settings -> settings.withElectionTimeoutMs(1000, 2000);
 
     static final String CLUSTER = StorageIdentity.randomUuid();
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final FreePorts PORTS = new FreePorts(new Random());
 
@@ -215,7 +215,7 @@ public final class QuorumHarness implements AutoCloseable {
         return leader() == null;
     }
 
-    private @Nullable Node leader() {
+    @Nullable Node leader() {
         for (Node node : nodes.values()) {
             if (node.listener.leadingEpoch != 0 && node.log.leadership().isLocal()) {
                 return node;

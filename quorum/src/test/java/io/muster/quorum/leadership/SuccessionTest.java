@@ -71,4 +71,15 @@ class SuccessionTest {
         return java.util.stream.Stream.concat(java.util.stream.Stream.of(first), more.stream())
                 .toList();
     }
+
+    @Test
+    void turnsCountFromTheFirstPollWithAMajority() {
+        var third = new Succession(3, 2);
+        assertThat(third.waitNs(OWN, List.of(PollReply.none(2, Reach.SILENT)), TURN, 0))
+                .isEqualTo(TURN);
+
+        assertThat(third.waitNs(OWN, List.of(replied(2, OWN)), TURN, TURN))
+                .as("voter 2 takes its turn now")
+                .isEqualTo(TURN);
+    }
 }
