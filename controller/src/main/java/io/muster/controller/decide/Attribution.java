@@ -51,14 +51,15 @@ public final class Attribution {
             }
         }
         CauseKind kind = applied.batch().getCause().getKind();
-        if (!STEPS.contains(kind) || (kind == CauseKind.READY_CHANGE && hasFailedReplica(applied))) {
+        if (!STEPS.contains(kind)) {
             return Optional.empty();
         }
         return applied.before().operations().open().stream()
                 .filter(open -> applied.delta().partitions().stream()
                         .anyMatch(change -> advances(open, change.before(), change.after())))
                 .map(OperationRecord::getOperationId)
-                .findFirst();
+                .findFirst()
+                .filter(id -> kind != CauseKind.READY_CHANGE || !hasFailedReplica(applied));
     }
 
     /** An eviction or a lost replica is a fault, not a step of an operation. */
