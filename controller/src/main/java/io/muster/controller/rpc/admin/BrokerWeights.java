@@ -7,7 +7,6 @@ import io.muster.metadata.image.resource.LoadSteps;
 import io.muster.rpc.v1.BrokerWeight;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.StreamSupport;
 
 /** Caches the weighted load of each broker, because computing it scans every partition. Thread-safe. */
 final class BrokerWeights {
@@ -28,9 +27,7 @@ final class BrokerWeights {
     }
 
     private static boolean isWeighted(MetadataImage image) {
-        return !image.sets().loads().isEmpty()
-                || StreamSupport.stream(image.resources().spliterator(), false)
-                        .anyMatch(resource -> resource.policy().weight() != LoadSteps.NORMAL);
+        return !image.sets().loads().isEmpty() || image.resourceIndex().hasWeightOtherThan(LoadSteps.NORMAL);
     }
 
     private static Map<Integer, BrokerWeight> compute(MetadataImage image) {

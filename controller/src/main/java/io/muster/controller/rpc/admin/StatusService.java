@@ -17,6 +17,7 @@ import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.ReplicationStatus;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
+import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.DescribeStatusRequest;
 import io.muster.rpc.v1.PartitionTrouble;
@@ -25,6 +26,7 @@ import io.muster.rpc.v1.ReadHistoryReply;
 import io.muster.rpc.v1.ReadHistoryRequest;
 import io.muster.rpc.v1.ResourceSpread;
 import io.muster.rpc.v1.StatusServiceGrpc;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -132,15 +134,35 @@ public final class StatusService extends StatusServiceGrpc.StatusServiceImplBase
                 .filter(resource -> resource.stateKind() == StateKind.STATE_DURABLE)
                 .limit(RESOURCES_SHOWN)
                 .forEach(resource -> status.addPausedDurableResources(resource.name()));
+        int[] brokers =
+                status.getBrokersList().stream().mapToInt(BrokerInfo::getId).toArray();
         for (Resource resource : image.resourceIndex().largest(RESOURCES_SHOWN)) {
             ResourceSpread.Builder spread = status.addResourcesBuilder()
                     .setName(resource.name())
                     .setPartitions(resource.partitions())
                     .setPaused(resource.isPaused());
-            image.brokers()
-                    .forEach(
-                            broker -> spread.addReplicas(image.work(broker.id()).replicasIn(resource)));
+            for (int replicas : replicasByBroker(image, resource, brokers)) {
+                spread.addReplicas(replicas);
+            }
         }
+    }
+
+    /** @param brokers all broker ids, ascending */
+    private static int[] replicasByBroker(MetadataImage image, Resource resource, int[] brokers) {
+        int[] replicas = new int[brokers.length];
+        if (resource.partitions() > brokers.length) {
+            Arrays.setAll(replicas, i -> image.work(brokers[i]).replicasIn(resource));
+            return replicas;
+        }
+        for (int partition = 0; partition < resource.partitions(); partition++) {
+            for (int broker : image.partitionAt(resource.slotOf(partition)).replicas()) {
+                int index = Arrays.binarySearch(brokers, broker);
+                if (index >= 0) {
+                    replicas[index]++;
+                }
+            }
+        }
+        return replicas;
     }
 
     private static void addMoves(MetadataImage image, ClusterStatus.Builder status) {

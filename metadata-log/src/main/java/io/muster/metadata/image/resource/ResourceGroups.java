@@ -49,4 +49,8 @@ record ResourceGroups(PersistentTreeMap<Long, PersistentTreeMap<String, Resource
     List<Resource> all() {
         return first(Integer.MAX_VALUE, Long.MAX_VALUE);
     }
+
+    boolean hasKeyOtherThan(long key) {
+        return groups.size() > (groups.containsKey(key) ? 1 : 0);
+    }
 }

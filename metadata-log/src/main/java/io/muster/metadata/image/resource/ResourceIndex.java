@@ -99,6 +99,11 @@ public final class ResourceIndex {
         return bySize.first(count, Long.MAX_VALUE);
     }
 
+    /** True if the policy of any resource has another weight. */
+    public boolean hasWeightOtherThan(int policyWeight) {
+        return byWeight.hasKeyOtherThan(-policyWeight);
+    }
+
     /** The resources whose policy has a greater weight. */
     public List<Resource> heavierThan(int policyWeight) {
         return byWeight.first(Integer.MAX_VALUE, -policyWeight);
