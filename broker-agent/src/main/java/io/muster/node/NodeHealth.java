@@ -96,6 +96,13 @@ final class NodeHealth {
                 .allMatch(check -> check.isWarning() || check.ask().isEmpty());
     }
 
+    /** Does not block. */
+    boolean knowsController() {
+        return voter != null
+                ? voter.leaderProblem().isEmpty()
+                : broker().filter(status -> !status.controller().isEmpty()).isPresent();
+    }
+
     /** Adds why this node is not ready, and what is wrong although it is. */
     void describe(NodeStatus.Builder status) {
         readyz().stream()

@@ -45,7 +45,7 @@ class StatusPageIT {
             int controller = cluster.controllerId();
             NodeProcess own = cluster.node(controller % 3 + 1);
             NodeProcess third = cluster.node(own.id() % 3 + 1);
-            measure(browser, own, "3 brokers");
+            measure(browser, own, "3 brokers", "#controller", "Node");
             browser.sees("#verdict", "Healthy");
             browser.sees("#controller", "Node " + controller, "3 of 3 voters up; tolerates 1 more failure");
             browser.sees("#versions", "Versions agree", "Settings agree", "3 of 3 nodes");
@@ -72,7 +72,7 @@ class StatusPageIT {
             browser.sees("#runbook h3", "MusterNoController");
             browser.sees("#runbook li code", "/readyz");
             inspect(browser, "runbook");
-            browser.press("Overview");
+            measure(browser, own, "no quorum", "#verdict", "Quorum lost: 1 of 3 voters up");
             third.resume();
             browser.sees("#verdict", "Needs attention");
             browser.sees("#versions", "2 of 3 nodes");
@@ -231,7 +231,7 @@ class StatusPageIT {
             muster(cluster, "balance pause --for 1h"); // the stand-ins never complete a move
             createSmallResources(cluster, 9_999);
             cluster.create("orders", partitions, 3);
-            measure(browser, cluster.node(1), "300 brokers");
+            measure(browser, cluster.node(1), "300 brokers", "#controller", "Node");
             browser.sees("#partitions", String.format(Locale.ROOT, "%,d in 10,000 resources", partitions + 9_999));
             assertThat(browser.evaluate("document.querySelector('#history').innerText"))
                     .as("pieces of the creation")
@@ -261,13 +261,14 @@ class StatusPageIT {
     }
 
     /** Prints the figures for docs/benchmarks.md. Only the size is checked, because times depend on the machine. */
-    private static void measure(Browser browser, NodeProcess node, String what) throws InterruptedException {
+    private static void measure(Browser browser, NodeProcess node, String what, String selector, String text)
+            throws InterruptedException {
         browser.open(page(node) + "livez"); // a new browser starts its network service at the first request
         for (int i = 0; i < Integer.getInteger("muster.page.loads", 5); i++) {
             browser.open("about:blank");
             Thread.sleep(Long.getLong("muster.page.pause.ms", 0)); // lets the machine and the status stream go idle
             browser.open(page(node));
-            browser.sees("#controller", "Node");
+            browser.sees(selector, text);
             browser.sees("#charts", "Brokers up");
             int bytes = Integer.parseInt(browser.evaluate(
                     "performance.getEntries().reduce((sum, entry) => sum + (entry.decodedBodySize ?? 0), 0)"

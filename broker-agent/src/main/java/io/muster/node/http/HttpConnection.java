@@ -80,7 +80,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         connections.requestReceived(context.channel());
         closeIn(context, limits.answerMs());
         if (request.decoderResult().isFailure()) {
-            respond(context, malformed(request.decoderResult().cause()), "");
+            respond(context, malformed(request.decoderResult().cause()));
             return;
         }
         Optional<CompletableFuture<HttpReply>> page = site.answer(request, context.channel());
@@ -90,7 +90,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
-            respond(context, new HttpReply(405, "only GET and HEAD are supported\n"), "GET, HEAD");
+            respond(
+                    context,
+                    new HttpReply(405, "only GET and HEAD are supported\n")
+                            .withHeader(HttpHeaderNames.ALLOW, "GET, HEAD"));
             return;
         }
         String uri = request.uri();
@@ -114,12 +117,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         for (HealthRoute route : health) {
             if (route.serves(path)) {
                 var unused = context.executor()
-                        .schedule(() -> respond(context, route.late(), ""), limits.healthMs(), TimeUnit.MILLISECONDS);
+                        .schedule(() -> respond(context, route.late()), limits.healthMs(), TimeUnit.MILLISECONDS);
                 respondWhenDone(context, route.answer(path, query, nowNs));
                 return;
             }
         }
-        respond(context, new HttpReply(404, "not found; try /metrics, /routes, /livez, /readyz or /can-stop\n"), "");
+        respond(context, new HttpReply(404, "not found; try /metrics, /routes, /livez, /readyz or /can-stop\n"));
     }
 
     private void serveRoutes(ChannelHandlerContext context, String query, boolean asStream) {
@@ -127,7 +130,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         try {
             request = RoutesQuestion.of(query);
         } catch (IllegalArgumentException e) {
-            respond(context, new HttpReply(400, e.getMessage() + "\n"), "");
+            respond(context, new HttpReply(400, e.getMessage() + "\n"));
             return;
         }
         CompletableFuture<HttpReply> reply;
@@ -155,11 +158,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         var unused = reply.whenComplete((done, error) -> context.executor()
                 .execute(() -> respond(
                         context,
-                        error == null ? done : new HttpReply(500, "internal error; the log has the details\n"),
-                        "")));
+                        error == null ? done : new HttpReply(500, "internal error; the log has the details\n"))));
     }
 
-    private void respond(ChannelHandlerContext context, HttpReply reply, String allow) {
+    private void respond(ChannelHandlerContext context, HttpReply reply) {
         if (responded || !context.channel().isActive()) {
             reply.body().release();
             return;
@@ -172,13 +174,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 .set(HttpHeaderNames.CONTENT_TYPE, reply.contentType())
                 .setInt(HttpHeaderNames.CONTENT_LENGTH, reply.body().readableBytes())
                 .set("X-Content-Type-Options", "nosniff")
-                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, "default-src 'self'; frame-ancestors 'none'")
+                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, HttpReply.securityPolicy(""))
                 .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         reply.headers().forEach(response.headers()::set);
-        if (!allow.isEmpty()) {
-            response.headers().set(HttpHeaderNames.ALLOW, allow);
-        }
         var unused = context.writeAndFlush(response).addListener((ChannelFuture sent) -> {
             if (sent.isSuccess() && sent.channel() instanceof SocketChannel channel) {
                 // Let the client close the connection. Closing it here with unread input would reset it and

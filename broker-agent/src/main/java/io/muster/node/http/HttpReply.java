@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -28,6 +29,17 @@ public record HttpReply(int status, String contentType, ByteBuf body, Map<CharSe
     /** A short plain text. */
     public HttpReply(int status, String text) {
         this(status, PLAIN, Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
+    }
+
+    public HttpReply withHeader(CharSequence name, String value) {
+        Map<CharSequence, String> all = new HashMap<>(headers);
+        all.put(name, value);
+        return new HttpReply(status, contentType, body, all);
+    }
+
+    /** A Content-Security-Policy that allows this node and {@code moreSources}. */
+    public static String securityPolicy(String moreSources) {
+        return ("default-src 'self' " + moreSources).strip() + "; frame-ancestors 'none'";
     }
 
     /** What is sent before server-sent events. */

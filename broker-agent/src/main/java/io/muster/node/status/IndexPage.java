@@ -10,8 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
@@ -24,15 +22,15 @@ final class IndexPage {
             ScriptBundle.of("app.js", IndexPage::text).replace("import('./", "import('./status/");
     private static final String HTML = text("index.html")
             .replace("<link rel=\"stylesheet\" href=\"status/page.css\">", "<style>" + STYLE + "</style>")
-            .replace(" src=\"status/app.js\">", ">" + SCRIPT);
-    private static final String POLICY =
-            "default-src 'self' '" + hash(STYLE) + "' '" + hash(SCRIPT) + "'; frame-ancestors 'none'";
+            // A classic script runs at once; a module would wait for an empty frame.
+            .replace(" type=\"module\" src=\"status/app.js\">", ">" + SCRIPT);
+    private static final String POLICY = HttpReply.securityPolicy("'" + hash(STYLE) + "' '" + hash(SCRIPT) + "'");
 
     private IndexPage() {}
 
     /** @param status JSON; users' text in it cannot close the script element */
     static HttpReply of(String status, boolean gzip) {
-        int at = HTML.lastIndexOf(NO_STATUS);
+        int at = HTML.indexOf(NO_STATUS + "</script>");
         String html = HTML.substring(0, at) + status.replace("<", "\\u003c") + HTML.substring(at + NO_STATUS.length());
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         try (OutputStream out = gzip ? new FastGzip(body) : body) {
@@ -40,12 +38,9 @@ final class IndexPage {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Map<CharSequence, String> headers = new HashMap<>();
-        headers.put("Content-Security-Policy", POLICY);
-        if (gzip) {
-            headers.put("Content-Encoding", "gzip");
-        }
-        return new HttpReply(200, "text/html; charset=utf-8", Unpooled.wrappedBuffer(body.toByteArray()), headers);
+        HttpReply page = new HttpReply(200, "text/html; charset=utf-8", Unpooled.wrappedBuffer(body.toByteArray()))
+                .withHeader("Content-Security-Policy", POLICY);
+        return gzip ? page.withHeader("Content-Encoding", "gzip") : page;
     }
 
     /** Browsers normalize line ends before they check a hash. */

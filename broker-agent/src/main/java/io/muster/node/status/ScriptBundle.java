@@ -17,7 +17,7 @@ final class ScriptBundle {
 
     private final UnaryOperator<String> sources;
     private final Set<String> added = new HashSet<>();
-    private final StringBuilder script = new StringBuilder("const $modules = {};\n");
+    private final StringBuilder script = new StringBuilder("'use strict';\nconst $modules = {};\n");
 
     private ScriptBundle(UnaryOperator<String> sources) {
         this.sources = sources;

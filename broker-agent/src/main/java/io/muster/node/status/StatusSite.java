@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -59,12 +60,17 @@ public final class StatusSite implements Site, AutoCloseable {
             Threads.serial("muster-status-page", new ThreadPoolExecutor.DiscardPolicy());
 
     /** @param clients makes a client for the node's cluster with a timeout */
-    public StatusSite(NodeConfig config, Function<Duration, MusterAdmin> clients, Supplier<Timeline> timeline) {
+    public StatusSite(
+            NodeConfig config,
+            Function<Duration, MusterAdmin> clients,
+            Supplier<Timeline> timeline,
+            BooleanSupplier knowsController) {
         this.timeline = timeline;
         this.admin = clients.apply(MusterAdmin.DEFAULT_TIMEOUT);
         this.actions = new Actions(config, admin);
         this.hosts = new HostCheck(config);
-        this.stream = new StatusStream(clients.apply(StatusStream.TIMEOUT), config.nodeId(), actions.areEnabled());
+        this.stream = new StatusStream(
+                clients.apply(StatusStream.TIMEOUT), config.nodeId(), actions.areEnabled(), knowsController);
         if (config.isController()) { // hundreds of starting brokers must not all query the controller
             stream.scheduleWarmUp();
         }

@@ -17,6 +17,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the status to all open pages once a second. The controller is asked once for all of them. Thread-safe. */
@@ -31,6 +32,7 @@ final class StatusStream implements AutoCloseable {
 
     private final MusterAdmin admin;
     private final String head;
+    private final BooleanSupplier knowsController;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-status"));
     private final Semaphore places = new Semaphore(VIEWERS_MAX);
@@ -38,15 +40,17 @@ final class StatusStream implements AutoCloseable {
     private long nextQueryNs = System.nanoTime();
 
     /** Empty while no page is open. */
-    private volatile String newest = "";
+    private volatile String newestEmbedded = "";
 
     // The rest belongs to the thread.
     private final List<Viewer> viewers = new ArrayList<>();
     private @Nullable ScheduledFuture<?> rounds;
+    private String newest = "";
 
-    StatusStream(MusterAdmin admin, int nodeId, boolean hasActions) {
+    StatusStream(MusterAdmin admin, int nodeId, boolean hasActions, BooleanSupplier knowsController) {
         this.admin = admin;
-        this.head = "{\"node\":" + nodeId + ",\"hasActions\":" + hasActions + ",\"report\":";
+        this.head = "{\"node\":" + nodeId + ",\"hasActions\":" + hasActions;
+        this.knowsController = knowsController;
     }
 
     /** Completes only with a refusal. */
@@ -81,12 +85,15 @@ final class StatusStream implements AutoCloseable {
                 TimeUnit.SECONDS);
     }
 
-    /** The status to embed in the page. If the controller is slow, the page goes without and waits for the stream. */
+    /** The status to embed in the page. If the controller is slow or unknown, the page goes without and waits for the stream. */
     CompletableFuture<String> current() {
-        String streamed = newest;
-        return streamed.isEmpty()
+        String streamed = newestEmbedded;
+        if (!streamed.isEmpty()) {
+            return CompletableFuture.completedFuture(streamed);
+        }
+        return knowsController.getAsBoolean()
                 ? query().copy().completeOnTimeout(IndexPage.NO_STATUS, EMBED_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                : CompletableFuture.completedFuture(streamed);
+                : CompletableFuture.completedFuture(json("hasNoController", "true"));
     }
 
     /** All callers within one interval share a call to the controller. */
@@ -95,15 +102,19 @@ final class StatusStream implements AutoCloseable {
             nextQueryNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS);
             query = admin.describeStatus()
                     .thenApply(StatusWatch::withoutNodes)
-                    .thenApply(this::json)
+                    .thenApply(this::embed)
                     .exceptionally(failure -> IndexPage.NO_STATUS)
                     .toCompletableFuture();
         }
         return query;
     }
 
-    private String json(StatusReport report) {
-        return head + PageJson.of(report) + "}";
+    private String embed(StatusReport report) {
+        return json("embedded", EmbeddedReport.of(report));
+    }
+
+    private String json(String name, String value) {
+        return head + ",\"" + name + "\":" + value + "}";
     }
 
     private void round(StatusWatch watch) {
@@ -113,10 +124,13 @@ final class StatusStream implements AutoCloseable {
         if (viewers.isEmpty()) {
             Objects.requireNonNull(rounds).cancel(false);
             rounds = null;
+            newestEmbedded = "";
             newest = "";
             return;
         }
-        newest = json(watch.next());
+        StatusReport report = watch.next();
+        newestEmbedded = embed(report);
+        newest = json("report", PageJson.of(report));
         viewers.forEach(viewer -> viewer.send(newest));
     }
 

@@ -15,6 +15,8 @@ const SECTIONS = {'': 'Overview', brokers: 'Brokers', resources: 'Resources', hi
 const isId = text => /^\d{1,9}$/.test(text);
 const pathOf = address => new URL(address).hash.split('?')[0].slice(2);
 
+let isFirstFrame = true;
+
 function view(report) {
   const [page, name, number = ''] = pathOf(location.href).split('/');
   if (page === 'runbooks') return runbookPage(name || 'README');
@@ -24,7 +26,7 @@ function view(report) {
     case 'partitions':
     case 'resources': return !name ? resourcesPage(report.cluster) : isId(number) ? partitionPage(name, +number) : resourcePage(name);
     case 'history': return historyPage(report);
-    default: return overview(report);
+    default: return overview(report, isFirstFrame);
   }
 }
 
@@ -39,6 +41,7 @@ function verdict(report) {
   if (live.isLost) {
     return ['bad', 'Not connected', html`<p>The node that serves this page does not respond. Retrying…</p><p>${elsewhere()}</p>`];
   }
+  if (!report && live.hasNoController) return ['warn', 'No controller', html`<p>Node ${live.node} has no contact with a controller. Querying the other nodes…</p>`];
   if (!report) return ['', 'Connecting…', ''];
   if (report.health === 'HEALTHY' && report.nodes.length === 0) return ['', 'Checking…', html`<p>The controller reports no problem. Querying the nodes…</p>`];
   const mayBeCutOff = report.stale && report.nodes.some(node => node.failure);
@@ -79,7 +82,7 @@ function draw() {
       <div class="cards ${isOld ? 'old' : ''}">${view(report)}</div>
     </main>
     ${dialog()}`, document.body);
-  if (cluster && performance.getEntriesByName('first-view').length === 0) performance.mark('first-view');
+  if ((report || live.hasNoController) && performance.getEntriesByName('first-view').length === 0) performance.mark('first-view');
 }
 
 addEventListener('redraw', draw);
@@ -92,4 +95,6 @@ addEventListener('hashchange', ({oldURL, newURL}) => {
   draw();
 });
 draw();
+isFirstFrame = false;
+requestAnimationFrame(() => setTimeout(draw));
 setTimeout(follow, live.report ? 100 : 0); // the embedded status is painted first

@@ -3,8 +3,23 @@
 const SILENCE_MS_MAX = 8000;
 const RECONNECT_MS = 1000;
 
-/** @type {{isLost: boolean, node?: number, hasActions?: boolean, report?: any}} The node's last event, and whether the stream is lost. */
-export const live = {isLost: false, ...JSON.parse(document.getElementById('initial')?.textContent ?? '{}')};
+/** Restores the report that EmbeddedReport.java has written. */
+function unpack({rest, brokers, replicas}) {
+  if (rest.cluster) {
+    rest.cluster.brokers = brokers.id.map(() => ({}));
+    for (const name in brokers) brokers[name].forEach((value, i) => rest.cluster.brokers[i][name] = value);
+    replicas.forEach((counts, i) => rest.cluster.resources[i].replicas = counts);
+  }
+  return rest;
+}
+
+const {embedded, ...initial} = JSON.parse(document.getElementById('initial')?.textContent ?? '{}');
+
+/**
+ * The node's last event, and whether the stream is lost.
+ * @type {{isLost: boolean, node?: number, hasActions?: boolean, hasNoController?: boolean, report?: any}}
+ */
+export const live = {isLost: false, ...initial, report: embedded && unpack(embedded)};
 
 /** The addresses of this page on other nodes, by id. They are kept, because they are needed when those nodes cannot be asked. */
 export const otherPages = new Map();

@@ -16,9 +16,10 @@ const LEADING = ['BELOW_MIN_READY', 'UNDER_REPLICATED'];
 
 const column = (...cards) => html`<div class="column">${cards}</div>`;
 
-export const overview = ({cluster, nodes}) => [
+/** The first frame omits the two tables below the charts. */
+export const overview = ({cluster, nodes}, isFirstFrame) => [
   column(controller(cluster), fencing(cluster), versions(cluster, nodes)), column(partitions(cluster), limits(cluster, nodes)),
-  column(moves(cluster), load(cluster)), charts(), brokersCard(cluster), history(cluster)];
+  column(moves(cluster), load(cluster)), charts(), isFirstFrame ? [] : [brokersCard(cluster), history(cluster)]];
 
 export const charts = () => card('charts', 'Last hour', 'full', html`<timeline-charts></timeline-charts>`);
 
