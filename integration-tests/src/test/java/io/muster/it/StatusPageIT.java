@@ -132,10 +132,12 @@ class StatusPageIT {
         muster(cluster, "resources create heavy --partitions 3 --replicas 1 --weight 700 --property note=<b>text</b>");
         browser.open(page + "#/?load=replicas");
         browser.sees("#load", "Replicas by weight", "207");
-browser.open("about:blank");
-browser.open(page + "#/?load=of:heavy");
-browser.sees("#load", "Replicas of heavy");
-assertThat(browser.evaluate("[...document.querySelectorAll('#load progress')].reduce((sum, bar) => sum + bar.value, 0)")).isEqualTo("3");
+        browser.open("about:blank");
+        browser.open(page + "#/?load=of:heavy");
+        browser.sees("#load", "Replicas of heavy");
+        assertThat(browser.evaluate(
+                        "[...document.querySelectorAll('#load progress')].reduce((sum, bar) => sum + bar.value, 0)"))
+                .isEqualTo("3");
         browser.press("Resources");
         browser.press("heavy");
         browser.sees("#resource", "Weight 700", "Replicas 1");

@@ -215,7 +215,8 @@ public final class QuorumHarness implements AutoCloseable {
         return leader() == null;
     }
 
-    @Nullable Node leader() {
+    @Nullable
+    Node leader() {
         for (Node node : nodes.values()) {
             if (node.listener.leadingEpoch != 0 && node.log.leadership().isLocal()) {
                 return node;
