@@ -15,6 +15,7 @@ class ScriptBundleTest {
                 "lib.js", "const a=1,$=2;export{a as html,$ as svg};\n//# sourceMappingURL=lib.js.map\n");
 
         assertThat(ScriptBundle.of("app.js", sources::get)).isEqualToIgnoringWhitespace("""
+                        'use strict';
                         const $modules = {};
                         { const a=1,$=2; $modules['lib.js'] = {html: a, svg: $}; }
                         { const {html} = $modules['lib.js']; const price = '$1'; async function draw() {}
