@@ -50,7 +50,8 @@ final class ControllerSearch {
     private boolean tooSlow;
     private boolean refused;
 
-    private record Question(HostPort node, ManagedChannel channel, Future<DescribeNodeReply> reply) {}
+    private record Question(
+            HostPort node, ManagedChannel channel, Future<DescribeNodeReply> reply, boolean reportsTimeout) {}
 
     /** @param leftMs the time until the caller's deadline */
     ControllerSearch(KnownCluster cluster, LongSupplier leftMs) {
@@ -96,8 +97,11 @@ final class ControllerSearch {
                 .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
                 .describeNode(DescribeNodeRequest.getDefaultInstance());
         open.add(node);
-        failures.putIfAbsent(node, "no reply yet");
-        reply.addListener(() -> completed.add(new Question(node, channel, reply)), Runnable::run);
+        boolean isFirst = failures.putIfAbsent(node, "no reply yet") == null;
+        // A retry just before the caller's deadline may time out on a healthy node. That must not hide its earlier
+        // reply.
+        boolean reportsTimeout = isFirst || timeoutMs >= HEAD_START_MS;
+        reply.addListener(() -> completed.add(new Question(node, channel, reply, reportsTimeout)), Runnable::run);
     }
 
     private boolean isController(Question question, Deque<HostPort> next) throws InterruptedException {
@@ -128,9 +132,12 @@ final class ControllerSearch {
     }
 
     private void failed(Question question, StatusRuntimeException e) {
-        failures.put(question.node(), CallFailure.why(e, question.channel()));
+        boolean isTimeout = e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
+        if (!isTimeout || question.reportsTimeout()) {
+            failures.put(question.node(), CallFailure.why(e, question.channel()));
+        }
         refused |= CallFailure.isRefusedCertificate(e);
-        if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        if (isTimeout) {
             tooSlow = true;
             timeoutsMs.put(question.node(), 2 * timeoutsMs.getOrDefault(question.node(), DESCRIBE_MS));
         }

@@ -92,6 +92,22 @@ class SilentControllerTest {
     }
 
     @Test
+    void aRetryJustBeforeTheDeadlineKeepsTheEarlierReason() throws InterruptedException {
+        one.hint = two.address();
+        two.hint = one.address();
+        var search = new ControllerSearch(cluster, () -> one.isSilent ? 1 : 30_000);
+        await().untilAsserted(() -> {
+            assertThat(search.round()).isNull();
+            assertThat(search.giveUp(Duration.ofSeconds(30))).hasMessageContaining("node 1 reports");
+        });
+        one.isSilent = true;
+
+        assertThat(search.round()).isNull();
+
+        assertThat(search.giveUp(Duration.ofSeconds(30))).hasMessageContaining("node 1 reports");
+    }
+
+    @Test
     void aCachedControllerIsCheckedAgainOnANewConnection() {
         one.hint = two.address();
         try (KnownCluster viaOne = KnownCluster.of(one.address(), Channels.plain())) {
