@@ -116,7 +116,7 @@ class AdvertisedAddressIT {
     }
 
     private static List<String> deathsOf(int broker, ProcessCluster cluster) {
-        return Distribution.run("history", "--broker", "" + broker, "--bootstrap", cluster.bootstrap())
+        return Distribution.run("history", "--limit", "0", "--broker", "" + broker, "--bootstrap", cluster.bootstrap())
                 .all()
                 .lines()
                 .filter(line -> line.contains(CauseKind.PROOF_OF_DEATH.name()))

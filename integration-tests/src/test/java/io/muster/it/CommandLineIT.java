@@ -99,7 +99,7 @@ class CommandLineIT {
         assertThat(orders.out()).contains("RESOURCE_CHANGE", "created with 12 partitions of 2 replicas");
         assertThat(orders.err()).contains("the log is complete, from offset 0");
 
-        Distribution.Result json = muster("history", "--broker", "4", "--since", "1h", "-o", "json");
+        Distribution.Result json = muster("history", "--broker", "4", "--limit", "0", "--since", "1h", "-o", "json");
         assertThat(json.exitCode()).as(json.all()).isZero();
         assertThat(json.out().replace("\\u003e", ">"))
                 .containsPattern("\"changes\": \\[\\s+\\{")

@@ -99,7 +99,8 @@ class RecoveryIT {
             for (PartitionInfo partition : cluster.partitions()) {
                 assertThat(Generation.of(partition.getLeaderEpoch())).isPositive();
             }
-            assertThat(done(run(survivor, "history", Map.of()))).contains("The quorum was recovered as generation");
+            assertThat(done(run(survivor, "history --limit 0", Map.of())))
+                    .contains("The quorum was recovered as generation");
 
             // The new quorum is away, and the old one finds its disks: it leads, and broker 4 does not obey it.
             survivor.stop();

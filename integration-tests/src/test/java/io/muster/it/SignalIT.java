@@ -36,7 +36,7 @@ class SignalIT {
             assertThat(node.awaitExit(60)).as(node::tail).isZero();
             assertThat(node.output()).contains("Node 2 is stopping", "Node 2 has stopped");
             cluster.awaitAllLedBy(1);
-            assertThat(Distribution.run("history", "--broker", "2", "--bootstrap", cluster.bootstrap())
+            assertThat(Distribution.run("history", "--limit", "0", "--broker", "2", "--bootstrap", cluster.bootstrap())
                             .out())
                     .contains("GRACEFUL_STOP")
                     .doesNotContain("PROOF_OF_DEATH", "SESSION_TIMEOUT");

@@ -73,6 +73,8 @@ class TlsIT {
             assertThat(byViewer.err()).contains("viewer/bob may not call");
             assertThat(muster(
                             "history",
+                            "--limit",
+                            "0",
                             "--bootstrap",
                             cluster.bootstrap(),
                             "--config",

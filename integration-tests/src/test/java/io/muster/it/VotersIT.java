@@ -138,7 +138,8 @@ class VotersIT {
             assertThat(quorum("status").out())
                     .contains("1@127.0.0.1", "3@127.0.0.1")
                     .doesNotContain("2@127.0.0.1");
-            Distribution.Result history = Distribution.run(LIMIT, operator, "history", "--bootstrap", servers);
+            Distribution.Result history =
+                    Distribution.run(LIMIT, operator, "history", "--limit", "0", "--bootstrap", servers);
             assertThat(history.out()).contains("Node 3 joined the quorum");
         }
     }
@@ -172,7 +173,8 @@ class VotersIT {
             cluster.node(1).start();
             awaitVoters(cluster, 1, 2, 3, 4);
             witness.seesAllServedByOneOwner(cluster);
-            assertThat(Distribution.run("history", "--bootstrap", servers).out())
+            assertThat(Distribution.run("history", "--limit", "0", "--bootstrap", servers)
+                            .out())
                     .contains("voter 1 did not respond for 6000 ms", "node 4");
         }
     }
