@@ -59,7 +59,9 @@ class StatusPageIT {
             cluster.node(controller).kill();
             browser.sees("#verdict", "Broker " + controller + " is fenced", "If one more voter fails");
             browser.sees("#brokers", "2 up", "1 fenced", "(by controller)");
-            browser.sees("#history", "became the controller");
+            browser.press("History");
+            browser.sees("#history", "Last minutes", "became the controller");
+            browser.press("Overview");
             browser.sees("#charts", "Brokers up: 2", "elections (last near", "fencings (last near");
             browser.screen(1440, 1250, "dark");
             browser.inspect("controller-killed");
@@ -85,9 +87,11 @@ class StatusPageIT {
             browser.sees("#charts", "Brokers up: 3");
 
             muster(cluster, "brokers drain 1 --detach");
-            browser.sees("#history summary", "events of operation");
+            browser.sees("#brokers", "(by ");
             inspect(browser, "draining");
             browser.sees("#brokers", "1 cordoned");
+            browser.press("History"); // balance can push the drain out of the overview's few rows
+            browser.sees("#history", "Last minutes", "events of operation");
             assertThat(browser.evaluate("[...document.querySelectorAll('#history tr')]"
                             + ".filter(row => /drain of broker 1/i.test(row.innerText)).length"))
                     .as("rows of the drain")
@@ -239,10 +243,14 @@ class StatusPageIT {
             cluster.create("orders", partitions, 3);
             measure(browser, cluster.node(1), "300 brokers", "#controller", "Node");
             browser.sees("#partitions", String.format(Locale.ROOT, "%,d in 10,000 resources", partitions + 9_999));
+            browser.sees("#history", "orders");
             assertThat(browser.evaluate("document.querySelector('#history').innerText"))
                     .as("pieces of the creation")
                     .doesNotContain(" of its ");
             browser.sees("#load", "Rack zone-2");
+            assertThat(browser.evaluate(
+                            "new Set([...document.querySelectorAll('a.tile')].map(tile => tile.href)).size"))
+                    .isEqualTo("300");
 
             browser.open(page(cluster.node(1)) + "#/resources?page=200");
             browser.sees("#resources", "Resources (10,000)", "tenant-9998");
@@ -260,6 +268,9 @@ class StatusPageIT {
 
             others.silenceFrom(100);
             browser.sees("#fencing", "Held", "would fence 201 brokers", "would get another leader");
+            assertThat(browser.evaluate("document.querySelectorAll('a.tile.out').length"))
+                    .as("the silent brokers and the draining one")
+                    .isEqualTo("202");
             inspect(browser, "large-held");
             browser.press("Lift the hold…");
             browser.sees("dialog", "muster brokers lift-hold", "This page is read-only");

@@ -1,16 +1,21 @@
 package io.muster.node.http;
 
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObject;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpLineException;
@@ -19,6 +24,7 @@ import io.muster.logging.SafeLogger;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -168,17 +174,37 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
         responded = true;
         closeIn(context, limits.answerMs());
-        var response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(reply.status()), reply.body());
+        var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(reply.status()));
         response.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, reply.contentType())
-                .setInt(HttpHeaderNames.CONTENT_LENGTH, reply.body().readableBytes())
                 .set("X-Content-Type-Options", "nosniff")
                 .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, HttpReply.securityPolicy(""))
                 .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         reply.headers().forEach(response.headers()::set);
-        var unused = context.writeAndFlush(response).addListener((ChannelFuture sent) -> {
+        CompletionStage<byte[]> remainder = reply.remainder();
+        if (remainder == null) {
+            HttpUtil.setContentLength(response, reply.body().readableBytes());
+            var unused = context.write(response);
+            finish(context, reply.body());
+            return;
+        }
+        HttpUtil.setTransferEncodingChunked(response, true);
+        var unused = context.write(response);
+        unused = context.writeAndFlush(new DefaultHttpContent(reply.body()));
+        var unusedToo = remainder.whenCompleteAsync(
+                (bytes, error) -> {
+                    if (error == null) {
+                        finish(context, Unpooled.wrappedBuffer(bytes));
+                    } else {
+                        exceptionCaught(context, error); // without the last chunk, the client detects the truncation
+                    }
+                },
+                context.executor());
+    }
+
+    private static void finish(ChannelHandlerContext context, ByteBuf end) {
+        var unused = context.writeAndFlush(new DefaultLastHttpContent(end)).addListener((ChannelFuture sent) -> {
             if (sent.isSuccess() && sent.channel() instanceof SocketChannel channel) {
                 // Let the client close the connection. Closing it here with unread input would reset it and
                 // lose the response. The deadline is the fallback.

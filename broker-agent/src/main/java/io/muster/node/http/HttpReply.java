@@ -10,6 +10,8 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An answer.
@@ -18,12 +20,18 @@ import java.util.Map;
  * @param contentType of the body
  * @param body owned by whoever sends it
  * @param headers added to the default headers, or replacing them
+ * @param remainder the end of the body, if it is not known yet. The reply is then chunked, which requires an HTTP/1.1 client.
  */
-public record HttpReply(int status, String contentType, ByteBuf body, Map<CharSequence, String> headers) {
+public record HttpReply(
+        int status,
+        String contentType,
+        ByteBuf body,
+        Map<CharSequence, String> headers,
+        @Nullable CompletionStage<byte[]> remainder) {
     private static final String PLAIN = "text/plain; charset=utf-8";
 
     public HttpReply(int status, String contentType, ByteBuf body) {
-        this(status, contentType, body, Map.of());
+        this(status, contentType, body, Map.of(), null);
     }
 
     /** A short plain text. */
@@ -34,7 +42,11 @@ public record HttpReply(int status, String contentType, ByteBuf body, Map<CharSe
     public HttpReply withHeader(CharSequence name, String value) {
         Map<CharSequence, String> all = new HashMap<>(headers);
         all.put(name, value);
-        return new HttpReply(status, contentType, body, all);
+        return new HttpReply(status, contentType, body, all, remainder);
+    }
+
+    public HttpReply withRemainder(CompletionStage<byte[]> bytes) {
+        return new HttpReply(status, contentType, body, headers, bytes);
     }
 
     /** A Content-Security-Policy that allows this node and {@code moreSources}. */

@@ -11,7 +11,8 @@ import java.util.Map;
 
 /**
  * The status report as the page embeds it; {@code cluster.js} unpacks it. Protobuf's reflective JSON printer would take most of the time
- * to the first view of a large cluster, so the lists that grow with the brokers are written directly. Stateless.
+ * to the first view of a large cluster, so the lists that grow with the brokers are written directly. The latest changes are left to
+ * the status stream. Stateless.
  */
 final class EmbeddedReport {
     /** The fields that the page uses, with the values of protobuf's JSON. */
@@ -44,6 +45,7 @@ final class EmbeddedReport {
         if (rest.hasCluster()) {
             rest.getClusterBuilder()
                     .clearBrokers()
+                    .clearChanges()
                     .getResourcesBuilderList()
                     .forEach(ResourceSpread.Builder::clearReplicas);
         }

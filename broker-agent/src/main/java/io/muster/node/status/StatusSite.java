@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
@@ -117,8 +118,12 @@ public final class StatusSite implements Site, AutoCloseable {
         // A load balancer that probes this path must not cause calls to the controller.
         boolean isBrowser =
                 isGet && request.headers().get(HttpHeaderNames.ACCEPT, "").contains("text/html");
+        if (isBrowser && request.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
+            return Optional.of(CompletableFuture.supplyAsync(
+                    () -> IndexPage.chunked(stream.current(rendering), gzip, rendering), rendering));
+        }
         CompletableFuture<String> status =
-                isBrowser ? stream.current() : CompletableFuture.completedFuture(IndexPage.NO_STATUS);
+                isBrowser ? stream.current(rendering) : CompletableFuture.completedFuture(IndexPage.NO_STATUS);
         return Optional.of(status.thenApplyAsync(json -> IndexPage.of(json, gzip), rendering));
     }
 

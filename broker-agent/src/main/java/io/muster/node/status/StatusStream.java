@@ -4,6 +4,7 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.muster.client.MusterAdmin;
 import io.muster.client.status.StatusWatch;
 import io.muster.node.http.HttpReply;
+import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.StatusReport;
 import io.muster.task.Surviving;
 import io.muster.task.Threads;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -30,6 +32,9 @@ final class StatusStream implements AutoCloseable {
     private static final long EMBED_TIMEOUT_MS = 200;
     private static final long WARM_UP_DELAY_S = 10;
 
+    /** Protobuf's JSON printer uses reflection, and JDK 17 generates a class for each accessor at its 16th call. */
+    private static final int WARM_UP_ROUNDS = 20;
+
     private final MusterAdmin admin;
     private final String head;
     private final BooleanSupplier knowsController;
@@ -39,8 +44,8 @@ final class StatusStream implements AutoCloseable {
     private CompletableFuture<String> query = CompletableFuture.completedFuture(IndexPage.NO_STATUS);
     private long nextQueryNs = System.nanoTime();
 
-    /** Empty while no page is open. */
-    private volatile String newestEmbedded = "";
+    /** Null while no page is open. */
+    private volatile @Nullable StatusReport newestReport;
 
     // The rest belongs to the thread.
     private final List<Viewer> viewers = new ArrayList<>();
@@ -79,17 +84,22 @@ final class StatusStream implements AutoCloseable {
     /** Renders the page after the node has started. Otherwise the first viewer waits for class initialization. */
     void scheduleWarmUp() {
         var unused = thread.schedule(
-                () -> query().thenApply(
-                                status -> IndexPage.of(status, true).body().release()),
-                WARM_UP_DELAY_S,
-                TimeUnit.SECONDS);
+                () -> admin.describeStatus().thenAcceptAsync(this::warmUp, thread), WARM_UP_DELAY_S, TimeUnit.SECONDS);
+    }
+
+    private void warmUp(ClusterStatus cluster) {
+        String status = IndexPage.NO_STATUS;
+        for (int i = 0; i < WARM_UP_ROUNDS; i++) {
+            status = embed(StatusWatch.withoutNodes(cluster));
+        }
+        IndexPage.of(status, true).body().release();
     }
 
     /** The status to embed in the page. If the controller is slow or unknown, the page goes without and waits for the stream. */
-    CompletableFuture<String> current() {
-        String streamed = newestEmbedded;
-        if (!streamed.isEmpty()) {
-            return CompletableFuture.completedFuture(streamed);
+    CompletableFuture<String> current(Executor rendering) {
+        StatusReport streamed = newestReport;
+        if (streamed != null) {
+            return CompletableFuture.supplyAsync(() -> embed(streamed), rendering);
         }
         return knowsController.getAsBoolean()
                 ? query().copy().completeOnTimeout(IndexPage.NO_STATUS, EMBED_TIMEOUT_MS, TimeUnit.MILLISECONDS)
@@ -124,12 +134,12 @@ final class StatusStream implements AutoCloseable {
         if (viewers.isEmpty()) {
             Objects.requireNonNull(rounds).cancel(false);
             rounds = null;
-            newestEmbedded = "";
+            newestReport = null;
             newest = "";
             return;
         }
         StatusReport report = watch.next();
-        newestEmbedded = embed(report);
+        newestReport = report;
         newest = json("report", PageJson.of(report));
         viewers.forEach(viewer -> viewer.send(newest));
     }

@@ -1,12 +1,12 @@
 // The frame of every view: header, verdict, and the view that the address names.
 import {html, render} from './lit-html.js';
-import {follow, forgetAnswers, live, otherPages} from './cluster.js';
+import {follow, forgetAnswers, live, otherPages, readEmbeddedStatus} from './cluster.js';
 import {dialog} from './actions.js';
 import {brokersPage} from './brokers.js';
 import './charts.js';
 import {brokerPage, historyPage, partitionPage} from './details.js';
 import {charts, overview} from './overview.js';
-import {card, clock, count, joined, table} from './parts.js';
+import {card, clock, count, firstPaint, joined, table} from './parts.js';
 import {resourcePage, resourcesPage} from './resources.js';
 import {runbookPage} from './runbook.js';
 
@@ -94,7 +94,13 @@ addEventListener('hashchange', ({oldURL, newURL}) => {
   }
   draw();
 });
-draw();
-isFirstFrame = false;
-requestAnimationFrame(() => setTimeout(draw));
-setTimeout(follow, live.report ? 100 : 0); // the embedded status is painted first
+
+/** The end of the document calls this, when the embedded status has arrived. */
+export async function start() {
+  readEmbeddedStatus();
+  draw();
+  isFirstFrame = false;
+  if (live.report) await firstPaint;
+  follow();
+  draw();
+}

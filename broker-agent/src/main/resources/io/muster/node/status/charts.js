@@ -1,7 +1,7 @@
 // @ts-check
 // Charts of the last hour. The library and the samples load after the first view.
 import {call} from './cluster.js';
-import {clock, number} from './parts.js';
+import {clock, firstPaint, number} from './parts.js';
 
 /** @typedef {Record<string, number>} Sample A TimelineSample of status.proto. */
 
@@ -46,7 +46,7 @@ customElements.define('timeline-charts', class extends HTMLElement {
   connectedCallback() {
     this.replaceChildren(this.summary);
     this.scheme.onchange = () => this.plots.forEach(plot => plot.redraw());
-    this.timer = setTimeout(() => this.refresh(), 100); // the rest of the view is painted first
+    firstPaint.then(() => this.isConnected ? this.refresh() : undefined);
   }
 
   disconnectedCallback() {

@@ -6,6 +6,7 @@ const RECONNECT_MS = 1000;
 /** Restores the report that EmbeddedReport.java has written. */
 function unpack({rest, brokers, replicas}) {
   if (rest.cluster) {
+    delete rest.cluster.changes;
     rest.cluster.brokers = brokers.id.map(() => ({}));
     for (const name in brokers) brokers[name].forEach((value, i) => rest.cluster.brokers[i][name] = value);
     replicas.forEach((counts, i) => rest.cluster.resources[i].replicas = counts);
@@ -13,13 +14,16 @@ function unpack({rest, brokers, replicas}) {
   return rest;
 }
 
-const {embedded, ...initial} = JSON.parse(document.getElementById('initial')?.textContent ?? '{}');
-
 /**
  * The node's last event, and whether the stream is lost.
  * @type {{isLost: boolean, node?: number, hasActions?: boolean, hasNoController?: boolean, report?: any}}
  */
-export const live = {isLost: false, ...initial, report: embedded && unpack(embedded)};
+export const live = {isLost: false};
+
+export function readEmbeddedStatus() {
+  const {embedded, ...initial} = JSON.parse(document.getElementById('initial')?.textContent ?? '{}');
+  Object.assign(live, initial, {report: embedded && unpack(embedded)});
+}
 
 /** The addresses of this page on other nodes, by id. They are kept, because they are needed when those nodes cannot be asked. */
 export const otherPages = new Map();

@@ -20,7 +20,11 @@ const isEven = (has, share) => Math.abs(has - share) <= Math.max(1, share / 10);
 
 function isUneven(capacities, counts) {
   const unit = perCapacity(capacities, counts);
-  return capacities.some((capacity, i) => capacity && !isEven(counts[i], capacity * unit));
+  for (let i = 0; i < capacities.length; i++) {
+    const share = capacities[i] * unit;
+    if (capacities[i] && (counts[i] > 1 || share > 1) && !isEven(counts[i], share)) return true;
+  }
+  return false;
 }
 
 function shares(brokers, capacities, counts) {
@@ -60,15 +64,28 @@ function bars(rows) {
     percent(has, share)]));
 }
 
+// Hundreds of templates would delay the first view. The links are updated in place, so that they keep the focus.
+customElements.define('broker-tiles', class extends HTMLElement {
+  set rows(rows) {
+    const links = [...this.querySelectorAll('a')];
+    links.slice(rows.length).forEach(link => link.remove());
+    rows.forEach(({broker, has, share, level}, i) => {
+      const link = links[i] ?? this.appendChild(document.createElement('a'));
+      link.className = `tile ${level}`;
+      link.tabIndex = level === 'even' ? -1 : 0;
+      link.href = `#/brokers/${broker.id}`;
+      link.title = `Broker ${broker.id}: ${number(has)}, ${percent(has, share)} of its fair share`;
+    });
+  }
+});
+
 function tiles(rows) {
-  const tile = ({broker, has, share, level}) => html`<a class="tile ${level}" tabindex=${level === 'even' ? -1 : 0} href="#/brokers/${broker.id}"
-    title="Broker ${broker.id}: ${number(has)}, ${percent(has, share)} of its fair share"></a>`;
   const rack = name => {
     const inRack = rows.filter(row => row.broker.rack === name);
     const up = inRack.filter(row => row.level !== 'out');
     return html`<h3>${name ? `Rack ${name}` : 'No rack'}
       <span class="quiet">${percent(sum(up.map(row => row.has)), sum(up.map(row => row.share)))} of its fair share</span></h3>
-      <div class="tiles">${inRack.map(tile)}</div>`;
+      <broker-tiles class="tiles" .rows=${inRack}></broker-tiles>`;
   };
   return html`
     <p class="quiet"><i class="tile under"></i> less <i class="tile even"></i> fair ±10 % <i class="tile over"></i> more <i class="tile out"></i> takes no work</p>

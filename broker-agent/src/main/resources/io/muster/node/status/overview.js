@@ -127,7 +127,8 @@ function versions(cluster, nodes) {
 function history(cluster) {
   const wanted = choices().get('find') ?? '';
   const matches = ({cause}) => `${cause.sentence} ${cause.actor} ${words(cause.kind)} ${cause.requestId}`.toLowerCase().includes(wanted.toLowerCase());
-  return card('history', 'Latest changes', 'full', changes(cluster.changes.filter(matches), CHANGES_SHOWN), html`
+  const body = cluster.changes ? changes(cluster.changes.filter(matches), CHANGES_SHOWN) : html`<p class="quiet">Loading…</p>`;
+  return card('history', 'Latest changes', 'full', body, html`
     <span><input type="search" aria-label="Filter the changes" placeholder="Filter" .value=${wanted} @input=${e => choose('find', e.target.value)}>
     <a href="#/history">All of the last hour</a></span>`);
 }

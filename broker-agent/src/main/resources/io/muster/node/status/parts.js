@@ -5,6 +5,12 @@ import {live} from './cluster.js';
 export const PAGE_ROWS = 50;
 const ACTIVITIES = {DRAIN: 'draining', DRAIN_LEADERS: 'draining leaders', DECOMMISSION: 'decommissioning', REPLACE: 'replacing', REMOVE: 'removing'};
 
+/** Work that the first view does not need waits for this. A background tab is not painted, hence the timeout. */
+export const firstPaint = new Promise(resolve => {
+  setTimeout(resolve, 500);
+  new PerformanceObserver(paints => paints.getEntriesByName('first-contentful-paint').forEach(resolve)).observe({type: 'paint', buffered: true});
+});
+
 export const number = n => n < 1000 ? String(n) : String(n).replace(/\B(?=(\d{3})+$)/g, ',');
 export const count = (n, noun) => `${number(n)} ${noun}${n === 1 ? '' : 's'}`;
 export const words = name => name.toLowerCase().replaceAll('_', ' ');

@@ -6,11 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A page of metrics that never changes, and counts how often it was written. */
-final class FixedPage implements MetricsPage {
+public final class FixedPage implements MetricsPage {
     final AtomicInteger written = new AtomicInteger();
     private final byte[] text;
 
-    FixedPage(String text) {
+    public FixedPage(String text) {
         this.text = text.getBytes(StandardCharsets.UTF_8);
     }
 

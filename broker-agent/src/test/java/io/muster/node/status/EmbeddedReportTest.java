@@ -60,7 +60,7 @@ class EmbeddedReportTest {
     void aNodeThatKnowsNoControllerDoesNotWaitForOne() {
         try (var stream =
                 new StatusStream(MusterAdmin.connect("127.0.0.1:1", StatusStream.TIMEOUT), 4, false, () -> false)) {
-            assertThat(stream.current())
+            assertThat(stream.current(Runnable::run))
                     .isCompletedWithValue("{\"node\":4,\"hasActions\":false,\"hasNoController\":true}");
         }
     }
