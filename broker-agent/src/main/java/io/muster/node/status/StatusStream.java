@@ -99,7 +99,8 @@ final class StatusStream implements AutoCloseable {
     CompletableFuture<String> current(Executor rendering) {
         StatusReport streamed = newestReport;
         if (streamed != null) {
-            return CompletableFuture.supplyAsync(() -> embed(streamed), rendering);
+            return CompletableFuture.supplyAsync(() -> embed(streamed), rendering)
+                    .exceptionally(failure -> IndexPage.NO_STATUS);
         }
         return knowsController.getAsBoolean()
                 ? query().copy().completeOnTimeout(IndexPage.NO_STATUS, EMBED_TIMEOUT_MS, TimeUnit.MILLISECONDS)

@@ -89,7 +89,7 @@ addEventListener('redraw', draw);
 addEventListener('hashchange', ({oldURL, newURL}) => {
   if (pathOf(oldURL) !== pathOf(newURL)) {
     forgetAnswers();
-    document.querySelector('main').focus({preventScroll: true});
+    document.querySelector('main')?.focus({preventScroll: true});
     scrollTo(0, 0);
   }
   draw();
