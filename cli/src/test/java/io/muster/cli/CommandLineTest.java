@@ -199,7 +199,7 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("gate")
     void aStaleHintIsNotFollowedForEver() {
         follower.controller = "127.0.0.1:1";
         Outcome outcome = at(follower.address(), "brokers", "list", "--timeout", "5s");
@@ -336,7 +336,7 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("gate")
     void aControllerThatDoesNotAnswerIsExitFive() {
         controller.silent = true;
         Outcome outcome = at(controller.address(), "brokers", "list", "--timeout", "5s");
@@ -346,7 +346,7 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("gate")
     void aSlowNodeIsWaitedForUntilTheTimeout() {
         controller.describeAfterMs = 2_500;
         Outcome outcome = at(controller.address(), "brokers", "list", "--timeout", "60s");
@@ -364,7 +364,7 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("gate")
     void aChangeThatWasNotAnsweredMayHaveBeenDone() {
         controller.silent = true;
         controller.appliedOffset = 71;
@@ -394,7 +394,7 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("gate")
     void aChangeThatWasNeverSentOrOnlyTriedIsNotInDoubt() throws IOException {
         assertThat(at(closedPort(), "partitions", "move", "a/7", "--to", "2").code())
                 .isEqualTo(ExitCodes.CANNOT_CONNECT);
@@ -405,7 +405,7 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("gate")
     void noControllerIsExitFour() {
         controller.controllerId = -1;
         Outcome outcome = at(controller.address(), "brokers", "list", "--timeout", "5s");

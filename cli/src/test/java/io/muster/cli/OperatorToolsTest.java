@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.MDC;
 
 /** The commands that look at a cluster, against real nodes. */
-@Tag("slow")
+@Tag("gate")
 class OperatorToolsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

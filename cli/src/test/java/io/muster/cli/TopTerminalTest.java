@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code muster top} on a pseudo-terminal, provided by util-linux's {@code script}. */
-@Tag("slow")
+@Tag("gate")
 @EnabledOnOs(OS.LINUX)
 class TopTerminalTest {
     private static final String SESSION = """

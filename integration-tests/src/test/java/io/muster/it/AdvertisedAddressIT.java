@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A broker advertises an address at which it does not listen: a typing mistake, or another node's. It lives, so nobody may take it
  * for dead, whatever is met there; and its operator is told.
  */
+@Tag("leases")
 class AdvertisedAddressIT {
     private static final int PARTITIONS = 24;
     private static final Duration PATIENCE = Duration.ofSeconds(120);

@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that no client of Muster would send: each is refused, changes nothing, and costs nobody leadership. */
+@Tag("commands")
 class BadRequestIT {
     private static final int HUGE = 100 << 20;
 

@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Somebody starts a copy of a living broker's directory: a cloned machine, a restored volume, a file lock that was lost. */
+@Tag("leases")
 class CopiedDirectoryIT {
     private static final String OVERLAP = "two owners at once";
 

@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Crashes, pauses and restarts of real processes. Every scenario ends with the cluster whole, without an operator. */
+@Tag("leases")
 class CrashIT {
     private static final int PARTITIONS = 60;
 

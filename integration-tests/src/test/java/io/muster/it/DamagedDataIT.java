@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node refuses data that is damaged or from a newer version, with one sentence; with the data mended it starts. */
+@Tag("disk")
 class DamagedDataIT {
     private static final int SNAPSHOT_EVERY = 100;
 

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The session timeout is lowered by a rolling restart, and a broker stands still while the last voter with the old value goes. */
+@Tag("leases")
 class DifferingSettingsIT {
     private static final long OLD_LEASE_MS = 8000;
 

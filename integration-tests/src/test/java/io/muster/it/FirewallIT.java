@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A firewall that answers everything with resets gives every sign of a dead process, except the FIN. */
+@Tag("leases")
 class FirewallIT {
     private static final String PROOF = "PROOF_OF_DEATH";
 

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive of classes that the first start of an installation makes for the next ones. */
+@Tag("package")
 class FirstStartIT {
     private static final Duration MAKING_MAX = Duration.ofMinutes(3);
     private static final String NOBODY = "65534";

@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A voter whose disk is full stops and says so; nothing that was acknowledged is lost, and it comes back with the space. */
+@Tag("disk")
 class FullDiskIT {
     /** Two pieces that the log reserves ahead, and something to fill. */
     private static final int DISK_MB = 16;

@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first tutorial and every how-to page, word for word. Only the ports are others. */
+@Tag("tools")
 class HowToIT {
     private static final Path DOCS = Distribution.home().resolve("docs");
 

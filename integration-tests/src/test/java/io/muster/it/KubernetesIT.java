@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What can be run of the manifest without Kubernetes: its config file, command, probes and hook, with names that resolve late. */
+@Tag("package")
 class KubernetesIT {
     @TempDir
     Path dir;

@@ -3,10 +3,12 @@ package io.muster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher in the environments that users have. */
+@Tag("gate")
 class LauncherIT {
 
     @TempDir

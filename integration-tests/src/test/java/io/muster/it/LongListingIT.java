@@ -13,12 +13,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A listing too long for any buffer: whole, cut short by its reader, and cut short by the death of the voter. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("commands")
 class LongListingIT {
     private static final int PARTITIONS = 200_000;
 

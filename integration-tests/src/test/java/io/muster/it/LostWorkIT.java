@@ -9,10 +9,12 @@ import io.muster.rpc.v1.WaitsFor;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Work whose replicas are all gone, and decisions that are larger than a batch may be, on real processes. */
+@Tag("commands")
 class LostWorkIT {
     @TempDir
     Path dir;

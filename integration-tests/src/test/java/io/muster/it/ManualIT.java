@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The generated parts of the distribution: completion, man pages, the site, checksums and the SBOM. */
+@Tag("package")
 class ManualIT {
     @TempDir
     Path dir;

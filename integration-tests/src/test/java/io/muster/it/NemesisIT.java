@@ -48,6 +48,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
  * more of it; {@code -Dmuster.nemesis.upgrade=true} has nodes change between an earlier version and this one.
  * A failed run keeps its directory, with the logs of the nodes.
  */
+@Tag("nemesis")
 class NemesisIT {
     private static final int VOTERS = 3;
     private static final int BROKERS = 5;

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What an operator does with the brokers of a cluster in its life, typed as they would, on real processes. Every owner sends messages
  * to a witness all the time, so a partition that has two owners, or none for long, is seen.
  */
+@Tag("commands")
 class OperationsIT {
     /** Each a multiple of 3 and of 4, so with so many brokers all have the same share and nothing moves for evenness. */
     private static final int ORDERS = 24;

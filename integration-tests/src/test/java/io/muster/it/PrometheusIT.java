@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What observers get of one failover: every shipped query in a real Prometheus, the JSON log, and a flight recording. */
+@Tag("page")
 class PrometheusIT {
     @TempDir
     Path dir;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * One port of a living leader answers with resets, or with "port unreachable", in its name: a firewall rule, a proxy whose service
  * has no endpoints. Nobody may conclude that its process is gone: no election, nobody fenced, nothing owned twice.
  */
+@Tag("leases")
 class RejectedPortIT {
     private static final int VOTERS = 3;
     private static final int PARTITIONS = 24;

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The classes that nodes and commands load, with and without TLS, are in the list from which the launcher makes its archive. Writes the list
  * anew with {@code -Drewrite=true}.
  */
+@Tag("package")
 class SharedClassesIT {
     private static final Path LIST = Path.of("../cli/src/dist/lib/classes.txt");
     /** The number that the JVM gives each class, which differs between runs. */

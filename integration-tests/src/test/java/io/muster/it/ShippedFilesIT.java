@@ -11,9 +11,11 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The distribution holds what its pages, messages and comments point to, and names the license of each library. */
+@Tag("gate")
 class ShippedFilesIT {
     private static final Path SOURCES = Path.of("..");
     private static final Pattern LINK = Pattern.compile("]\\((?![a-z]+:|#)([^)#\\s]+)");

@@ -6,10 +6,12 @@ import io.muster.it.lab.Skip;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The end of a node that is told to end by other means than SIGTERM. */
+@Tag("gate")
 class SignalIT {
     @TempDir
     static Path dir;

@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader whose disk is slow or hangs, while those of the others are well, hands leadership on by itself. */
+@Tag("disk")
 class SlowDiskIT {
     @TempDir
     Path dir;

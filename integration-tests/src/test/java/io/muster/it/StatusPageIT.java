@@ -19,10 +19,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The status page of real processes, in a real browser. */
+@Tag("page")
 class StatusPageIT {
     private static final String TOKEN = "a-token-of-some-length";
 

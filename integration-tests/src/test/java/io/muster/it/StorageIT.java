@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node starts on its own directory only, and never on one that could make it vote twice. */
+@Tag("disk")
 class StorageIT {
     @TempDir
     Path dir;

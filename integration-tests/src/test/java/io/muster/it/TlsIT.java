@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with certificates that {@code muster cert} has issued. */
+@Tag("tls")
 class TlsIT {
     @TempDir
     Path dir;

@@ -8,10 +8,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code muster torment}, as a user runs it, against programs that embed Muster. */
+@Tag("tools")
 class TormentIT {
     @TempDir
     Path dir;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A live cluster of {@link EarlierVersion#COMMIT} is upgraded node by node, rolled back, and upgraded for good. */
+@Tag("upgrade")
 class UpgradeIT {
     private static final Path NEW = Distribution.home();
 

@@ -18,9 +18,11 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A workload that is right passes its rehearsal, and one with a user's bug does not. */
+@Tag("gate")
 class RehearsalTest {
     /** A store as applications have it: counters, and no check of tokens. It remembers what must not have happened. */
     private static final class Counters {

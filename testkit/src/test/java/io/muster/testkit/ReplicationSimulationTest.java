@@ -25,7 +25,6 @@ class ReplicationSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     @Tag("compute")
     void noAcknowledgedWriteIsLostForMoreSeeds() {
         List<SimulatedLogs> runs = simulate(DEFAULT_TIER_SEEDS + 1, Integer.getInteger("muster.replication.seeds", 60));

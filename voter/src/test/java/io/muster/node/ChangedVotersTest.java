@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The voters come back at other addresses, or with other disks. */
+@Tag("gate")
 class ChangedVotersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

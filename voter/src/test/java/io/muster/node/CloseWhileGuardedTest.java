@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * lease. The lease is long, so that a slow machine does not outlast it.
  */
 @Timeout(180)
-@Tag("slow")
+@Tag("gate")
 class CloseWhileGuardedTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     /** Long, and short of the session timeout by more than the margin. */

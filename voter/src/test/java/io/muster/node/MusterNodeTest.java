@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-@Tag("slow")
+@Tag("gate")
 class MusterNodeTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 

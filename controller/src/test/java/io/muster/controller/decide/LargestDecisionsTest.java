@@ -40,7 +40,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Every kind of decision in clusters as large as the documented limits allow: {@link Decider} encodes each piece, which refuses what
  * no log entry holds, and applies it, which checks the invariants.
  */
-@Tag("slow")
 @Tag("compute")
 class LargestDecisionsTest {
     /** Larger than in a real cluster: what fits then fits always, and there are fewer pieces to wait for. */

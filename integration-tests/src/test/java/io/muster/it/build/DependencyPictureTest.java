@@ -14,9 +14,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The picture of modules and packages in docs/packages.md is what the classes say. */
+@Tag("gate")
 class DependencyPictureTest {
     private static final Path PAGE = Path.of("..", "docs", "packages.md");
     private static final String BEGIN = "<!-- picture:begin -->\n";

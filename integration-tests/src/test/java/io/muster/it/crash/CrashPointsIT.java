@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Each run takes a few of the moments by chance. {@code -Dmuster.crash.points=all} takes them all.
  */
+@Tag("disk")
 class CrashPointsIT {
     private static final int KILLED = 128 + 9;
     private static final int LIMIT_SECONDS = 120;

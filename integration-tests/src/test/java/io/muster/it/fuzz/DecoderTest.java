@@ -6,11 +6,13 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The same changes in every run; {@code integration-tests/fuzz.sh} looks for others, guided by coverage. */
+@Tag("gate")
 class DecoderTest {
     private static final int CHANGED = Integer.getInteger("muster.fuzz.changes", 4000);
 

@@ -11,10 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The wall clock of a JVM that runs is set off, and its monotonic clock stays true: every safety argument rests on that. */
+@Tag("nemesis")
 class WallClockIT {
     private static final String PROGRAM = """
             public class Clocks {

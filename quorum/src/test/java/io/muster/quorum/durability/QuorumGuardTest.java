@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may say what on the quorum listener, and that a vote is on disk before it is known. */
-@Tag("slow")
+@Tag("gate")
 class QuorumGuardTest {
     @TempDir
     Path dir;

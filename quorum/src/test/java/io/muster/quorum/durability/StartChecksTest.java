@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What was done to the Raft files of a voter is said in a sentence before Ratis opens them. */
-@Tag("slow")
+@Tag("gate")
 class StartChecksTest {
     @TempDir
     Path dir;

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The followers of a dead leader elect the next one in one election. The election timeout is so long that a second election
  * would be noticed.
  */
-@Tag("slow")
+@Tag("gate")
 class LostLeaderTest {
     private static final String BEFORE_VOTE = "RaftServerImpl.requestVote";
 

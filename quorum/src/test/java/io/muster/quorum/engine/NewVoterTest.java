@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Faults while a new voter catches up. */
-@Tag("slow")
+@Tag("gate")
 class NewVoterTest {
     @TempDir
     Path dir;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The majority of a quorum is lost, and one disk goes on. */
-@Tag("slow")
+@Tag("gate")
 class QuorumRecoveryTest {
     private static final long GENERATION = 7;
 

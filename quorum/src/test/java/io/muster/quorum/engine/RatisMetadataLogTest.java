@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The log on real files and loopback sockets: one voter, then three. */
-@Tag("slow")
+@Tag("gate")
 class RatisMetadataLogTest {
     @TempDir
     Path dir;

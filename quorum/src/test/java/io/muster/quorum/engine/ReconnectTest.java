@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Voters reconnect in bounded time, in every Raft role. */
-@Tag("slow")
+@Tag("gate")
 class ReconnectTest {
     @TempDir
     Path dir;

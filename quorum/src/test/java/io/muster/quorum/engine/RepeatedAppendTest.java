@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /** A leader sends entries again, with more behind them, while the follower still writes the first ones. Found by CrashPointsIT. */
-@Tag("slow")
+@Tag("gate")
 class RepeatedAppendTest {
     private static final long TERM = 5;
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A voter that missed changes of membership votes for a candidate that its log does not name, by Raft's rules. */
-@Tag("slow")
+@Tag("gate")
 class StaleVoterTest {
     @TempDir
     Path dir;

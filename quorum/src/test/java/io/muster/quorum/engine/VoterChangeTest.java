@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Voters come and go while the log grows. */
-@Tag("slow")
+@Tag("gate")
 class VoterChangeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With an election timeout of 8 s Ratis sends heartbeats every few seconds: far longer than this test waits. */
-@Tag("slow")
+@Tag("gate")
 class CommitTellerTest {
     @TempDir
     Path dir;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When a leader hands on because of its disk, in quorums of three. */
-@Tag("slow")
+@Tag("gate")
 class DiskHandoverTest {
     @TempDir
     Path dir;

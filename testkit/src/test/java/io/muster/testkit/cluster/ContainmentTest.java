@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
 /** Real members, whose application is slow or whose quorum is away: only the partitions that are concerned notice. */
-@Tag("slow")
+@Tag("gate")
 class ContainmentTest {
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final Map<String, Ownership> owned = new ConcurrentHashMap<>();

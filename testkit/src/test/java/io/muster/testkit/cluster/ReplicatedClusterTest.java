@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members with a replicated resource: what the application is told, and what an operator sees. */
-@Tag("slow")
+@Tag("gate")
 @NullUnmarked
 class ReplicatedClusterTest {
     private final Map<Integer, ReplicaView> views = new ConcurrentHashMap<>();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
-@Tag("slow")
+@Tag("gate")
 class TestClusterTest {
     /** What the members were told, in order. */
     private final List<String> calls = new CopyOnWriteArrayList<>();

@@ -10,8 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The ready set of a replicated partition, model-checked like {@link OwnershipModelTest}. */
-@Tag("slow")
-@Tag("compute")
+@Tag("model")
 class ReplicationModelTest {
     private static final String CONFIG = "Replication.cfg";
     private static final String INVARIANT = "ReadyAndEligibleAreComplete";

@@ -28,7 +28,6 @@ class ClusterSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     @Tag("compute")
     void everyInvariantHoldsForMoreSeeds() {
         simulate(DEFAULT_TIER_SEEDS + 1, LAST_SEED - DEFAULT_TIER_SEEDS);
@@ -71,7 +70,6 @@ class ClusterSimulationTest {
     /** Or a replay command would replay something else: immutable sets iterate in another order in each process. */
     @ParameterizedTest
     @ValueSource(longs = {266, 12})
-    @Tag("slow")
     @Tag("compute")
     void theSameSeedIsTheSameRunInAnotherProcess(long seed) throws Exception {
         long here = HashOfSeed.hash(seed, 8);

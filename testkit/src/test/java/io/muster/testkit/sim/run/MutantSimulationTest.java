@@ -35,12 +35,14 @@ import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Bugs planted on purpose: the simulator must find each of them, or it finds nothing. */
+@Tag("gate")
 class MutantSimulationTest {
     /** The search starts at the seed that is known to catch a bug, and goes on if the simulator has changed since. */
     private static final int SEEDS = 1_000;
