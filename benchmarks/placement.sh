@@ -11,7 +11,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 if [[ -z ${MUSTER_SKIP_BUILD:-} ]]; then
-    mvn -B -q -DskipTests -Dspotless.check.skip=true package -pl benchmarks -am
+    mvn -B -q -Dmaven.test.skip package -pl benchmarks -am
 fi
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 

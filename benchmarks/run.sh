@@ -21,7 +21,7 @@ parts=("$@")
 ((${#parts[@]})) || parts=(image routes acknowledge decision liveness snapshot heap commit controller heartbeat)
 
 if [[ -z ${MUSTER_SKIP_BUILD:-} ]]; then
-    mvn -B -q -DskipTests -Dspotless.check.skip=true package -pl benchmarks -am
+    mvn -B -q -Dmaven.test.skip package -pl benchmarks -am
 fi
 class_path=benchmarks/target/classes:$(<benchmarks/target/classpath.txt)
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java

@@ -140,6 +140,14 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Otherwise a second build would shade the result of the first one again. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
       <!-- The config reader and its logging come under names of their own: frameworks bring other versions of both, and their
            parent poms decide (Spring Boot's jboss-logging lacks a method that this one needs). -->
       <plugin>

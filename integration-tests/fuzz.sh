@@ -11,7 +11,7 @@ decoders=("$@")
 
 work=$(pwd)/integration-tests/target/fuzz
 mkdir -p "$work"
-mvn -B -ntp -q test-compile -pl integration-tests -am -Dspotless.check.skip=true
+mvn -B -ntp -q test-compile -pl integration-tests -am
 jazzer=com.code-intelligence:jazzer:0.30.0
 mvn -B -ntp -q org.apache.maven.plugins:maven-dependency-plugin:3.9.0:get -Dartifact=$jazzer
 repository=${MAVEN_REPOSITORY:-$HOME/.m2/repository}

@@ -16,7 +16,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Each JMH benchmark runs once, in this JVM, with its smallest parameters: no figure, only proof that it works. */
-@Tag("consumers")
+@Tag("benchmarks")
 class BenchmarksRunTest {
     /** Fifteen methods; a benchmark of a million partitions sets up in a second or two. */
     private static final int FEWEST = 15;

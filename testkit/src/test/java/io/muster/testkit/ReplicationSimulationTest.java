@@ -15,19 +15,20 @@ import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Invariant 20 under random faults, with lost tails and empty disks. {@code -Dmuster.replication.seeds} sets the last seed of the slow tier. */
+/** Invariant 20 under random faults, with lost tails and empty disks. {@code -Dmuster.replication.seeds} sets the last seed of the suite {@code compute}. */
 class ReplicationSimulationTest {
-    private static final int DEFAULT_TIER_SEEDS = 6;
+    private static final int GATE_SEEDS = 6;
 
     @Test
+    @Tag("gate")
     void noAcknowledgedWriteIsLost() {
-        simulate(1, DEFAULT_TIER_SEEDS);
+        simulate(1, GATE_SEEDS);
     }
 
     @Test
     @Tag("compute")
     void noAcknowledgedWriteIsLostForMoreSeeds() {
-        List<SimulatedLogs> runs = simulate(DEFAULT_TIER_SEEDS + 1, Integer.getInteger("muster.replication.seeds", 60));
+        List<SimulatedLogs> runs = simulate(GATE_SEEDS + 1, Integer.getInteger("muster.replication.seeds", 60));
 
         assertThat(runs).anyMatch(run -> run.orphansDropped > 0).anyMatch(run -> run.grantsToEligible > 0);
     }
@@ -65,6 +66,7 @@ class ReplicationSimulationTest {
     }
 
     @Test
+    @Tag("gate")
     void aRehearsalCarriesAReplicatedWorkload() {
         long[] acknowledgements = {0};
 

@@ -20,7 +20,7 @@ public final class SkippedTests {
     private static final String PARTIAL = "skipped: ";
 
     private static final List<String> REPORT_DIRECTORIES =
-            List.of("target/surefire-reports", "target/failsafe-reports", "target/launcher/surefire-reports");
+            List.of("target/surefire-reports", "target/failsafe-reports");
 
     private SkippedTests() {}
 

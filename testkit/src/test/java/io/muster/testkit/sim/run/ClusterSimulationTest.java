@@ -15,25 +15,32 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fixed seeds, so every machine runs the same clusters. {@code -Dmuster.simulation.seeds} sets the last seed of the slow tier. */
+/** Fixed seeds, so every machine runs the same clusters. {@code -Dmuster.simulation.seeds} sets the last seed of the suite {@code compute}. */
 class ClusterSimulationTest {
-    private static final int DEFAULT_TIER_SEEDS = 20;
+    private static final int DEFAULT_TIER_SEEDS = 3;
+    private static final int LAST_GATE_SEED = 23;
     private static final int LAST_SEED = Integer.getInteger("muster.simulation.seeds", 200);
     private static final Duration EACH = Duration.ofMinutes(15);
     private static final int THREADS = 2;
 
     @Test
-    void everyInvariantHoldsUnderManyFaults() {
+    void everyInvariantHoldsForAFewSeeds() {
         simulate(1, DEFAULT_TIER_SEEDS);
+    }
+
+    @Test
+    @Tag("gate")
+    void everyInvariantHoldsUnderManyFaults() {
+        assertCoversEverything(simulate(DEFAULT_TIER_SEEDS + 1, LAST_GATE_SEED - DEFAULT_TIER_SEEDS));
     }
 
     @Test
     @Tag("compute")
     void everyInvariantHoldsForMoreSeeds() {
-        simulate(DEFAULT_TIER_SEEDS + 1, LAST_SEED - DEFAULT_TIER_SEEDS);
+        assertCoversEverything(simulate(LAST_GATE_SEED + 1, LAST_SEED - LAST_GATE_SEED));
     }
 
-    private static void simulate(int firstSeed, int seeds) {
+    private static SimulationSummary simulate(int firstSeed, int seeds) {
         SimulationSummary summary =
                 new Simulate(firstSeed, seeds, EACH, THREADS).run(() -> true, () -> true, Simulate.Progress.NONE, null);
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
@@ -43,7 +50,11 @@ class ClusterSimulationTest {
         assertThat(summary.failures()).isEmpty();
         assertThat(summary.seeds()).isEqualTo(seeds);
         assertThat(summary.simulatedHours()).isGreaterThanOrEqualTo(seeds * 0.25);
-        assertThat(summary.faultCount()).isGreaterThanOrEqualTo(seeds * 48L);
+        return summary;
+    }
+
+    private static void assertCoversEverything(SimulationSummary summary) {
+        assertThat(summary.faultCount()).isGreaterThanOrEqualTo(summary.seeds() * 48L);
         assertThat(summary.faults().keySet())
                 .as("every kind of fault was tried")
                 .contains(FaultKind.values());
@@ -55,6 +66,7 @@ class ClusterSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {7, 8, 9, 10})
+    @Tag("gate")
     void theSameSeedIsTheSameRunEventForEvent(long seed) {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();

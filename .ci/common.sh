@@ -1,0 +1,87 @@
+# shellcheck shell=bash
+# Functions of .ci/run, .ci/full and .ci/soak. Sourcing this file changes to the root of the source tree.
+
+# Under nohup every child process would ignore SIGHUP, which SignalIT sends.
+if [[ -n $(trap -p HUP) ]]; then
+  exec env --default-signal=HUP bash "$0" "$@"
+fi
+cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
+
+# Saves about a tenth of the compiler's processor time. Not in .mvn/jvm.config: huge pages need Linux, and a user may choose a collector.
+export MAVEN_OPTS=${MAVEN_OPTS:-}
+[[ "$MAVEN_OPTS ${JAVA_TOOL_OPTIONS:-}" == *-X* ]] || MAVEN_OPTS+=" -XX:+UseParallelGC -Xms1500m -XX:+UseTransparentHugePages"
+
+die() {
+  echo "$0: $1" >&2
+  exit 2
+}
+
+now() {
+  date -u +%FT%TZ
+}
+
+duration() { # duration SECONDS
+  printf '%d:%02d' $(($1 / 60)) $(($1 % 60))
+}
+
+install_tools() ( # install_tools COMMAND...: installs the Debian packages of the missing ones
+  declare -A packages=([gcc]='gcc libc6-dev' [promtool]=prometheus [ip]=iproute2 [nft]=nftables [chromedriver]=chromium-driver
+    [systemd-nspawn]=systemd-container [man]=man-db [ps]=procps)
+  missing=
+  for tool; do
+    if ! command -v "$tool" >/dev/null || [[ $tool == gcc && ! -e /usr/include/dlfcn.h ]]; then
+      missing+=" ${packages[$tool]:-$tool}"
+    fi
+  done
+  [[ -n $missing ]] || return 0
+  if ((EUID != 0)) || ! command -v apt-get >/dev/null; then
+    die "Missing Debian packages:$missing. Install them, or run this script as root on Debian."
+  fi
+  echo "Installing$missing"
+  # The packages are used as commands: their services must not start.
+  policy=/usr/sbin/policy-rc.d
+  if [[ ! -e $policy ]]; then
+    trap 'rm -f "$policy"' EXIT
+    printf '#!/bin/sh\nexit 101\n' >"$policy"
+    chmod +x "$policy"
+  fi
+  apt-get update -qq || echo "apt-get update failed; using the package lists that are present" >&2
+  # shellcheck disable=SC2086 # a list of words
+  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing >/dev/null
+)
+
+build_distribution() { # build_distribution [MAVEN-ARGUMENT...]: all artifacts, the test classes, and the launcher's class archive
+  mvn -B -ntp clean verify -Pdist -DskipTests "$@"
+  MUSTER_SKIP_BUILD=1 MUSTER_CDS=now bin/muster --version
+}
+
+tagged_files() { # tagged_files TAG
+  grep -rlE "^ *@Tag\(\"$1\"\)" -- */src/test/java || true
+}
+
+class_names() { # class_names SUFFIX < FILES: a value for -Dtest
+  local names
+  names=$(sed -n "s:.*/\(.*$1\)\.java$:\1:p" | paste -sd,)
+  echo "${names:-none}"
+}
+
+# Maven after build_distribution. Modules run one at a time, because a cluster saturates two cores while it starts.
+prebuilt_mvn() {
+  mvn -B -ntp -T1 -Dmaven.compiler.useIncrementalCompilation=false -Dmaven.test.redirectTestOutputToFile=true \
+    -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false "$@"
+}
+
+# run_tagged TAG [MAVEN-ARGUMENT...]. It stops short of the package phase, which would replace the distribution under test. The class
+# names only save the start of a test JVM in modules without such tests.
+run_tagged() {
+  local files started
+  files=$(tagged_files "$1")
+  started=$(now)
+  prebuilt_mvn test failsafe:integration-test failsafe:verify -am -pl "$(cut -d/ -f1 <<<"$files" | sort -u | paste -sd,)" \
+    "-Dgroups=$1" "-Dsurefire.reportNameSuffix=$1" "-Dtest=$(class_names Test <<<"$files")" "-Dit.test=$(class_names IT <<<"$files")" \
+    "${@:2}" && check_skips "$started"
+}
+
+check_skips() { # check_skips SINCE
+  "${JAVA_HOME:+$JAVA_HOME/bin/}java" integration-tests/src/test/java/io/muster/it/build/SkippedTests.java . "$1" .ci/allowed-skips.txt
+}
