@@ -59,6 +59,31 @@
 
   <build>
     <plugins>
+      <!-- For NodeVersion. The explicit Git directory keeps a source archive from taking the commit of an enclosing repository. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>version</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="git" dir="${project.basedir}/.." failifexecutionfails="false" outputproperty="git.commit" errorproperty="git.error" resultproperty="git.status">
+                  <arg line="--git-dir=.git describe --always --abbrev=8 --exclude=* --dirty=.dirty"/>
+                </exec>
+                <condition property="commit.suffix" value="+${git.commit}" else="">
+                  <equals arg1="${git.status}" arg2="0"/>
+                </condition>
+                <echo file="${project.build.outputDirectory}/io/muster/node/version.txt" message="${project.version}${commit.suffix}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- the status page links to the runbooks, also where no distribution is installed -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -195,7 +220,6 @@
                   <projectName>Muster</projectName>
                   <organizationURL>https://www.apache.org/</organizationURL>
                 </transformer>
-                <!-- a node says its version from here -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <manifestEntries>
                     <Implementation-Title>${project.name}</Implementation-Title>

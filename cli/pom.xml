@@ -66,16 +66,10 @@
 
   <build>
     <plugins>
-      <!-- the version that the version command says -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <archive>
-            <manifest>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-            </manifest>
-          </archive>
           <!-- the generator of the man pages and the site runs only during the build -->
           <excludes>
             <exclude>io/muster/cli/manual/**</exclude>

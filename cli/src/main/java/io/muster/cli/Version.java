@@ -1,16 +1,12 @@
 package io.muster.cli;
 
+import io.muster.node.NodeVersion;
 import picocli.CommandLine.IVersionProvider;
 
-/** The version in the jar's manifest, and the JVM's. */
+/** The versions of Muster and the JVM. */
 public final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {
-        return new String[] {"muster " + software(), "java " + Runtime.version()};
-    }
-
-    private static String software() {
-        String version = Version.class.getPackage().getImplementationVersion();
-        return version == null ? "(built from classes)" : version;
+        return new String[] {"muster " + NodeVersion.CURRENT, "java " + Runtime.version()};
     }
 }

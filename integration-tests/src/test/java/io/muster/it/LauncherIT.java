@@ -2,6 +2,7 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,5 +25,19 @@ class LauncherIT {
                 """);
 
         assertThat(Script.found("(?m)^(muster) \\d", printed)).hasSize(3);
+    }
+
+    @Test
+    void theVersionNamesTheCommitIfTheSourceTreeHasOne() throws Exception {
+        Path git = Path.of("../.git").toAbsolutePath();
+        String release = Distribution.home().getFileName().toString().replace("muster-", "muster ");
+        String printed = Distribution.run("--version").out().lines().findFirst().orElseThrow();
+
+        if (Files.exists(git)) {
+            String commit = Script.run(dir, "git --git-dir='" + git + "' rev-parse --short=8 HEAD").strip();
+            assertThat(printed).isIn(release + "+" + commit, release + "+" + commit + ".dirty");
+        } else {
+            assertThat(printed).isEqualTo(release);
+        }
     }
 }

@@ -33,9 +33,11 @@ public final class Manual {
             compress(page, ManPage.of(command, args[2]));
         }
         new DocSite(Path.of(args[0]), out.resolve("site")).write();
+        // As in the control file: a tilde sorts before the release.
+        String debianVersion = args[2].replace("-SNAPSHOT", "~SNAPSHOT");
         compress(
                 out.resolveSibling("changelog.gz"),
-                Files.readString(Path.of(args[0], "cli/src/deb/changelog")).replace("VERSION", args[2]));
+                Files.readString(Path.of(args[0], "cli/src/deb/changelog")).replace("VERSION", debianVersion));
     }
 
     /** A command and all below it. */
