@@ -12,6 +12,8 @@
 
   <properties>
     <test.forks>2</test.forks>
+    <api.jar.phase>package</api.jar.phase>
+    <api.sources>src/main/java;../client/src/main/java;../metadata-log/src/main/java</api.sources>
   </properties>
 
   <dependencies>
@@ -240,39 +242,6 @@
                   </excludes>
                 </filter>
               </filters>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>api</id>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <sourcepath>${project.basedir}/src/main/java;${project.basedir}/../client/src/main/java;${project.basedir}/../metadata-log/src/main/java</sourcepath>
-              <sourceFileIncludes>
-                <include>io/muster/*.java</include>
-                <include>io/muster/agent/NotOwnerException.java</include>
-                <include>io/muster/agent/Ownership.java</include>
-                <include>io/muster/agent/Partition.java</include>
-                <include>io/muster/agent/RetryLater.java</include>
-                <include>io/muster/agent/Workload.java</include>
-                <include>io/muster/agent/package-info.java</include>
-                <include>io/muster/client/MusterAdmin.java</include>
-                <include>io/muster/client/MusterClient.java</include>
-                <include>io/muster/client/ResourceSpec.java</include>
-                <include>io/muster/client/package-info.java</include>
-                <include>io/muster/routes/*.java</include>
-                <include>io/muster/error/ErrorCode.java</include>
-                <include>io/muster/error/MusterException.java</include>
-                <include>io/muster/error/package-info.java</include>
-                <include>io/muster/exit/*.java</include>
-              </sourceFileIncludes>
             </configuration>
           </execution>
         </executions>

@@ -11,7 +11,8 @@
   <description>How a cluster is reached: channels, the controller's place, the feed, administration from code.</description>
 
   <properties>
-    <inside.jar.phase>package</inside.jar.phase>
+    <api.jar.phase>package</api.jar.phase>
+    <api.sources>src/main/java;../metadata-log/src/main/java</api.sources>
   </properties>
 
   <dependencies>

@@ -11,7 +11,8 @@
   <description>Muster's replicated metadata log, and the state that follows from it.</description>
 
   <properties>
-    <inside.jar.phase>package</inside.jar.phase>
+    <api.jar.phase>package</api.jar.phase>
+    <api.sources>src/main/java</api.sources>
   </properties>
 
   <dependencies>

@@ -39,7 +39,14 @@
       <version>${spring-boot.version}</version>
       <scope>provided</scope>
     </dependency>
-    <!-- the same for Spring Boot 4, where health is in a jar of its own -->
+    <!-- annotations on the actuator's classes; javac warns without them -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <version>2.17.2</version>
+      <scope>provided</scope>
+    </dependency>
+    <!-- health for Spring Boot 4, where it is in a jar of its own -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>

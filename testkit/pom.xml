@@ -12,6 +12,8 @@
 
   <properties>
     <test.jit.level>4</test.jit.level>
+    <api.jar.phase>package</api.jar.phase>
+    <api.sources>src/main/java;../broker-agent/src/main/java;../client/src/main/java;../metadata-log/src/main/java</api.sources>
   </properties>
 
   <dependencies>
@@ -42,27 +44,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>api</id>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-            <configuration>
-              <sourceFileIncludes>
-                <include>io/muster/testkit/*.java</include>
-                <include>io/muster/testkit/cluster/*.java</include>
-              </sourceFileIncludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

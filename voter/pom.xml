@@ -12,7 +12,8 @@
 
   <properties>
     <test.forks>2</test.forks>
-    <inside.jar.phase>package</inside.jar.phase>
+    <api.jar.phase>package</api.jar.phase>
+    <api.sources>../broker-agent/src/main/java;../client/src/main/java;../metadata-log/src/main/java</api.sources>
   </properties>
 
   <dependencies>

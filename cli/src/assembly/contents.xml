@@ -39,5 +39,10 @@
       <directory>target/manual</directory>
       <outputDirectory>.</outputDirectory>
     </fileSet>
+    <!-- the testkit depends on the whole API, so its javadoc is complete -->
+    <fileSet>
+      <directory>../testkit/target/reports/apidocs</directory>
+      <outputDirectory>site/api</outputDirectory>
+    </fileSet>
   </fileSets>
 </component>

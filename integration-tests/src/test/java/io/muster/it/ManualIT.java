@@ -68,7 +68,7 @@ class ManualIT {
             for (Path page :
                     files.filter(file -> file.toString().endsWith(".html")).toList()) {
                 for (String link : Script.found("(?:href|src)=\"(?!http)([^\"]+)", Files.readString(page))) {
-                    String[] parts = link.split("#", 2);
+                    String[] parts = link.replace("%3Cinit%3E", "&lt;init&gt;").split("#", 2);
                     Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
                     if (!Files.exists(target)
                             || (parts.length > 1 && !Files.readString(target).contains("id=\"" + parts[1] + "\""))) {

@@ -2,6 +2,7 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.it.build.PublicApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,13 +12,18 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The distribution holds what its pages, messages and comments point to, and names the license of each library. */
 @Tag("gate")
 class ShippedFilesIT {
     private static final Path SOURCES = Path.of("..");
+    private static final List<Class<?>> API = PublicApi.types();
     private static final Pattern LINK = Pattern.compile("]\\((?![a-z]+:|#)([^)#\\s]+)");
     private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
     private static final Pattern LIBRARY = Pattern.compile("(?m)^[\\w.-]+:([\\w.-]+):([\\w.-]+)$");
@@ -65,6 +71,39 @@ class ShippedFilesIT {
         }
         shipped.removeIf(jar -> jar.startsWith("muster-"));
         assertThat(listed).isEqualTo(shipped);
+    }
+
+    @Test
+    void theSiteHasJavadocForExactlyThePublicApi() throws IOException {
+        Path api = Distribution.home().resolve("site/api");
+
+        assertThat(files(api, ".*(?<!class-use)/[A-Z][\\w.]*\\.html"))
+                .map(page -> api.relativize(page).toString())
+                .containsExactlyInAnyOrderElementsOf(javadocPages(".*"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "metadata-log, io/muster/error/.*",
+        "client, io/muster/(error|client|routes)/.*",
+        "broker-agent, io/muster/(?!testkit/).*",
+        "voter, io/muster/(?!testkit/).*",
+        "testkit, .*"
+    })
+    void aJavadocJarHasTheApiOfItsArtifactAndItsDependencies(String module, String pages) throws IOException {
+        String artifact = Distribution.home().getFileName().toString().replace("muster", "muster-" + module);
+
+        try (ZipFile jar = new ZipFile(
+                SOURCES.resolve(module + "/target/" + artifact + "-javadoc.jar").toFile())) {
+            assertThat(jar.stream().map(ZipEntry::getName)).containsAll(javadocPages(pages));
+        }
+    }
+
+    private static List<String> javadocPages(String regex) {
+        return API.stream()
+                .map(type -> type.getName().replace('.', '/').replace('$', '.') + ".html")
+                .filter(page -> page.matches(regex))
+                .toList();
     }
 
     @Test

@@ -34,7 +34,7 @@ public final class Manual {
         }
         new DocSite(Path.of(args[0]), out.resolve("site")).write();
         // As in the control file: a tilde sorts before the release.
-        String debianVersion = args[2].replace("-SNAPSHOT", "~SNAPSHOT");
+        String debianVersion = args[2].replace("-SNAPSHOT", "~snapshot");
         compress(
                 out.resolveSibling("changelog.gz"),
                 Files.readString(Path.of(args[0], "cli/src/deb/changelog")).replace("VERSION", debianVersion));
