@@ -34,7 +34,8 @@ class LauncherIT {
         String printed = Distribution.run("--version").out().lines().findFirst().orElseThrow();
 
         if (Files.exists(git)) {
-            String commit = Script.run(dir, "git --git-dir='" + git + "' rev-parse --short=8 HEAD").strip();
+            String commit = Script.run(dir, "git --git-dir='" + git + "' rev-parse --short=8 HEAD")
+                    .strip();
             assertThat(printed).isIn(release + "+" + commit, release + "+" + commit + ".dirty");
         } else {
             assertThat(printed).isEqualTo(release);

@@ -1,0 +1,92 @@
+package io.muster.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The scripts of {@code .ci}, in a repository with the real poms and docs, and two suites. */
+@Tag("gate")
+class BuildScriptsIT {
+    @TempDir
+    Path dir;
+
+    @BeforeEach
+    void createRepository() throws Exception {
+        run("(cd '" + Path.of("..").toAbsolutePath() + "'" + """
+                 && tar -c .ci/{full,common.sh,set-version} CHANGELOG.md {.,*,examples/*}/pom.xml docs/*.md) | tar -x
+                printf 'one - /first/\\r\\ntwo - /second/' >.ci/suites.txt
+                mkdir -p first {a,b}/src/test/java
+                echo '@Tag("one")' >a/src/test/java/OneIT.java
+                echo '@Tag("two")' >b/src/test/java/TwoTest.java
+                echo text >first/file
+                git init -q && git add . && git -c user.name=test -c user.email=test@muster.invalid commit -qm base
+                """);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "touch b/src/test/java/UnitTest.java, The changed files affect no suite.",
+        "echo more >>first/file, one",
+        "git mv first second, one two",
+        "echo >>b/src/test/java/TwoTest.java, two",
+        "touch a/src/test/java/Harness.java, one"
+    })
+    void aChangeSelectsItsSuites(String change, String suites) throws Exception {
+        assertThat(run(change + "; .ci/full --list --changed HEAD")).isEqualToNormalizingWhitespace(suites);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0, passed, 0", "2, 1, FAILED, 1", "0, 0, FAILED, 1"})
+    void aSuitePassesOnlyIfTestsRanAndMavenSucceeded(int tests, int mavenExit, String result, int exit)
+            throws Exception {
+        String printed = run("""
+                mvn() {
+                  [[ $* == *-Dit.test=OneIT* ]] || { echo '[INFO] Tests run: 7, Skipped: 0'; return; }
+                  echo '[INFO] Tests run: %d, Skipped: 0'; return %d
+                }
+                java() { :; }
+                export -f mvn java
+                JAVA_HOME= MUSTER_SKIP_BUILD=1 .ci/full && echo "exit 0" || echo "exit $?"
+                """.formatted(tests, mavenExit));
+
+        assertThat(printed)
+                .containsPattern("one +" + result + " +" + tests)
+                .containsPattern("two +passed +7")
+                .endsWith("exit " + exit + "\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "full three, Choose from: one two",
+        "full --changed, takes one branch or commit",
+        "full --changed nowhere, shares no commit",
+        "set-version 1.2, Usage",
+        "set-version 0.1.0-SNAPSHOT, already released"
+    })
+    void badArgumentsChangeNothing(String command, String message) throws Exception {
+        assertThat(run(".ci/" + command + " || echo \"exit $?\"; git status --porcelain"))
+                .contains(message)
+                .endsWith("exit 2\n");
+    }
+
+    @Test
+    void setVersionReplacesExactlyTheCurrentVersion() throws Exception {
+        String current = ">" + Distribution.home().getFileName().toString().replace("muster-", "") + "<";
+
+        run(".ci/set-version 99.0.0");
+
+        assertThat(run("git diff -U0 | grep '^- '").lines()).isNotEmpty().allMatch(line -> line.contains(current));
+        assertThat(run("git grep -F '" + current + "' || true")).isEmpty();
+        assertThat(dir.resolve("tree/bom/pom.xml")).content().contains("<version>99.0.0</version>");
+    }
+
+    private String run(String script) throws Exception {
+        return Script.run(dir, "export GIT_CONFIG_GLOBAL=/dev/null; mkdir -p tree; cd tree\n" + script);
+    }
+}
