@@ -1,0 +1,39 @@
+name: Gate
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: gate-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  gate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        java: [17, 25]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - name: Install the tools that the runner lacks
+        run: sudo bash -c 'source .ci/common.sh && install_tools promtool shellcheck'
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v5
+        with:
+          name: reports-jdk-${{ matrix.java }}
+          path: '*/target/*-reports'
