@@ -64,11 +64,13 @@ class ManualIT {
     @Test
     void everyLinkOfTheSiteLeadsToAFileAndAHeading() throws IOException {
         Set<String> broken = new TreeSet<>();
+        // Doclint checks the references inside the javadoc.
+        Path javadoc = Distribution.home().resolve("site/api");
         try (Stream<Path> files = Files.walk(Distribution.home().resolve("site"))) {
             for (Path page :
-                    files.filter(file -> file.toString().endsWith(".html")).toList()) {
+                    files.filter(file -> file.toString().endsWith(".html") && !file.startsWith(javadoc)).toList()) {
                 for (String link : Script.found("(?:href|src)=\"(?!http)([^\"]+)", Files.readString(page))) {
-                    String[] parts = link.replace("%3Cinit%3E", "&lt;init&gt;").split("#", 2);
+                    String[] parts = link.split("#", 2);
                     Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
                     if (!Files.exists(target)
                             || (parts.length > 1 && !Files.readString(target).contains("id=\"" + parts[1] + "\""))) {
