@@ -53,6 +53,7 @@ final class BackupCall {
                                 .watch(
                                         WatchRequest.newBuilder()
                                                 .setWatcher("a backup")
+                                                .setBackup(true)
                                                 .build(),
                                         pieces),
                         piece -> {

@@ -10,6 +10,7 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.WatchRequest;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -89,7 +90,9 @@ class FeedClientTest {
         ScriptedFeed second = voter("b:1", true);
         client.start();
         awaitOffset(2);
-        assertThat(first.requests).hasSize(1);
+        assertThat(first.requests)
+                .extracting(WatchRequest::getMaxFormatLevel)
+                .containsExactly(LogCodec.NEWEST_LEVEL);
         log.setState(1, BrokerState.UNFENCED); // not published: only who asks anew gets it
         voters.kill("a:1");
         awaitOffset(3);

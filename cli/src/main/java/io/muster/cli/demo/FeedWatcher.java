@@ -8,6 +8,7 @@ import io.muster.client.transport.Channels;
 import io.muster.log.v1.Batch;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.LogCodec;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.FeedServiceGrpc;
 import io.muster.rpc.v1.WatchReply;
@@ -42,7 +43,10 @@ final class FeedWatcher implements FeedListener, AutoCloseable {
         this.channel = channels.to(listener.toString())
                 .maxInboundMessageSize(MAX_PIECE_BYTES)
                 .build();
-        WatchRequest request = WatchRequest.newBuilder().setWatcher("demo").build();
+        WatchRequest request = WatchRequest.newBuilder()
+                .setWatcher("demo")
+                .setMaxFormatLevel(LogCodec.NEWEST_LEVEL)
+                .build();
         FeedServiceGrpc.newStub(channel).watch(request, new StreamObserver<>() {
             @Override
             public void onNext(WatchReply reply) {

@@ -9,6 +9,7 @@ import io.muster.client.transport.StreamFailure;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.InvariantViolation;
+import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.FeedServiceGrpc;
 import io.muster.rpc.v1.WatchReply;
 import io.muster.rpc.v1.WatchRequest;
@@ -52,13 +53,14 @@ public final class FeedClient implements Feed {
     private final Map<String, String> failures = new ConcurrentSkipListMap<>();
 
     /**
-     * @param request what to watch, and who watches; the offset is set here
+     * @param request what to watch, and who watches; the offset and the format level are set here
      * @param nodeId determines the first voter, so that brokers are spread over the voters
      * @param bootstrap "host:port" of voters
      */
     public FeedClient(
             WatchRequest request, int nodeId, List<String> bootstrap, Channels channels, FeedListener listener) {
-        this.request = request;
+        this.request =
+                request.toBuilder().setMaxFormatLevel(LogCodec.NEWEST_LEVEL).build();
         this.sources = new FeedSources(bootstrap, nodeId);
         this.channels = channels;
         this.follower = new FeedFollower(request.getClusterId(), listener);

@@ -33,7 +33,7 @@ record LogSchemas(Path home, boolean rewrite) {
                 "Nodes of format level " + newestLevel + " do not know these definitions. Add a format level");
     }
 
-    private Path file(int level) {
+    Path file(int level) {
         return home.resolve("log-schema/level-" + level + ".txt");
     }
 }

@@ -5,6 +5,7 @@ import io.muster.log.v1.SnapshotChunk;
 import io.muster.log.v1.SnapshotFooter;
 import io.muster.metadata.image.ImageWriter;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.DownConverter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -22,11 +23,15 @@ final class SnapshotEncoder {
     }
 
     static void write(MetadataImage image, OutputStream out) throws IOException {
+        write(image, DownConverter.NONE, out);
+    }
+
+    static void write(MetadataImage image, DownConverter converter, OutputStream out) throws IOException {
         var encoder = new SnapshotEncoder(out);
         try {
             encoder.raw(SnapshotFormat.magic());
-            encoder.message(SnapshotFormat.HEADER, ImageWriter.header(image));
-            ImageWriter.write(image, encoder::chunk);
+            encoder.message(SnapshotFormat.HEADER, converter.convert(ImageWriter.header(image)));
+            ImageWriter.write(image, chunk -> converter.convert(chunk).ifPresent(encoder::chunk));
             SnapshotFooter footer = SnapshotFooter.newBuilder()
                     .setCrc32C((int) encoder.crc.getValue())
                     .setChunks(encoder.chunks)

@@ -3,6 +3,7 @@ package io.muster.metadata.snapshot;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.DownConverter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -20,9 +21,15 @@ public final class SnapshotStream {
      * @param pieceBytes bytes of every piece but the last
      */
     public static void write(MetadataImage image, Consumer<ByteString> pieces, int pieceBytes) {
+        write(image, DownConverter.NONE, pieces, pieceBytes);
+    }
+
+    /** Like {@link #write(MetadataImage, Consumer, int)}, at the format level of {@code converter}. */
+    public static void write(
+            MetadataImage image, DownConverter converter, Consumer<ByteString> pieces, int pieceBytes) {
         var out = new PieceStream(pieces, pieceBytes);
         try {
-            SnapshotEncoder.write(image, out);
+            SnapshotEncoder.write(image, converter, out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -90,8 +90,10 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
                     ""));
             return;
         }
+        WatchFormat format;
         try {
             CheckedFields.check(request);
+            format = WatchFormat.of(request);
         } catch (MusterException e) {
             replies.onError(ErrorMapper.toStatus(e, ""));
             return;
@@ -106,7 +108,7 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
                         backlog,
                         ring.excerpts()::brokerCount,
                         nanoClock)
-                : new LogWatcher(name, request.getFromOffset(), ring, call, snapshots, backlog, nanoClock);
+                : new LogWatcher(name, request.getFromOffset(), format, ring, call, snapshots, backlog, nanoClock);
         call.setOnReadyHandler(() -> run(watcher::drain));
         call.setOnCancelHandler(() -> run(() -> {
             watcher.gone();

@@ -3,6 +3,7 @@ package io.muster.controller.rpc.feed;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.muster.log.v1.Batch;
 import io.muster.logging.SafeLogger;
+import io.muster.metadata.record.DownConverter;
 import io.muster.rpc.v1.Batches;
 import io.muster.rpc.v1.SnapshotPiece;
 import io.muster.rpc.v1.WatchReply;
@@ -15,8 +16,12 @@ final class LogWatcher extends Watcher {
     private static final SafeLogger LOG = SafeLogger.of(LogWatcher.class);
     private static final int BATCHES_BYTES = 256 * 1024;
 
+    final DownConverter converter;
     private final FeedRing ring;
     private final SnapshotCache snapshots;
+    /** Everything below this offset must arrive in a snapshot; 0 except for a backup. */
+    private final long minSnapshotOffset;
+
     private long next;
     private boolean asksForSnapshot;
     private SnapshotCache.@Nullable Entry snapshot;
@@ -25,6 +30,7 @@ final class LogWatcher extends Watcher {
     LogWatcher(
             String name,
             long from,
+            WatchFormat format,
             FeedRing ring,
             ServerCallStreamObserver<WatchReply> call,
             SnapshotCache snapshots,
@@ -32,6 +38,8 @@ final class LogWatcher extends Watcher {
             LongSupplier nanoClock) {
         super(name, call, backlog, nanoClock);
         this.next = from;
+        this.converter = format.converter();
+        this.minSnapshotOffset = format.isBackup() ? ring.image().nextOffset() : 0;
         this.ring = ring;
         this.snapshots = snapshots;
     }
@@ -59,7 +67,7 @@ final class LogWatcher extends Watcher {
         if (asksForSnapshot || next > ring.nextOffset()) {
             return false; // If it knows more than this voter does, this voter will catch up.
         }
-        if (!ring.reaches(next)) {
+        if (next < minSnapshotOffset || !ring.reaches(next)) {
             asksForSnapshot = true;
             snapshots.request(this);
             return true;
@@ -71,6 +79,10 @@ final class LogWatcher extends Watcher {
         next += batches.size();
         send(batches);
         return true;
+    }
+
+    boolean accepts(SnapshotCache.Entry entry) {
+        return entry.level == converter.level() && entry.nextOffset >= minSnapshotOffset;
     }
 
     /** Here is the snapshot that was asked for. */
@@ -98,7 +110,8 @@ final class LogWatcher extends Watcher {
     }
 
     private void send(List<Batch> batches) {
-        Batches.Builder step = Batches.newBuilder().addAllBatches(batches).setCommittedOffset(ring.nextOffset());
+        Batches.Builder step = Batches.newBuilder().setCommittedOffset(ring.nextOffset());
+        batches.forEach(batch -> step.addBatches(converter.convert(batch)));
         ring.logId().ifPresent(step::setLogId);
         WatchReply reply = WatchReply.newBuilder().setBatches(step).build();
         hand(reply, reply.getSerializedSize());

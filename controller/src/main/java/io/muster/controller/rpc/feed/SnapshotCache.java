@@ -5,6 +5,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.DownConverter;
 import io.muster.metadata.snapshot.SnapshotStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,11 +15,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Collectors;
 
 /**
  * Caches serialized snapshots for watchers. Watchers share a snapshot while the ring still has the batches after it, so a slow reader
- * blocks no thread. At most {@link #MAX_ENTRIES} are cached; evicting the oldest closes the watches that still read it. Confined to the
- * feed's thread, except for serialization.
+ * blocks no thread. At most {@link #MAX_ENTRIES} are cached per format level; evicting the oldest closes the watches that still read it.
+ * Confined to the feed's thread, except for serialization.
  */
 final class SnapshotCache {
     /** Each entry is as large as a snapshot file. */
@@ -38,11 +40,13 @@ final class SnapshotCache {
 
     /** A chunked snapshot and its readers. */
     static final class Entry {
+        final int level;
         final long nextOffset;
         final List<ByteString> chunks;
         private final Set<LogWatcher> readers = new LinkedHashSet<>();
 
-        private Entry(long nextOffset, List<ByteString> chunks) {
+        private Entry(int level, long nextOffset, List<ByteString> chunks) {
+            this.level = level;
             this.nextOffset = nextOffset;
             this.chunks = chunks;
         }
@@ -60,27 +64,34 @@ final class SnapshotCache {
 
     /** Delivers a snapshot to {@code watcher}, immediately if a usable one is cached. */
     void request(LogWatcher watcher) {
-        Entry newest = entries.peekLast();
-        if (newest != null && ring.reaches(newest.nextOffset)) {
+        Entry newest = entriesOf(watcher.converter.level()).peekLast();
+        if (newest != null && watcher.accepts(newest) && ring.reaches(newest.nextOffset)) {
             newest.readers.add(watcher);
             watcher.onSnapshot(newest);
             return;
         }
         waiting.add(watcher);
-        if (!serializing) {
-            serialize();
-        }
+        serializeNext();
     }
 
-    private void serialize() {
+    private Deque<Entry> entriesOf(int level) {
+        return entries.stream().filter(entry -> entry.level == level).collect(Collectors.toCollection(ArrayDeque::new));
+    }
+
+    /** Serializes one snapshot at a time, for the watcher that has waited longest. */
+    private void serializeNext() {
+        if (serializing || waiting.isEmpty()) {
+            return;
+        }
+        DownConverter converter = waiting.iterator().next().converter;
         serializing = true;
         try {
             serializer.execute(() -> {
                 try {
                     MetadataImage image = ring.image();
                     List<ByteString> chunks = new ArrayList<>();
-                    SnapshotStream.write(image, chunks::add, CHUNK_BYTES);
-                    Entry entry = new Entry(image.nextOffset(), List.copyOf(chunks));
+                    SnapshotStream.write(image, converter, chunks::add, CHUNK_BYTES);
+                    Entry entry = new Entry(converter.level(), image.nextOffset(), List.copyOf(chunks));
                     feed.execute(() -> deliver(entry));
                 } catch (RuntimeException | OutOfMemoryError e) {
                     LOG.warn("Could not create a snapshot for the feed", e);
@@ -94,17 +105,22 @@ final class SnapshotCache {
 
     private void deliver(Entry entry) {
         serializing = false;
-        List<LogWatcher> watchers = List.copyOf(waiting);
-        waiting.clear();
+        List<LogWatcher> watchers =
+                waiting.stream().filter(watcher -> watcher.accepts(entry)).toList();
+        watchers.forEach(waiting::remove);
+        serializeNext();
         if (watchers.isEmpty()) {
             return;
         }
-        if (entries.size() >= MAX_ENTRIES) {
-            for (LogWatcher reader : List.copyOf(entries.removeFirst().readers)) {
+        Deque<Entry> sameLevel = entriesOf(entry.level);
+        if (sameLevel.size() >= MAX_ENTRIES) {
+            Entry oldest = sameLevel.getFirst();
+            entries.remove(oldest);
+            for (LogWatcher reader : List.copyOf(oldest.readers)) {
                 reader.end(
                         new MusterException(
                                 ErrorCode.TIMED_OUT,
-                                "The watcher read its snapshot too slowly, and the batches after it were evicted; restart the watch."));
+                                "The watcher read its snapshot too slowly, and the snapshot was evicted; restart the watch."));
             }
         }
         entries.addLast(entry);

@@ -1,0 +1,112 @@
+package io.muster.controller.rpc.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.rpc.LocalVoter;
+import io.muster.log.v1.FailurePolicy;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.LogCodec;
+import io.muster.metadata.snapshot.SnapshotStream;
+import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.FeedServiceGrpc;
+import io.muster.rpc.v1.WatchReply;
+import io.muster.rpc.v1.WatchRequest;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class WatchFormatTest {
+    private static final long EVERY_BATCH = 1_000_000;
+    private static final long NO_BATCH = 1;
+
+    @Test
+    void concurrentWatchersGetSnapshotsOfTheirOwnLevels() throws IOException {
+        try (LocalVoter voter = start(NO_BATCH)) {
+            List<Iterator<WatchReply>> watches = Stream.of(
+                            named("a client for routes"),
+                            named("a routes client"),
+                            named("a client for routes").setMaxFormatLevel(3),
+                            named("node 4 for its routes"),
+                            named("a later release").setMaxFormatLevel(LogCodec.NEWEST_LEVEL + 1))
+                    .map(request -> watch(voter, request))
+                    .toList();
+
+            assertThat(watches.stream().map(watch -> snapshot(watch).formatLevel()))
+                    .containsExactly(2, 5, 3, 5, LogCodec.NEWEST_LEVEL);
+        }
+    }
+
+    @Test
+    void batchesAreConvertedForEachWatcher() throws IOException {
+        try (LocalVoter voter = start(EVERY_BATCH)) {
+            assertThat(releaseTimeouts(watch(voter, named("a client for routes"))))
+                    .containsExactly(0L);
+            assertThat(releaseTimeouts(watch(voter, named("a routes client")))).containsExactly(60_000L);
+        }
+    }
+
+    @Test
+    void aBackupStartsWithACurrentUnconvertedSnapshot() throws IOException {
+        try (LocalVoter voter = start(EVERY_BATCH)) {
+            for (WatchRequest.Builder request :
+                    List.of(named("a backup"), named("other").setBackup(true).setMaxFormatLevel(2))) {
+                MetadataImage image = snapshot(watch(voter, request));
+
+                assertThat(image.formatLevel()).isEqualTo(LogCodec.NEWEST_LEVEL);
+                assertThat(image.resource("orders")).isPresent();
+            }
+        }
+    }
+
+    @Test
+    void aLevelBelowTheOldestIsRejected() throws IOException {
+        try (LocalVoter voter = start(EVERY_BATCH)) {
+            for (int level : List.of(-1, 1)) {
+                assertThatThrownBy(watch(voter, named("test").setMaxFormatLevel(level))::next)
+                        .hasMessageContainingAll("INVALID_ARGUMENT", "max_format_level is " + level);
+            }
+        }
+    }
+
+    private static LocalVoter start(long ringBytes) throws IOException {
+        LocalVoter voter = new LocalVoter(ringBytes);
+        voter.on(() -> voter.rig.lead());
+        voter.on(() -> voter.rig.join(1));
+        voter.on(() -> voter.rig.ask(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("orders")
+                .setPartitions(1)
+                .setReplicas(1)
+                .setFailures(FailurePolicy.newBuilder().setReleaseTimeoutMs(60_000))
+                .build())));
+        return voter;
+    }
+
+    private static WatchRequest.Builder named(String name) {
+        return WatchRequest.newBuilder().setWatcher(name);
+    }
+
+    private static Iterator<WatchReply> watch(LocalVoter voter, WatchRequest.Builder request) {
+        return FeedServiceGrpc.newBlockingStub(voter.channel)
+                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .watch(request.build());
+    }
+
+    private static MetadataImage snapshot(Iterator<WatchReply> watch) {
+        SnapshotStream.Reader reader = new SnapshotStream.Reader("The first reply");
+        reader.add(watch.next().getSnapshot().getData());
+        return reader.finish();
+    }
+
+    private static List<Long> releaseTimeouts(Iterator<WatchReply> watch) {
+        return watch.next().getBatches().getBatchesList().stream()
+                .flatMap(batch -> batch.getRecordsList().stream())
+                .filter(record -> record.hasResource())
+                .map(record -> record.getResource().getFailures().getReleaseTimeoutMs())
+                .toList();
+    }
+}

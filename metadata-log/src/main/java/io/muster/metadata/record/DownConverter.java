@@ -1,0 +1,83 @@
+package io.muster.metadata.record;
+
+import io.muster.log.v1.Batch;
+import io.muster.log.v1.Record;
+import io.muster.log.v1.SnapshotChunk;
+import io.muster.log.v1.SnapshotHeader;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Converts batches and snapshots for a reader of an older format level. The result has the same offsets, brokers, resources, leaders and ready
+ * sets. It lacks what the later levels added, so it must never be stored. Immutable.
+ */
+public final class DownConverter {
+    /** The level of the oldest supported client. */
+    public static final int OLDEST_LEVEL = 2;
+
+    /** Changes nothing. */
+    public static final DownConverter NONE = new DownConverter(LogCodec.NEWEST_LEVEL);
+
+    private final int level;
+    /** Newest first. */
+    private final List<DownStep> steps;
+
+    private DownConverter(int level) {
+        this.level = level;
+        this.steps = IntStream.iterate(LogCodec.NEWEST_LEVEL, from -> from > level, from -> from - 1)
+                .mapToObj(DownStep::from)
+                .toList();
+    }
+
+    /** @param readerLevel the newest level that the reader knows: {@link #OLDEST_LEVEL} or higher, also above this version's */
+    public static DownConverter to(int readerLevel) {
+        return readerLevel >= LogCodec.NEWEST_LEVEL ? NONE : new DownConverter(readerLevel);
+    }
+
+    /** The format level of the results. */
+    public int level() {
+        return level;
+    }
+
+    /**
+     * A batch that loses all its records still takes its offset. A format level record keeps its value: readers accept any level there but
+     * reject a decrease, and may have received the real level from a voter of an earlier release.
+     */
+    public Batch convert(Batch batch) {
+        if (steps.isEmpty()) {
+            return batch;
+        }
+        Batch.Builder converted = batch.toBuilder().clearRecords();
+        for (Record record : batch.getRecordsList()) {
+            Record.Builder edited = record.toBuilder();
+            steps.forEach(step -> step.record(edited));
+            if (edited.getFactCase() != Record.FactCase.FACT_NOT_SET) {
+                converted.addRecords(edited);
+            }
+        }
+        return converted.build();
+    }
+
+    /** Also lowers the header's level, because readers reject a snapshot above their own. */
+    public SnapshotHeader convert(SnapshotHeader header) {
+        if (steps.isEmpty()) {
+            return header;
+        }
+        SnapshotHeader.Builder edited = header.toBuilder().setFormatLevel(Math.min(level, header.getFormatLevel()));
+        steps.forEach(step -> step.header(edited));
+        return edited.build();
+    }
+
+    /** Empty if the reader does not know this type of chunk. */
+    public Optional<SnapshotChunk> convert(SnapshotChunk chunk) {
+        if (steps.isEmpty()) {
+            return Optional.of(chunk);
+        }
+        SnapshotChunk.Builder edited = chunk.toBuilder();
+        steps.forEach(step -> step.chunk(edited));
+        return edited.getContentCase() == SnapshotChunk.ContentCase.CONTENT_NOT_SET
+                ? Optional.empty()
+                : Optional.of(edited.build());
+    }
+}
