@@ -26,6 +26,11 @@ final class JavaSurface {
         if (!Modifier.isAbstract(type.getModifiers()) && type.getConstructors().length > 0) {
             lines.add(name + " is instantiable");
         }
+        if (type.isRecord()) { // one line, because a record pattern names every component in order
+            lines.add(Stream.of(type.getRecordComponents())
+                    .map(component -> component.getGenericType().getTypeName() + " " + component.getName())
+                    .collect(Collectors.joining(", ", name + " has components (", ")")));
+        }
         for (TypeToken<?> parent : TypeToken.of(type).getTypes()) {
             Class<?> raw = parent.getRawType();
             if (raw != type

@@ -87,10 +87,21 @@ class PlantedBreaksTest {
     @CsvSource(delimiter = '|', textBlock = """
             interface A { void a(); } | interface A { default void a() {} default void b() {} }
             interface A { void a(); } | interface A extends B {} interface B { void a(); }
-            record A(int a) {}        | record A(int a, int b) { public A(int a) { this(a, 0); } }
+            record A(int a) {}        | record A(int a) { public A() { this(0); } public int b() { return 0; } }
             """)
     void compatibleJavaChangesPass(String released, String current) throws Exception {
         assertThat(Baseline.breaks(java(released), java(current))).isEmpty();
+    }
+
+    /** Each change keeps all constructors and accessors, but breaks record patterns. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "record A(int a, int b, int c) { public A(int a, int b) { this(a, b, 0); } }",
+                "record A(int b, int a) {}"
+            })
+    void recordComponents(String current) throws Exception {
+        assertRejected(java("record A(int a, int b) {}"), java(current), "lost: A has components (int a, int b)");
     }
 
     private Set<String> java(String declaration) throws Exception {
