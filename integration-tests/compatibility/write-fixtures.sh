@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# Writes the fixtures of one format level with a distribution whose newest level it is. See docs/compatibility.md.
-# Usage: write-fixtures.sh DISTRIBUTION LEVEL     Needs the loopback ports 14700 to 14704.
+# Writes the fixtures of one format level. See docs/compatibility.md.
+# Usage: write-fixtures.sh DISTRIBUTION LEVEL [COMMIT [EARLIER]]     Needs the loopback ports 14700 to 14704.
+#   COMMIT    the release that DISTRIBUTION was built from; it becomes part of the directory name
+#   EARLIER   a distribution below LEVEL that creates the cluster; required unless LEVEL is the newest of DISTRIBUTION
 set -euo pipefail
 
 die() {
@@ -8,10 +10,13 @@ die() {
     exit 1
 }
 
-[[ $# == 2 && -x $1/bin/muster && $2 =~ ^[1-9][0-9]*$ ]] || die "usage: $0 DISTRIBUTION LEVEL"
-muster=$(cd "$1" && pwd)/bin/muster
+[[ $# -ge 2 && $# -le 4 && -x $1/bin/muster && $2 =~ ^[1-9][0-9]*$ ]] || die "usage: $0 DISTRIBUTION LEVEL [COMMIT [EARLIER]]"
+home=$(cd "$1" && pwd)
+muster=$home/bin/muster
 level=$2
-target=$(cd "$(dirname "$0")" && pwd)/fixtures/level-$level
+earlier=${4:+$(cd "$4" && pwd)/bin/muster}
+here=$(cd "$(dirname "$0")" && pwd)
+target=$here/fixtures/level-$level${3:+-$3}
 [[ ! -e $target ]] || die "$target exists. Released fixtures are never rewritten; add a format level."
 
 work=$(cd "$(mktemp -d)" && pwd -P)
@@ -19,7 +24,7 @@ trap 'kill -9 $(jobs -p) 2>/dev/null || true; echo "write-fixtures: failed; the 
 cd "$work"
 mkdir -p out/answers
 # The log records the user of each change.
-export MUSTER_OPTS="-XX:TieredStopAtLevel=1 -Duser.name=operator" MUSTER_CDS=off XDG_CONFIG_HOME=$work/out
+export MUSTER_OPTS="-XX:TieredStopAtLevel=1 -Duser.name=operator" MUSTER_CDS=${MUSTER_CDS:-off} XDG_CONFIG_HOME=$work/out
 bootstrap=127.0.0.1:14701
 pids=()
 
@@ -37,27 +42,45 @@ await() {
     done
 }
 
-start() { # ID [KEY=VALUE...]
+format() { # ID [KEY=VALUE...]
     printf '%s\n' "node.id=$1" "log.dir=$work/node-$1" "listener=127.0.0.1:1470$1" shutdown.timeout.ms=1000 \
         broker.heartbeat.interval.ms=200 "controller.quorum.bootstrap.servers=$bootstrap" "${@:2}" >"$1.properties"
     "$muster" storage format -c "$1.properties" --cluster-id 6d757374-6572-4000-8000-000000000001 -o json |
         anonymize >"identity-$1.json"
-    "$muster" node -c "$1.properties" >"$1.log" 2>&1 &
+}
+
+start() {
+    if ((level >= 4 && $1 > 1)); then
+        java -XX:TieredStopAtLevel=1 -cp "$home/lib/*" "$here/programs/DataBroker.java" "$1.properties" "data-$1" >>"$1.log" 2>&1 &
+    else
+        "$muster" node -c "$1.properties" >>"$1.log" 2>&1 &
+    fi
     pids[$1]=$!
 }
 
 start_broker() {
-    start "$1" process.roles=broker "broker.rack=rack-$1" broker.tags=disk=ssd "broker.endpoints=http=app-$1.invalid:80"
+    format "$1" process.roles=broker "broker.rack=rack-$1" broker.tags=disk=ssd "broker.endpoints=http=app-$1.invalid:80"
+    start "$1"
 }
 
 stop() {
     kill "${pids[$1]}"
-    wait "${pids[$1]}"
+    wait "${pids[$1]}" || (($? == 143)) # an application exits with the status of SIGTERM
 }
 
-start 1 process.roles=controller quorum.listener=127.0.0.1:14700 controller.quorum.voters=1@127.0.0.1:14700 \
+format 1 process.roles=controller quorum.listener=127.0.0.1:14700 controller.quorum.voters=1@127.0.0.1:14700 \
     snapshot.interval.batches=100
+if [[ -n $earlier ]]; then
+    muster=$earlier start 1
+    await admin balance pause --for 1h
+    stop 1
+fi
+start 1
 start_broker 2
+if [[ -n $earlier ]]; then
+    await unfenced 1 # its data id then gets a record of its own
+    admin features finalize "$level"
+fi
 start_broker 3
 await unfenced 2
 
@@ -130,7 +153,8 @@ wait "${pids[1]}" || true
 "$muster" log dump -c 1.properties --all -o json | anonymize >log-dump.json
 
 # An archive keeps empty directories and compresses the preallocated log segment.
-jar --create --no-manifest --file out/nodes.zip node-[123] identity-[123].json log-dump.json
+shopt -s nullglob
+jar --create --no-manifest --file out/nodes.zip node-[123a]* data-[23] identity-[123].json log-dump.json
 mv out "$target"
 trap - EXIT
 rm -r "$work"

@@ -16,13 +16,32 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The files that {@code write-fixtures.sh} wrote with the release of one format level. */
-record Fixture(int level) {
+/**
+ * The files that {@code write-fixtures.sh} wrote at one format level.
+ *
+ * @param directory "level-N" from the commit that added the level, or "level-N-COMMIT" from a later release
+ */
+record Fixture(int level, String directory) {
+    static final String CLUSTER_ID = "6d757374-6572-4000-8000-000000000001";
+
     /** Fields that describe the answering process or the time of the answer, not stored data. */
     private static final Set<String> TRANSIENT = Set.of("file", "directory", "lastContactMs", "leaseLeftMs");
 
+    Fixture(int level) {
+        this(level, "level-" + level);
+    }
+
+    static Fixture ofRelease(String commit, int level) {
+        return new Fixture(level, "level-" + level + "-" + commit);
+    }
+
+    /** Without proof of death, the controller has no reason to connect to the ports that the fixture's brokers had. */
+    static Path voter(Nodes nodes) throws IOException {
+        return nodes.configure(1, "controller", "broker.proof.of.death.enabled=false");
+    }
+
     Path file(String name) {
-        Path file = Baseline.HOME.resolve("fixtures/level-" + level).resolve(name);
+        Path file = Baseline.HOME.resolve("fixtures/" + directory).resolve(name);
         assertThat(file)
                 .as("Each format level needs fixtures; see docs/compatibility.md")
                 .exists();

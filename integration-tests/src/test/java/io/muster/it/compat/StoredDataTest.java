@@ -1,5 +1,6 @@
 package io.muster.it.compat;
 
+import static io.muster.it.compat.Fixture.voter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,11 +29,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Opens copies of the files that each release wrote. The expected content is that release's own output. */
 class StoredDataTest {
+    private static final Fixture LAST_RELEASE = Fixture.ofRelease("c770419e", 5);
+
     @TempDir
     Path dir;
 
     static Stream<Fixture> levels() {
-        return IntStream.rangeClosed(1, LogCodec.NEWEST_LEVEL).mapToObj(Fixture::new);
+        return Stream.concat(
+                IntStream.rangeClosed(1, LogCodec.NEWEST_LEVEL).mapToObj(Fixture::new), Stream.of(LAST_RELEASE));
+    }
+
+    /** Clusters that a release upgraded and finalized below its newest level. */
+    static Stream<Fixture> intermediateLevels() {
+        return Stream.of(Fixture.ofRelease("c770419e", 3), Fixture.ofRelease("c770419e", 4));
     }
 
     /** Level 1 had no backups, plans or contexts. */
@@ -40,7 +50,7 @@ class StoredDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource("levels")
+    @MethodSource({"levels", "intermediateLevels"})
     void theLogAndTheSnapshotsHaveTheRecordedContent(Fixture fixture) throws IOException {
         fixture.unpack(dir);
         Path voter = voter(new Nodes(dir));
@@ -56,7 +66,8 @@ class StoredDataTest {
     @MethodSource("levels")
     void theVoterAndTheBrokersResumeFromTheirDirectories(Fixture fixture) throws Exception {
         fixture.unpack(dir);
-        try (Nodes nodes = new Nodes(dir)) {
+        try (Nodes nodes = new Nodes(dir);
+                DataBrokers dataBrokers = new DataBrokers(nodes, dir)) {
             nodes.start(voter(nodes));
 
             assertThat(fixture.differences(nodes)).isEmpty();
@@ -67,7 +78,11 @@ class StoredDataTest {
             assertThat(fixture.differences(fixture.file("create-orders.json"), retried))
                     .isEmpty();
 
-            assertBrokersLeadEverything(fixture, nodes);
+            assertBrokersLeadEverything(fixture, nodes, dataBrokers);
+            if (Files.exists(dir.resolve("node-auto"))) { // its broker was forgotten
+                assertThat(dataBrokers.startAutomatic("node-new").nodeId()).isEqualTo(100_001);
+                assertThat(dataBrokers.startAutomatic("node-auto").nodeId()).isEqualTo(100_000);
+            }
             for (int id = 1; id <= 3; id++) {
                 String identity = Cli.ok("storage info -o json -c", dir.resolve(id + ".properties"));
                 assertThat(fixture.differences(dir.resolve("identity-" + id + ".json"), identity))
@@ -111,7 +126,7 @@ class StoredDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource("levelsFromTwo")
+    @MethodSource({"levelsFromTwo", "intermediateLevels"})
     void theContextsAreRead(Fixture fixture) {
         Contexts contexts =
                 new Contexts(Map.of("XDG_CONFIG_HOME", fixture.file("").toString()));
@@ -122,6 +137,18 @@ class StoredDataTest {
         assertThat(contexts.get("production"))
                 .isEqualTo(new Contexts.Target(
                         "one.invalid:9090,two.invalid:9090", Path.of("/srv/muster/tls/operator-admin.properties")));
+    }
+
+    @Tag("upgrade")
+    @ParameterizedTest
+    @MethodSource("intermediateLevels")
+    void nodesStartAtAnIntermediateLevel(Fixture fixture, @TempDir Path restored, @TempDir Path planned)
+            throws Exception {
+        theVoterAndTheBrokersResumeFromTheirDirectories(fixture);
+        dir = restored;
+        theBackupIsRestored(fixture);
+        dir = planned;
+        theSavedPlanIsApplied(fixture);
     }
 
     @ParameterizedTest
@@ -140,12 +167,8 @@ class StoredDataTest {
                 .startsWith(finding);
     }
 
-    /** Without proof of death, the controller has no reason to connect to the ports that the fixture's brokers had. */
-    private static Path voter(Nodes nodes) throws IOException {
-        return nodes.configure(1, "controller", "broker.proof.of.death.enabled=false");
-    }
-
-    private static void assertBrokersLeadEverything(Fixture fixture, Nodes nodes) throws Exception {
+    /** A broker whose data id is misread loses its durable replicas, and their partitions stay leaderless. */
+    private void assertBrokersLeadEverything(Fixture fixture, Nodes nodes, DataBrokers dataBrokers) throws Exception {
         Map<String, Long> epochs = new ConcurrentHashMap<>();
         Workload workload = new Workload() {
             @Override
@@ -158,8 +181,12 @@ class StoredDataTest {
         };
         List<Muster> brokers = new ArrayList<>();
         for (int id = 2; id <= 3; id++) {
-            brokers.add(nodes.start(
-                    nodes.configure(id, "broker", "broker.rack=rack-" + id, "broker.tags=disk=ssd"), workload));
+            if (Files.exists(dir.resolve("data-" + id))) {
+                brokers.add(dataBrokers.join(id, workload));
+            } else {
+                brokers.add(nodes.start(
+                        nodes.configure(id, "broker", "broker.rack=rack-" + id, "broker.tags=disk=ssd"), workload));
+            }
         }
         for (Muster broker : brokers) {
             assertThat(broker.awaitUnfenced(Nodes.TIMEOUT))
