@@ -1,5 +1,6 @@
 package io.muster.it;
 
+import io.muster.it.lab.Skip;
 import io.muster.metadata.storage.FileTree;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -14,23 +15,41 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The last version of the previous format level, built from this repository's history. The result is cached by commit in {@code
+ * The releases, oldest first, built from this repository's history. The result is cached by commit in {@code
  * $XDG_CACHE_HOME/muster-build}, by default below {@code ~/.cache}, so it survives a clean build. Stateless.
  */
-final class EarlierVersion {
-    /** Release 0.1.0, whose newest format level is 2. */
-    static final String COMMIT = "67b1080afe1d8045a99d549023d3fdd9ce33521f";
+public enum EarlierVersion {
+    LEVEL_2("67b1080afe1d8045a99d549023d3fdd9ce33521f", 2),
+    LEVEL_5("c770419e03510b3594a1277233517fa1f2630031", 5);
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final int GIT_SECONDS = 60;
     private static final int BUILD_SECONDS = 1_200;
 
-    private EarlierVersion() {}
+    private final String commit;
+    private final int formatLevel;
+
+    EarlierVersion(String commit, int formatLevel) {
+        this.commit = commit;
+        this.formatLevel = formatLevel;
+    }
+
+    /** The newest format level that it reads. */
+    public int formatLevel() {
+        return formatLevel;
+    }
+
+    /** Its distribution. Skips the running test if that is not available. */
+    public Path distributionOrSkip() throws IOException, InterruptedException {
+        Optional<Path> home = distribution();
+        Skip.unless(home.isPresent(), "the git history does not contain the earlier release");
+        return home.orElseThrow();
+    }
 
     /** Its distribution; empty if it is neither cached nor in the history, as in a shallow clone or a source archive. */
-    static Optional<Path> distribution() throws IOException, InterruptedException {
+    Optional<Path> distribution() throws IOException, InterruptedException {
         Path cache = cache();
-        Path home = cache.resolve(COMMIT);
+        Path home = cache.resolve(commit);
         // Parallel test JVMs and other checkouts share the cache.
         try (FileChannel lock =
                         FileChannel.open(cache.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -38,7 +57,7 @@ final class EarlierVersion {
             if (!Files.isDirectory(home)) {
                 Path log = cache.resolve("build.log");
                 if (!Files.exists(ROOT.resolve(".git"))
-                        || !run(GIT_SECONDS, log, ROOT, List.of("git", "cat-file", "-e", COMMIT))) {
+                        || !run(GIT_SECONDS, log, ROOT, List.of("git", "cat-file", "-e", commit))) {
                     return Optional.empty();
                 }
                 Path source = Files.createTempDirectory(cache, "source");
@@ -63,12 +82,14 @@ final class EarlierVersion {
     }
 
     /** Builds only the distribution's directory, and returns it. The commit's checks ran when it was new. */
-    private static Path build(Path source, Path log) throws IOException, InterruptedException {
+    private Path build(Path source, Path log) throws IOException, InterruptedException {
         Path archive = source.resolve("source.tar");
-        require(run(GIT_SECONDS, log, ROOT, List.of("git", "archive", "-o", archive.toString(), COMMIT)), log);
+        require(run(GIT_SECONDS, log, ROOT, List.of("git", "archive", "-o", archive.toString(), commit)), log);
         require(run(GIT_SECONDS, log, source, List.of("tar", "-xf", archive.toString())), log);
-        replace(source.resolve("pom.xml"), "<arg>-Xplugin:ErrorProne.*</arg>", "<arg>-proc:none</arg>");
-        replace(source.resolve("cli/pom.xml"), "<descriptor>src/assembly/archive.xml</descriptor>", "");
+        if (this == LEVEL_2) { // it has no launcher profile
+            replace(source.resolve("pom.xml"), "<arg>-Xplugin:ErrorProne.*</arg>", "<arg>-proc:none</arg>");
+            replace(source.resolve("cli/pom.xml"), "<descriptor>src/assembly/archive.xml</descriptor>", "");
+        }
         Files.writeString(source.resolve(".mvn/jvm.config"), "-Xmx1g\n-XX:TieredStopAtLevel=1\n");
         List<String> maven = List.of(
                 "mvn",
@@ -78,6 +99,7 @@ final class EarlierVersion {
                 "-pl",
                 "cli",
                 "-am",
+                "-Dlauncher",
                 "-Dmaven.test.skip",
                 "-Denforcer.skip",
                 "-Dmaven.javadoc.skip",

@@ -2,7 +2,9 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.it.lab.Skip;
+import io.muster.client.MusterClient;
+import io.muster.metadata.record.Feature;
+import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.CanStopReply;
 import io.muster.rpc.v1.CanStopRequest;
 import io.muster.rpc.v1.DescribeFeaturesRequest;
@@ -10,13 +12,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** A live cluster of {@link EarlierVersion#COMMIT} is upgraded node by node, rolled back, and upgraded for good. */
+/** A live cluster of each release is upgraded node by node, rolled back, and upgraded for good. */
 @Tag("upgrade")
 class UpgradeIT {
     private static final Path NEW = Distribution.home();
@@ -29,24 +31,29 @@ class UpgradeIT {
 
     private int created;
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @Tag("trust-14")
-    void aClusterGoesForthAndBackUntilItsLevelIsFinal() throws Exception {
-        Optional<Path> earlier = EarlierVersion.distribution();
-        Skip.unless(
-                earlier.isPresent(),
-                "the repository has no history with commit " + EarlierVersion.COMMIT + " to upgrade from");
-        Path old = earlier.orElseThrow();
-        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 1, witness.nodeArgs(), Map.of())) {
+    void aClusterGoesForthAndBackUntilItsLevelIsFinal(EarlierVersion release) throws Exception {
+        Path old = release.distributionOrSkip();
+        int level = release.formatLevel();
+        boolean raisesLevel = level < LogCodec.NEWEST_LEVEL;
+        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 1, witness.nodeArgs(), Map.of());
+                MusterClient client = MusterClient.start(cluster.bootstrap())) {
             cluster.setPatience(Duration.ofSeconds(90));
             cluster.nodes().forEach(node -> node.setHome(old));
             cluster.nodes().forEach(NodeProcess::start);
             cluster.awaitUnfenced(1, 2, 3, 4);
             cluster.create("orders", 12, 2);
-            assertThat(muster(cluster, "resources", "alter", "orders", "--release-timeout", "1m")
-                            .err())
-                    .as("the earlier controller would store a field that it does not know")
-                    .contains("needs format level 3");
+            cluster.awaitThat(
+                    "a client of this version follows the earlier voters",
+                    () -> client.routes().leaderOf("orders", 11).isPresent());
+            if (!Feature.RELEASE_TIMEOUT.isIn(level)) {
+                assertThat(muster(cluster, "resources", "alter", "orders", "--release-timeout", "1m")
+                                .err())
+                        .as("the earlier controller would store a field that it does not know")
+                        .contains("needs format level 3");
+            }
 
             int leader = cluster.controllerId();
             for (int step = 0; step < 3; step++) {
@@ -56,12 +63,14 @@ class UpgradeIT {
                         NEW,
                         step == 1); // the leader first, another one by kill -9
             }
-            Distribution.Result early = muster(cluster, "features", "finalize");
-            assertThat(early.exitCode()).as(early.all()).isNotZero();
-            assertThat(early.err()).contains("Node 4 can read format level 2 at most. Upgrade it.");
+            if (raisesLevel) {
+                Distribution.Result early = muster(cluster, "features", "finalize");
+                assertThat(early.exitCode()).as(early.all()).isNotZero();
+                assertThat(early.err()).contains("Node 4 can read format level " + level + " at most. Upgrade it.");
+            }
             assertThat(cluster.controller(stub -> stub.describeFeatures(DescribeFeaturesRequest.getDefaultInstance()))
                             .getFormatLevel())
-                    .isEqualTo(2);
+                    .isEqualTo(level);
 
             for (int id = 1; id <= 3; id++) {
                 replace(cluster, id, old, id == 2);
@@ -72,20 +81,29 @@ class UpgradeIT {
             }
             Distribution.Result done = muster(cluster, "features", "finalize");
             assertThat(done.exitCode()).as(done.all()).isZero();
-            assertThat(done.out()).contains("The format level is 5 (was 2)");
+            assertThat(done.out())
+                    .contains(
+                            raisesLevel
+                                    ? "The format level is " + LogCodec.NEWEST_LEVEL + " (was " + level + ")"
+                                    : "already at format level " + level);
             assertThat(muster(cluster, "resources", "alter", "orders", "--release-timeout", "1m")
                             .exitCode())
                     .isZero();
             cluster.create("after", 3, 2);
+            cluster.awaitThat(
+                    "the client has followed the upgrade",
+                    () -> client.routes().leaderOf("after", 2).isPresent());
 
             NodeProcess late = cluster.node(3);
             late.stop();
             late.setHome(old);
             late.start();
-            assertThat(late.awaitExit(60)).as(late.tail()).isNotZero();
-            assertThat(late.output()).containsAnyOf("upgrade this node", "run a compatible version");
-            late.setHome(NEW);
-            late.start();
+            if (raisesLevel) {
+                assertThat(late.awaitExit(60)).as(late.tail()).isNotZero();
+                assertThat(late.output()).containsAnyOf("upgrade this node", "run a compatible version");
+                late.setHome(NEW);
+                late.start();
+            }
             cluster.awaitUnfenced(1, 2, 3, 4);
             witness.seesAllServedByOneOwner(cluster);
         }
