@@ -62,9 +62,9 @@ public final class Invariants {
         acknowledgements.beginGeneration(first);
     }
 
-    /** Sets the receiver of every valid batch of the log. */
+    /** Adds a receiver of every valid batch of the log. */
     public void observe(Consumer<Applied> receiver) {
-        observer = receiver;
+        observer = observer.andThen(receiver);
     }
 
     /** The next entry of the committed log. */

@@ -3,6 +3,7 @@ package io.muster.testkit.sim.run;
 import io.muster.config.BrokerKeys;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.nemesis.Nemesis;
@@ -100,6 +101,11 @@ public final class Simulation {
                 cluster.invariants().checks(),
                 nemesis.faults(),
                 cluster.data().events());
+    }
+
+    /** Adds a receiver of every batch that is committed from now on. */
+    public void observe(Consumer<Applied> receiver) {
+        cluster.invariants().observe(receiver);
     }
 
     private long seed() {

@@ -1,0 +1,91 @@
+package io.muster.it.compat;
+
+import io.muster.it.EarlierVersion;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+/** The jars of a release in a class loader of their own, with {@code programs/RoutesReader.java}. It stays open for their shared threads. */
+record LoadedRelease(ClassLoader loader) {
+    private static final Path READER = Baseline.HOME.resolve("programs/RoutesReader.java");
+    private static final String LOGGING = """
+            <configuration>
+              <appender name="FEED" class="ch.qos.logback.core.FileAppender">
+                <file>%s</file>
+                <encoder><pattern>%%level %%msg%%n</pattern></encoder>
+              </appender>
+              <logger name="io.muster.client.feed" level="INFO"><appender-ref ref="FEED"/></logger>
+              <root level="OFF"/>
+            </configuration>
+            """;
+
+    /** The log of the feed clients of the releases that were loaded in {@code dir}. */
+    static Path feedLog(Path dir) {
+        return dir.resolve("feed.log");
+    }
+
+    /** Skips the running test if the release is not available. */
+    static LoadedRelease of(EarlierVersion version, Path dir) throws IOException, InterruptedException {
+        List<Path> jars;
+        try (Stream<Path> files = Files.list(version.distributionOrSkip().resolve("lib"))) {
+            jars = files.filter(file -> file.toString().endsWith(".jar")).sorted().toList();
+        }
+        Path classes = Files.createTempDirectory(dir, "classes");
+        String classPath = jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        Javac.compile(READER, classPath, classes).close();
+        Files.writeString(classes.resolve("logback-test.xml"), LOGGING.formatted(feedLog(dir)));
+        List<URL> urls = new ArrayList<>(List.of(classes.toUri().toURL()));
+        for (Path jar : jars) {
+            urls.add(jar.toUri().toURL());
+        }
+        return new LoadedRelease(new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()));
+    }
+
+    /** The code under test. */
+    static LoadedRelease current(Path dir) throws IOException {
+        return new LoadedRelease(Javac.compile(
+                READER, System.getProperty("java.class.path"), Files.createTempDirectory(dir, "classes")));
+    }
+
+    /** Calls a method of {@code RoutesReader}. */
+    Object call(String method, Object... args) {
+        return invoke("RoutesReader", method, args);
+    }
+
+    /** Runs the release's command line, and returns "exit N", a line break and the output. */
+    String muster(String... args) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        Object code = invoke("io.muster.cli.Main", "run", out, out, args);
+        return "exit " + code + "\n" + text;
+    }
+
+    private Object invoke(String type, String name, Object... args) {
+        Thread thread = Thread.currentThread();
+        ClassLoader previous = thread.getContextClassLoader();
+        thread.setContextClassLoader(loader);
+        try {
+            Method method = Stream.of(loader.loadClass(type).getDeclaredMethods())
+                    .filter(found -> found.getName().equals(name) && found.getParameterCount() == args.length)
+                    .findFirst()
+                    .orElseThrow();
+            return Objects.requireNonNull(ReflectionSupport.invokeMethod(method, null, args));
+        } catch (ClassNotFoundException e) {
+            throw new IllegalStateException(e);
+        } finally {
+            thread.setContextClassLoader(previous);
+        }
+    }
+}
