@@ -26,12 +26,12 @@ class TlsAdviceTest {
             String create =
                     "resources create orders --partitions 1 --replicas 1 -c " + dir + "/operator-anna.properties";
             assertThat(Outcome.at(cluster.bootstrap(), create.split(" ")).err()).isEmpty();
-            for (String line : List.of("health", "status", "brokers list", "routes list --timeout 3s")) {
+            for (String line : List.of("health", "status", "nodes", "brokers list", "routes list --timeout 3s")) {
                 assertThat(Outcome.at(cluster.bootstrap(), line.split(" ")).err())
                         .as(line)
                         .contains("--config");
                 Outcome secured =
-                        Outcome.at(cluster.bootstrap(), (line + " -c " + dir + "/operator-anna.properties").split(" "));
+                        Outcome.at(cluster.bootstrap(), (line.replace(" --timeout 3s", "") + " -c " + dir + "/operator-anna.properties").split(" "));
                 assertThat(secured.err()).as(line).isEmpty();
                 assertThat(secured.out()).as(line).isNotEmpty();
             }

@@ -52,9 +52,14 @@ public final class BootstrapOption {
     /** @param timeout how long it may take until the routes are known */
     public MusterClient follow(Duration timeout) {
         Target to = target(System.getenv());
-        return to.config() == null
-                ? MusterClient.connect(to.bootstrap(), timeout)
-                : MusterClient.connect(to.bootstrap(), timeout, Credentials.read(to.config()));
+        if (to.config() != null) {
+            return MusterClient.connect(to.bootstrap(), timeout, Credentials.read(to.config()));
+        }
+        try {
+            return MusterClient.connect(to.bootstrap(), timeout);
+        } catch (MusterException e) {
+            throw ConnectionAdvice.forPlaintextFeed(e);
+        }
     }
 
     /** Options win over the environment, and that over the context in use. */

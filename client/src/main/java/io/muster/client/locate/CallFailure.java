@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.ErrorStatus;
 import io.muster.error.ErrorCode;
 import io.muster.text.OneLine;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
@@ -103,7 +104,7 @@ final class CallFailure {
             String message = String.valueOf(root.getMessage());
             return message.contains("refused") ? "connection refused" : message;
         }
-        if (String.valueOf(root.getMessage()).contains(TLS_ALERT)) {
+        if (isTlsAlert(e)) {
             return "it requires TLS, but this client uses plaintext";
         }
         if (isRefusedCertificate(e)) {
@@ -117,10 +118,30 @@ final class CallFailure {
                     ? "timed out; the node is unreachable, overloaded or hung, or is not a Muster node"
                     : "connected, but not responding";
         }
-        String description = description(e.getStatus());
-        return isClosed(e) || description.contains("Network closed") || description.contains("Connection closed")
+        return isClosedWithoutResponse(e)
                 ? "connection closed without a response; it is not a Muster node, requires TLS, or is stopping"
-                : description;
+                : description(e.getStatus());
+    }
+
+    /** True if the node may have rejected plaintext. A TLS listener may close or reset the connection before its alert is read. */
+    static boolean mayRequireTls(StatusRuntimeException e) {
+        Throwable root = rootOf(e);
+        if (root instanceof UnknownHostException
+                || root instanceof ConnectException
+                || root instanceof SSLException
+                || root instanceof CertificateException) {
+            return false;
+        }
+        return isTlsAlert(e) || isClosedWithoutResponse(e) || root instanceof IOException;
+    }
+
+    private static boolean isTlsAlert(StatusRuntimeException e) {
+        return String.valueOf(rootOf(e).getMessage()).contains(TLS_ALERT);
+    }
+
+    private static boolean isClosedWithoutResponse(StatusRuntimeException e) {
+        String description = description(e.getStatus());
+        return isClosed(e) || description.contains("Network closed") || description.contains("Connection closed");
     }
 
     /** True if the node's process ended during the call: gRPC then gives UNKNOWN or UNAVAILABLE, whichever it notices first. */

@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * #change} for changes, which adds a request id. Blocks. Used once, by one thread.
  */
 public final class ControllerCall {
-    static final String GIVE_BOOTSTRAP = ". Set --bootstrap to the address of a running node (its 'listener').";
-
     private static final long PAUSE_MS = 100;
 
     /** The first pauses of a search are shorter, because an election usually takes a few hundred milliseconds. */

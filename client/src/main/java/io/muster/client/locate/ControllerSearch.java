@@ -49,6 +49,7 @@ final class ControllerSearch {
     private boolean everAnswered;
     private boolean tooSlow;
     private boolean refused;
+    private boolean mayRequireTls;
 
     private record Question(
             HostPort node, ManagedChannel channel, Future<DescribeNodeReply> reply, boolean reportsTimeout) {}
@@ -137,6 +138,7 @@ final class ControllerSearch {
             failures.put(question.node(), CallFailure.why(e, question.channel()));
         }
         refused |= CallFailure.isRefusedCertificate(e);
+        mayRequireTls |= CallFailure.mayRequireTls(e);
         if (isTimeout) {
             tooSlow = true;
             timeoutsMs.put(question.node(), 2 * timeoutsMs.getOrDefault(question.node(), DESCRIBE_MS));
@@ -167,23 +169,27 @@ final class ControllerSearch {
         String tried = failures.entrySet().stream()
                 .map(e -> e.getKey() + ": " + e.getValue())
                 .collect(Collectors.joining("; "));
-        if (!everAnswered && tooSlow) {
+        String within = " within " + Lengths.words(timeout) + " (" + tried + ").";
+        if (everAnswered) {
             return new MusterException(
-                    ErrorCode.TIMED_OUT,
-                    "No node reported a controller within " + Lengths.words(timeout) + " (" + tried
-                            + "). If these are Muster nodes, they are unreachable, overloaded or hung. Check their logs, or try a longer --timeout.");
+                    ErrorCode.NOT_CONTROLLER,
+                    "The cluster had no controller" + within
+                            + " Check that a majority of the voters is running and that they can reach each other.");
         }
-        return everAnswered
-                ? new MusterException(
-                        ErrorCode.NOT_CONTROLLER,
-                        "The cluster had no controller within " + Lengths.words(timeout) + " (" + tried
-                                + "). Check that a majority of the voters is running and that they can reach each "
-                                + "other.")
-                : new MusterException(
-                        ErrorCode.UNAVAILABLE,
-                        "Cannot connect to " + tried
-                                + (refused
-                                        ? ". It may be revoked, expired, or issued by another CA. Check the node logs for the reason."
-                                        : ControllerCall.GIVE_BOOTSTRAP));
+        if (tooSlow) {
+            return new ConnectionFailure("No node reported a controller" + within, mayRequireTls)
+                    .toError(
+                            ErrorCode.TIMED_OUT,
+                            "If these are Muster nodes, they are unreachable, overloaded or hung. Check their logs, or try a longer --timeout.");
+        }
+        String problem = "Cannot connect to " + tried + ".";
+        if (refused) {
+            return new MusterException(
+                    ErrorCode.UNAVAILABLE,
+                    problem
+                            + " It may be revoked, expired, or issued by another CA. Check the node logs for the reason.");
+        }
+        return new ConnectionFailure(problem, mayRequireTls)
+                .toError(ErrorCode.UNAVAILABLE, ConnectionFailure.SET_BOOTSTRAP);
     }
 }

@@ -48,6 +48,8 @@ public final class NodeSurvey {
     private final Channels channels;
     private final Duration timeout;
 
+    private record Inspection(NodeStatus status, boolean mayRequireTls) {}
+
     public NodeSurvey(KnownCluster cluster, Channels channels, Duration timeout) {
         this.cluster = cluster;
         this.channels = channels;
@@ -61,32 +63,30 @@ public final class NodeSurvey {
      */
     public NodeList inspectAll() {
         Map<String, Integer> known = new TreeMap<>();
-        List<NodeStatus> nodes =
-                new ArrayList<>(inspectBootstrap(InspectNodeRequest.newBuilder().setWithPeers(true)));
+        List<Inspection> first = inspectBootstrap(InspectNodeRequest.newBuilder().setWithPeers(true));
+        List<NodeStatus> nodes = first.stream().map(Inspection::status).collect(Collectors.toCollection(ArrayList::new));
         if (nodes.stream().noneMatch(NodeSurvey::answers)) {
-            throw new MusterException(
-                    ErrorCode.UNAVAILABLE,
-                    "Cannot connect to "
-                            + nodes.stream()
-                                    .map(node -> node.getListener() + ": " + node.getFailure())
-                                    .collect(Collectors.joining("; "))
-                            + ControllerCall.GIVE_BOOTSTRAP);
+            String problem = nodes.stream()
+                    .map(node -> node.getListener() + ": " + node.getFailure())
+                    .collect(Collectors.joining("; ", "Cannot connect to ", "."));
+            throw new ConnectionFailure(problem, first.stream().anyMatch(Inspection::mayRequireTls))
+                    .toError(ErrorCode.UNAVAILABLE, ConnectionFailure.SET_BOOTSTRAP);
         }
         nodes.forEach(node -> node.getPeersMap().forEach((listener, id) -> known.merge(listener, id, Math::max)));
         Set<String> others = new TreeSet<>(known.keySet());
         nodes.forEach(node -> others.remove(node.getListener()));
-        nodes.addAll(inspect(others, InspectNodeRequest.getDefaultInstance()));
+        inspect(others, InspectNodeRequest.getDefaultInstance()).forEach(other -> nodes.add(other.status()));
         return merged(nodes, known);
     }
 
     /** The timelines of the bootstrap nodes; empty for one that does not respond. Blocks. */
     public List<Timeline> timelines() {
         return inspectBootstrap(InspectNodeRequest.newBuilder().setWithTimeline(true)).stream()
-                .map(NodeStatus::getTimeline)
+                .map(node -> node.status().getTimeline())
                 .toList();
     }
 
-    private List<NodeStatus> inspectBootstrap(InspectNodeRequest.Builder request) {
+    private List<Inspection> inspectBootstrap(InspectNodeRequest.Builder request) {
         return inspect(cluster.bootstrap().stream().map(HostPort::toString).toList(), request.build());
     }
 
@@ -115,10 +115,10 @@ public final class NodeSurvey {
         return node.getFailure().isEmpty();
     }
 
-    private List<NodeStatus> inspect(Collection<String> listeners, InspectNodeRequest request) {
+    private List<Inspection> inspect(Collection<String> listeners, InspectNodeRequest request) {
         ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, Threads.daemons("muster-survey"));
         try {
-            List<CompletableFuture<NodeStatus>> answers = listeners.stream()
+            List<CompletableFuture<Inspection>> answers = listeners.stream()
                     .map(listener -> CompletableFuture.supplyAsync(() -> inspect(listener, request), threads))
                     .toList();
             return answers.stream().map(CompletableFuture::join).toList();
@@ -127,10 +127,10 @@ public final class NodeSurvey {
         }
     }
 
-    private NodeStatus inspect(String listener, InspectNodeRequest request) {
+    private Inspection inspect(String listener, InspectNodeRequest request) {
         long limitMs = Math.min(ANSWER_MS_MAX, timeout.toMillis());
         try {
-            return ask(listener, channel -> {
+            NodeStatus status = ask(listener, channel -> {
                 try {
                     return InspectionServiceGrpc.newBlockingStub(channel)
                             .withDeadlineAfter(limitMs, TimeUnit.MILLISECONDS)
@@ -146,11 +146,14 @@ public final class NodeSurvey {
                             .build();
                 }
             });
+            return new Inspection(status, false);
         } catch (MusterException | IllegalArgumentException e) {
-            return NodeStatus.newBuilder()
+            NodeStatus failed = NodeStatus.newBuilder()
                     .setListener(listener)
                     .setFailure(String.valueOf(e.getMessage()))
                     .build();
+            return new Inspection(
+                    failed, e.getCause() instanceof StatusRuntimeException call && CallFailure.mayRequireTls(call));
         }
     }
 

@@ -211,7 +211,7 @@ public final class RecoverCommand {
             if (e.code() != ErrorCode.UNAVAILABLE && e.code() != ErrorCode.NOT_CONTROLLER) {
                 throw e;
             }
-            return "No quorum leader found: " + ConnectionAdvice.forNodeConfig(String.valueOf(e.getMessage()));
+            return "No quorum leader found: " + ConnectionAdvice.forNodeConfig(e);
         }
         throw new MusterException(
                 ErrorCode.FAILED_PRECONDITION,
