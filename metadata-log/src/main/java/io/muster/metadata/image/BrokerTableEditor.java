@@ -68,7 +68,7 @@ final class BrokerTableEditor {
         Broker old = brokers.get(record.getBrokerId());
         check(
                 old == null || old.epoch() < offset,
-                "invariant 4: broker %d registered at offset %d after epoch %d",
+                4, "broker %d registered at offset %d after epoch %d",
                 record.getBrokerId(),
                 offset,
                 old == null ? 0 : old.epoch());
@@ -97,7 +97,7 @@ final class BrokerTableEditor {
     private Broker current(int id, long epoch) {
         Broker broker = brokers.get(id);
         if (broker == null || broker.epoch() != epoch) {
-            throw new InvariantViolation("invariant 4: record names broker " + id + " at epoch " + epoch
+            throw new InvariantViolation(4, "record names broker " + id + " at epoch " + epoch
                     + ", the image has " + (broker == null ? "no such broker" : "epoch " + broker.epoch()));
         }
         return broker;
@@ -187,7 +187,7 @@ final class BrokerTableEditor {
             Broker broker = brokers.get(id);
             if (broker == null || broker.isFenced()) {
                 int led = partitions.workOf(id).leaders();
-                check(led == 0, "invariant 6: broker %d is fenced and leads %d partitions", id, led);
+                check(led == 0, 6, "broker %d is fenced and leads %d partitions", id, led);
             }
         }
     }

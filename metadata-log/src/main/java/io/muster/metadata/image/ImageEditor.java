@@ -84,7 +84,7 @@ final class ImageEditor {
         check(offset == before.nextOffset, "batch at offset %d does not follow %d", offset, before.nextOffset - 1);
         check(
                 batch.getControllerEpoch() >= before.controllerEpoch,
-                "invariant 1: batch at offset %d of epoch %d comes after epoch %d",
+                1, "batch at offset %d of epoch %d comes after epoch %d",
                 offset,
                 batch.getControllerEpoch(),
                 before.controllerEpoch);
@@ -451,7 +451,7 @@ final class ImageEditor {
             PartitionState state = columns.applyTo(old, offset);
             boolean granted = state.leader() != NONE && state.leader() != old.leader();
             if (granted && old.leaderEpoch() >= offset) {
-                throw new InvariantViolation("invariant 4: " + state + " granted twice at offset " + offset);
+                throw new InvariantViolation(4, state + " granted twice at offset " + offset);
             }
             checkPartition(state);
             partitions.replace(old, state);
@@ -480,16 +480,22 @@ final class ImageEditor {
         require(
                 ((state.readyMask() | state.eligibleMask() | state.addingMask() | state.removingMask()) & ~all) == 0,
                 state,
-                "invariant 6: it names replicas it does not have");
+                6, "it names replicas it does not have");
         require(
                 state.eligibleMask() == 0
                         || (state.isBelowMinReady() && (state.eligibleMask() & state.readyMask()) == 0),
                 state,
-                "invariant 20: only a replica outside a ready set that is below its minimum is eligible");
+                20, "only a replica outside a ready set that is below its minimum is eligible");
         if (state.leader() != NONE) {
-            require(state.isReady(state.leader()), state, "invariant 6: its leader is not ready");
+            require(state.isReady(state.leader()), state, 6, "its leader is not ready");
             require(!state.isHandingOver(), state, "a leader was granted before the last one released");
-            require(mayLead(state.leader()), state, "invariant 6: it is led by a broker that is fenced");
+            require(mayLead(state.leader()), state, 6, "it is led by a broker that is fenced");
+        }
+    }
+
+    private static void require(boolean holds, PartitionState state, int invariant, String otherwise) {
+        if (!holds) {
+            throw new InvariantViolation(invariant, state + ": " + otherwise);
         }
     }
 

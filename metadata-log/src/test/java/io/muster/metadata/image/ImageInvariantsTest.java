@@ -12,6 +12,7 @@ import io.muster.log.v1.ResourceRemovedRecord;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,6 +25,18 @@ class ImageInvariantsTest {
         cluster.apply(cluster.resource("orders", new int[] {1, 2}, new int[] {2, 3}));
         cluster.apply(ImageFixture.request("asked", "answer"));
         return cluster;
+    }
+
+    @Test
+    void aViolationHasTheNumberOfItsInvariant() {
+        ImageFixture c = cluster();
+        Map<Integer, Batch> bad = Map.of(
+                1, ImageFixture.batchAt(c.image().nextOffset(), 0, ImageFixture.broker(9, "x")),
+                4, c.batch(ImageFixture.stateAt(1, 999, BrokerState.FENCED)),
+                6, c.batch(Record.getDefaultInstance()));
+        bad.forEach((number, batch) -> assertThatThrownBy(() -> c.image().apply(batch))
+                .isInstanceOfSatisfying(
+                        InvariantViolation.class, e -> assertThat(e.invariant()).isEqualTo(number)));
     }
 
     static Stream<Arguments> badBatches() {

@@ -104,8 +104,7 @@ final class LogInvariants {
         try {
             applied = image.apply(batch);
         } catch (InvariantViolation e) {
-            throw tally.broken(
-                    numberIn(String.valueOf(e.getMessage())), "a committed batch cannot be applied: " + e.getMessage());
+            throw tally.broken(e.invariant(), "a committed batch cannot be applied: " + e.getMessage());
         } catch (RuntimeException e) {
             throw tally.broken(6, "a committed batch is invalid: " + e);
         }
@@ -119,15 +118,6 @@ final class LogInvariants {
         moves.check(applied);
         operations.check(applied);
         accepted.accept(applied);
-    }
-
-    /**
-     * The image's message names the violated invariant. If it names none, the record is malformed, which counts as
-     * invariant 6.
-     */
-    private static int numberIn(String message) {
-        int at = message.indexOf("invariant ");
-        return at < 0 || !Character.isDigit(message.charAt(at + 10)) ? 6 : message.charAt(at + 10) - '0';
     }
 
     /** Invariant 3: a request that is known to have been applied is never applied again. */
