@@ -226,6 +226,8 @@ class CommandLineTest {
 
     @Test
     void aListingThatFallsSilentSaysHowMuchItPrinted() {
+        // The timeout also applies to the first piece, so it must not include the loading of classes.
+        assertThat(at(controller.address(), "partitions", "list").code()).isZero();
         controller.fallsSilent = true;
         Outcome text = at(controller.address(), "partitions", "list", "--timeout", "1s");
         assertThat(text.code()).isEqualTo(ExitCodes.TIMED_OUT);

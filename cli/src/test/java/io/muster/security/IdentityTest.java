@@ -110,12 +110,12 @@ class IdentityTest {
 
     @Test
     void connectionsAreReplacedWhenOtherCertificatesCount() throws Exception {
-        SecurityFiles brief = certificates.issue(Kind.NODE, "2", Duration.ofSeconds(3));
         try (Identity identity = Identity.open(one)) {
             AtomicInteger renewals = new AtomicInteger();
             Runnable end = identity.onChange(renewals::incrementAndGet);
             identity.revoke(Set.of("node/9"));
             await().atMost(Duration.ofSeconds(10)).until(() -> renewals.get() == 1);
+            SecurityFiles brief = certificates.issue(Kind.NODE, "2", Duration.ofSeconds(3));
             identity.accepted(CertificateFiles.all(brief.certificate()));
             await().atMost(Duration.ofSeconds(10)).until(() -> renewals.get() == 2);
             end.run();
@@ -161,10 +161,15 @@ class IdentityTest {
 
     @Test
     void certificateThatEndsIsRefusedOnAnOpenConnection() throws Exception {
-        SecurityFiles brief = certificates.issue(Kind.VIEWER, "brief", Duration.ofSeconds(3));
         try (Identity identity = Identity.open(one)) {
-            Peer peer = peer(identity, brief);
-            assertThat(peer.problem()).isEmpty();
+            // On a stalled machine, a certificate can expire before its first check.
+            AtomicInteger attempts = new AtomicInteger();
+            Peer peer = await().until(
+                            () -> peer(
+                                    identity,
+                                    certificates.issue(
+                                            Kind.VIEWER, "brief-" + attempts.incrementAndGet(), Duration.ofSeconds(3))),
+                            issued -> issued.problem().isEmpty());
             await().atMost(Duration.ofSeconds(10)).until(() -> peer.problem().contains("has expired"));
         }
     }

@@ -97,10 +97,10 @@ final class BatchRestart {
             if (waitsFor.isEmpty()) {
                 return;
             }
+            listener.onProgress(step, ids, waitsFor);
             if (cluster.isLate()) {
                 throw new MusterException(ErrorCode.TIMED_OUT, tooLate(waitsFor));
             }
-            listener.onProgress(step, ids, waitsFor);
             pause(beganNs);
         }
     }
