@@ -10,7 +10,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +41,7 @@ class FirewallIT {
                                     sink.address(),
                                     "--witness-interval",
                                     "50ms"),
-                            Map.of(),
+                            ProcessCluster.PRODUCTION_TIMEOUTS,
                             lab)) {
                 cluster.setPatience(Duration.ofMinutes(2));
                 cluster.nodes().forEach(NodeProcess::start);

@@ -3,6 +3,7 @@ package io.muster.it;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.Channels;
 import io.muster.config.ports.ClusterLayout;
@@ -32,12 +33,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
@@ -49,9 +52,17 @@ import org.awaitility.core.ConditionTimeoutException;
 final class ProcessCluster implements AutoCloseable {
     static final String CLUSTER_ID = "5f0c2a3e-7f0b-4c55-9d7e-0f4a6d1b2c3d";
 
-    /** Settings for nodes that share the processors with a browser, or with nodes that start: that must not make one look dead. */
+    /** The default timeouts of these clusters: a node on saturated processors must not look dead. */
     static final Map<String, String> PATIENT =
             Map.of("quorum.election.timeout.ms", "2000", "broker.session.timeout.ms", "9000");
+
+    /** For tests whose subject is a timeout. An empty value omits the key from the config files. */
+    static final Map<String, String> PRODUCTION_TIMEOUTS =
+            PATIENT.keySet().stream().collect(Collectors.toUnmodifiableMap(key -> key, key -> ""));
+
+    /** A retry gets the same reply. */
+    private static final Set<Status.Code> FINAL_REFUSALS =
+            Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.NOT_FOUND, Status.Code.ALREADY_EXISTS);
 
     private static final Duration CONVERGENCE = Duration.ofSeconds(45);
 
@@ -60,6 +71,7 @@ final class ProcessCluster implements AutoCloseable {
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final Map<Integer, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Map<Process, String> incarnations = new ConcurrentHashMap<>();
+    private final Map<Integer, String> lastErrors = new ConcurrentHashMap<>();
     private final FreePorts ports = new FreePorts(new Random());
     private final List<String> nodeArgs;
     private final ClusterLayout layout;
@@ -81,7 +93,9 @@ final class ProcessCluster implements AutoCloseable {
             int http = ports.next();
             Map<String, String> config = layout.fileSettings(id, http);
             config.put("security.mode", "off");
+            config.putAll(PATIENT);
             config.putAll(settings);
+            config.values().removeIf(String::isEmpty);
             Path file = ClusterLayout.write(layout.configFile(id), config);
             layout.format(id, CLUSTER_ID);
             nodes.add(new NodeProcess(
@@ -231,14 +245,30 @@ final class ProcessCluster implements AutoCloseable {
             return Optional.of(
                     call.apply(AdminServiceGrpc.newBlockingStub(channel).withDeadlineAfter(2, TimeUnit.SECONDS)));
         } catch (StatusRuntimeException e) {
+            lastErrors.put(node.id(), String.valueOf(e.getMessage()));
             channel.resetConnectBackoff();
             return Optional.empty();
         }
     }
 
-    /** Asks the controller, wherever it is; waits for one. */
+    /**
+     * Asks the controller, wherever it is; waits for one. The call is retried, so a change must be idempotent or have a request id. Use
+     * {@code MusterAdmin} for other changes.
+     */
     <T> T controller(Function<AdminServiceGrpc.AdminServiceBlockingStub, T> call) {
-        return until("a controller answers", () -> tryController(call)).orElseThrow();
+        return until("a controller answers", () -> tryController(stub -> failIfRefused(() -> call.apply(stub))))
+                .orElseThrow();
+    }
+
+    private static <T> T failIfRefused(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (StatusRuntimeException e) {
+            if (FINAL_REFUSALS.contains(e.getStatus().getCode())) {
+                throw new AssertionError("the controller refused the request: " + e.getMessage(), e);
+            }
+            throw e;
+        }
     }
 
     <T> Optional<T> tryController(Function<AdminServiceGrpc.AdminServiceBlockingStub, T> call) {
@@ -266,7 +296,9 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     private String tails() {
-        return nodes.stream().map(NodeProcess::tail).collect(Collectors.joining("\n"));
+        return nodes.stream()
+                .map(node -> node.tail() + "\n--- its last failed call: " + lastErrors.getOrDefault(node.id(), "none"))
+                .collect(Collectors.joining("\n"));
     }
 
     int controllerId() {

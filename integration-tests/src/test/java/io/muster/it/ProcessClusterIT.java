@@ -15,6 +15,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("leases")
 class ProcessClusterIT {
     @Test
+    void aRefusalIsReported(@TempDir Path dir) {
+        try (ProcessCluster cluster = ProcessCluster.start(dir, 1, 0)) {
+            cluster.create("orders", 1, 1);
+            assertThatThrownBy(() -> cluster.create("orders", 1, 1))
+                    .hasMessageStartingWith("the controller refused the request: ALREADY_EXISTS");
+
+            cluster.setPatience(Duration.ofSeconds(5));
+            assertThatThrownBy(() -> cluster.create("wide", 1, 3))
+                    .hasMessageContaining("its last failed call: FAILED_PRECONDITION");
+        }
+    }
+
+    @Test
     void theRegistrationOfADeadProcessDoesNotCountForItsSuccessor(@TempDir Path dir) {
         Map<String, String> settings =
                 Map.of("broker.proof.of.death.enabled", "false", "broker.session.timeout.ms", "120000");

@@ -2,6 +2,8 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.client.Answers;
+import io.muster.client.MusterAdmin;
 import io.muster.it.store.StoreFiles;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
@@ -196,10 +198,12 @@ class RecoveryIT {
 
             // Broker 2, which has the data according to the backup, is drained and scrapped.
             setCordon(cluster, 3, false);
-            cluster.controller(stub -> stub.startOperation(StartOperationRequest.newBuilder()
-                    .setKind(OperationKind.DRAIN)
-                    .addBrokers(2)
-                    .build()));
+            try (MusterAdmin admin = MusterAdmin.connect(cluster.bootstrap(), LIMIT)) {
+                Answers.await(admin.startOperation(StartOperationRequest.newBuilder()
+                        .setKind(OperationKind.DRAIN)
+                        .addBrokers(2)
+                        .build()));
+            }
             createDurable(cluster, "data-newer", 1);
             awaitWrites(cluster, store, 3, all);
             cluster.node(2).kill();

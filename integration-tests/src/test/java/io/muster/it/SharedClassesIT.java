@@ -39,7 +39,7 @@ class SharedClassesIT {
     void theListHasNearlyAllClassesThatAreLoaded() throws IOException {
         Set<String> loaded = new TreeSet<>();
         Certificates certificates = Certificates.issue(dir.resolve("certificates"), 3, NodeHosts.LOOPBACK);
-        Map<String, String> settings = new HashMap<>(certificates.required(ProcessCluster.PATIENT));
+        Map<String, String> settings = new HashMap<>(certificates.required(Map.of()));
         settings.put("security.mode", "permissive");
         try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 0, List.of("--workload", "witness"), settings)) {
             cluster.node(1).setEnvironment(Map.of("MUSTER_SECURITY_DIAL_TLS", "true"));

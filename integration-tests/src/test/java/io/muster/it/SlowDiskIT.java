@@ -25,7 +25,7 @@ class SlowDiskIT {
     private final Map<Integer, SlowDisk> disks = new HashMap<>();
 
     private ProcessCluster start() {
-        ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 0, List.of(), Map.of());
+        ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 0, List.of(), ProcessCluster.PRODUCTION_TIMEOUTS);
         try {
             cluster.setPatience(Duration.ofMinutes(2));
             for (NodeProcess node : cluster.nodes()) {
