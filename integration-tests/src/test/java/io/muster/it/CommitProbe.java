@@ -8,6 +8,7 @@ import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
+import io.muster.task.Threads;
 import io.muster.testkit.history.CommitGap;
 import io.muster.testkit.history.FaultPeriod;
 import io.muster.testkit.history.Rule;
@@ -22,6 +23,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -60,12 +62,15 @@ final class CommitProbe implements AutoCloseable {
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final Map<Integer, String> outputs = new HashMap<>();
     private final long beginNanos = System.nanoTime();
+    private final Stalls stalls;
     private long endNanos;
     private volatile boolean closed;
 
     /** Begins to measure. */
     CommitProbe(ProcessCluster cluster) {
         voters = cluster.voters();
+        stalls = new Stalls(voters.stream().map(NodeProcess::id).collect(Collectors.toSet()), beginNanos);
+        Threads.daemon("stall-probe", this::detectStalls).start();
         for (NodeProcess voter : voters) {
             ManagedChannel channel = cluster.connecting().to(voter.endpoint()).build();
             channels.add(channel);
@@ -73,6 +78,18 @@ final class CommitProbe implements AutoCloseable {
             thread.setDaemon(true);
             thread.start();
         }
+    }
+
+    private void detectStalls() {
+        while (!closed) {
+            LockSupport.parkNanos(INTERVAL.toNanos());
+            stalls.tick(System.nanoTime());
+        }
+    }
+
+    /** The times in which nothing was measured. */
+    List<FaultPeriod> stalls() {
+        return stalls.periods();
     }
 
     private void probe(NodeProcess voter, ManagedChannel channel) {
@@ -144,7 +161,9 @@ final class CommitProbe implements AutoCloseable {
     private Stream<CommitGap> gaps(List<FaultPeriod> faults) {
         List<Long> commits = new ArrayList<>(List.of(beginNanos, endNanos));
         samples.stream().filter(Sample::isProgress).forEach(s -> commits.add(s.nanos()));
-        return CommitGap.find(commits, faults.stream().map(this::untilStarted).toList(), voters.size()).stream();
+        List<FaultPeriod> excluded = Stream.concat(faults.stream().map(this::untilStarted), stalls().stream())
+                .toList();
+        return CommitGap.find(commits, excluded, voters.size()).stream();
     }
 
     /** A voter that was down is healthy when its new process answers and has joined the quorum. */

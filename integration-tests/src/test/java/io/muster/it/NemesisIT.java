@@ -58,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
  * create, delete, move, fence and read, a careless operator, and owners that beat to a sink and write to a replicated store. When the
  * last fault has healed the cluster must converge without help; then the histories are judged against the log on the voters' disks.
  *
- * <p>A failure prints its seed; {@code -Dmuster.nemesis.seed=} does the same harm again, {@code -Dmuster.nemesis.seconds=} does
+ * <p>{@code -Dmuster.nemesis.seed=} selects other harm (an even seed adds a grace period), {@code -Dmuster.nemesis.seconds=} does
  * more of it; {@code -Dmuster.nemesis.upgrade=true} has nodes change between an earlier version and this one.
  * A failed run keeps its directory, with the logs of the nodes.
  */
@@ -84,7 +84,7 @@ class NemesisIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path dir;
 
-    private final long seed = Long.getLong("muster.nemesis.seed", System.nanoTime() % 1_000_000);
+    private final long seed = Long.getLong("muster.nemesis.seed", 1);
     private final long seconds = Long.getLong("muster.nemesis.seconds", 100);
     private final boolean upgrades = Boolean.getBoolean("muster.nemesis.upgrade");
     private final HistoryRecorder recorder = new HistoryRecorder();
@@ -147,7 +147,7 @@ class NemesisIT {
     }
 
     private ProcessCluster cluster(NetworkLab lab, WitnessSink sink, Certificates certificates) {
-        Map<String, String> settings = new HashMap<>();
+        Map<String, String> settings = new HashMap<>(ProcessCluster.PRODUCTION_TIMEOUTS);
         settings.put("quorum.election.timeout.ms", "1000");
         settings.put("broker.lease.grace.ms", seed % 2 == 0 ? "10000" : "0");
         settings.put("snapshot.interval.batches", "100000");
@@ -185,12 +185,11 @@ class NemesisIT {
         cluster.nodes().forEach(NodeProcess::start);
         cluster.awaitUnfenced(IntStream.rangeClosed(1, BROKERS).toArray());
         cluster.create(AdminLoad.WORK, AdminLoad.WORK_PARTITIONS, 3);
-        cluster.controller(stub -> stub.createResource(CreateResourceRequest.newBuilder()
+        cluster.create(CreateResourceRequest.newBuilder()
                 .setName("token")
                 .setPartitions(TOKEN_PARTITIONS)
                 .setReplicas(2)
-                .setOwnership(OwnershipMode.TOKEN_FENCED)
-                .build()));
+                .setOwnership(OwnershipMode.TOKEN_FENCED));
         operator.beginIfPossible();
         awaitServed(cluster, sink, System.nanoTime());
 
@@ -215,6 +214,7 @@ class NemesisIT {
         String summary = summary(nemesis, harmed)
                 + " longest without a leader beside a healthy, connected majority %.1f s,"
                         .formatted(probe.longestGap(nemesis.periods()).toMillis() / 1e3)
+                + " %d stalls of the test process,".formatted(probe.stalls().size())
                 + " longest gap of a partition %.1f s, converged in %.1f s; %d batches, %d violations"
                         .formatted(longestGap(sink, began), converged, end, violations.size());
         System.out.println(summary);

@@ -15,12 +15,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code muster torment}, as a user runs it, against programs that embed Muster. */
 @Tag("tools")
 class TormentIT {
+    private static final long SEED = Long.getLong("muster.torment.seed", 7);
+
     @TempDir
     Path dir;
 
     private Distribution.Result torment(String command, String... more) {
         List<String> args = new ArrayList<>(List.of(
                 "torment",
+                "--seed",
+                Long.toString(SEED),
                 "--command",
                 command,
                 "--dir",
@@ -41,11 +45,11 @@ class TormentIT {
     /** The first fault outlasts the duration; the second one must run all the same. */
     @Test
     void aProgramThatUsesItsGuardPasses() throws Exception {
-        Distribution.Result result = torment(program(""), "--duration", "1s", "--faults", "kill,pause", "--seed", "7");
+        Distribution.Result result = torment(program(""), "--duration", "1s", "--faults", "kill,pause");
 
         assertThat(result.exitCode()).as(result.all()).isZero();
         assertThat(result.out())
-                .contains("PASSED", "seed 7")
+                .contains("PASSED", "seed " + SEED)
                 .containsPattern("kill -9 +1 ")
                 .containsPattern("pause longer than the lease +1 ");
         assertThat(Files.size(dir.resolve("journal"))).isPositive();

@@ -11,10 +11,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -25,9 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Wherever a crash or a power cut hits the disks of a quorum, it comes back without help, and nothing that was acknowledged is lost.
  *
- * <p>Each run takes a few of the moments by chance. {@code -Dmuster.crash.points=all} takes them all.
+ * <p>{@code -Dmuster.crash.seed=} selects a few of the moments. {@code -Dmuster.crash.points=all} takes them all.
  */
-@Tag("disk")
 class CrashPointsIT {
     private static final int KILLED = 128 + 9;
     private static final int LIMIT_SECONDS = 120;
@@ -36,8 +37,7 @@ class CrashPointsIT {
     Path dir;
 
     private final String wanted = System.getProperty("muster.crash.points", "8");
-    private final long seed = Long.getLong("muster.crash.seed", System.nanoTime() % 1_000_000);
-    private final Random random = new Random(seed);
+    private final long seed = Long.getLong("muster.crash.seed", 1);
 
     /** The process ends instead of doing {@code event} for the {@code nth} time. */
     private record Point(String event, int nth, boolean isPowerCut) {
@@ -64,6 +64,7 @@ class CrashPointsIT {
     }
 
     @Test
+    @Tag("disk")
     @Tag("trust-7")
     void nothingAcknowledgedIsLostWhereverACrashHits() throws Exception {
         // Named like those of the other runs, because its own sync is an event too.
@@ -88,6 +89,7 @@ class CrashPointsIT {
 
     /** Before and after the new snapshot gets its place. A voter stayed behind for ever after the second. */
     @Test
+    @Tag("gate")
     void aVoterThatIsKilledWhileItInstallsASnapshotCatchesUp() throws Exception {
         crash(new Point("rename sm.tmp#-#_#", 1, false), dir.resolve("aside"));
         crash(new Point("rename sm", 1, false), dir.resolve("installed"));
@@ -100,15 +102,20 @@ class CrashPointsIT {
             for (boolean isPowerCut : new boolean[] {false, true}) {
                 all.add(new Point(event, 1, isPowerCut));
                 if (times > 2) {
-                    all.add(new Point(event, 2 + random.nextInt(times - 2), isPowerCut));
+                    all.add(new Point(event, 2 + (int) (draw(event, isPowerCut) * (times - 2)), isPowerCut));
                 }
             }
         });
         if (wanted.equals("all")) {
             return all;
         }
-        Collections.shuffle(all, random);
+        all.sort(Comparator.comparingDouble(point -> draw(point.event(), point.isPowerCut(), point.nth() == 1)));
         return all.subList(0, Math.min(all.size(), Integer.parseInt(wanted)));
+    }
+
+    /** A number from 0 to 1 that depends only on the seed and the key, because the number of events varies between runs. */
+    private double draw(Object... key) {
+        return new SplittableRandom(seed ^ ((long) Arrays.hashCode(key) << 32)).nextDouble();
     }
 
     private void crash(Point point, Path files) throws Exception {
@@ -129,6 +136,7 @@ class CrashPointsIT {
 
     /** Proves the judge: disks that forget what was synced are no disks to vote on. */
     @Test
+    @Tag("disk")
     void aDiskThatForgetsIsNoticed() throws Exception {
         // Until the first segment is closed there is no snapshot either, so every change is in an open segment.
         Point point = new Point("rename log_#-#", 1, true);

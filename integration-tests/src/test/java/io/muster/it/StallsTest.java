@@ -1,0 +1,35 @@
+package io.muster.it;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.testkit.history.CommitGap;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class StallsTest {
+    @Test
+    void aGapOnABusyMachineIsAViolation() {
+        assertThat(gapWithTicksAt(1, 3, 4, 6).isTooLong()).isTrue();
+    }
+
+    @Test
+    void aGapDuringAStallIsNoViolation() {
+        assertThat(gapWithTicksAt(1, 5, 6).isTooLong()).isFalse();
+    }
+
+    @Test
+    void aGapThatContinuesAfterAStallIsAViolation() {
+        assertThat(gapWithTicksAt(4, 6, 8, 10).isTooLong()).isTrue();
+    }
+
+    /** Nothing is committed between second 0 and the last tick. */
+    private static CommitGap gapWithTicksAt(long... seconds) {
+        Stalls stalls = new Stalls(Set.of(1, 2, 3), 0);
+        LongStream.of(seconds).map(SECONDS::toNanos).forEach(stalls::tick);
+        List<Long> commits = List.of(0L, SECONDS.toNanos(seconds[seconds.length - 1]));
+        return CommitGap.find(commits, stalls.periods(), 3).get(0);
+    }
+}
