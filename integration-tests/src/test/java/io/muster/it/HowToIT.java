@@ -2,14 +2,19 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.config.ports.PortBlock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Random;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,11 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 class HowToIT {
     private static final Path DOCS = Distribution.home().resolve("docs");
 
+    /** The pages use port 7L0N for listener L of node N, where N is a digit or {@code $n}. */
+    private static final Pattern PORT = Pattern.compile("(?<=127\\.0\\.0\\.1:)7([0-2])0([1-9]|\\$n)");
+
     @TempDir
     Path dir;
 
-    /** Between the ports of the examples and those of {@code PortBlock}, which parallel tests use. */
-    private final int thousands = ThreadLocalRandom.current().nextInt(13, 15);
+    @AutoClose
+    private final PortBlock ports = PortBlock.claim(new Random());
 
     @Test
     void everyCommandOfEveryPageWorks() throws Exception {
@@ -73,8 +81,17 @@ class HowToIT {
         return Script.found("(?s)```sh\n(.*?)```", Files.readString(page));
     }
 
+    private String reservedPort(MatchResult port) {
+        int base = ports.port(1 + 10 * Integer.parseInt(port.group(1)));
+        return port.group(2).equals("$n")
+                ? Matcher.quoteReplacement("$((" + base + " + n))")
+                : Integer.toString(base + Integer.parseInt(port.group(2)));
+    }
+
     private String run(List<String> blocks) throws Exception {
-        String printed = Script.run(dir, String.join("", blocks).replace("127.0.0.1:7", "127.0.0.1:" + thousands));
+        String script = PORT.matcher(String.join("", blocks)).replaceAll(this::reservedPort);
+        assertThat(script).as("every port is replaced").doesNotContain("127.0.0.1:7");
+        String printed = Script.run(dir, script);
         System.out.println(printed);
         return printed;
     }
