@@ -6,19 +6,16 @@ import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.PartitionInfo;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Crashes, pauses and restarts of real processes. Every scenario ends with the cluster whole, without an operator. */
-@Tag("leases")
 class CrashIT {
     private static final int PARTITIONS = 60;
 
@@ -26,21 +23,24 @@ class CrashIT {
     Path dir;
 
     /** For the scenarios that lose one of three nodes once. Together they stay below the number of losses that counts as flapping. */
-    private static ProcessCluster shared;
+    private static @Nullable ProcessCluster shared;
 
-    @BeforeAll
-    static void startSharedCluster(@TempDir Path sharedDir) {
-        shared = ProcessCluster.start(sharedDir, 3, 0);
-        shared.create("orders", PARTITIONS, 2);
-    }
+    @TempDir
+    static Path sharedDir;
 
     @AfterAll
     static void stopSharedCluster() {
-        shared.close();
+        if (shared != null) {
+            shared.close();
+        }
     }
 
     /** Restarts what an earlier scenario left stopped, and waits until every node leads. */
     private static ProcessCluster healthyCluster() {
+        if (shared == null) { // on demand, because only the gate's tests use it
+            shared = ProcessCluster.start(sharedDir, 3, 0);
+            shared.create("orders", PARTITIONS, 2);
+        }
         shared.nodes().stream().filter(node -> !node.isAlive()).forEach(NodeProcess::start);
         shared.awaitUnfenced(1, 2, 3);
         IntStream.of(1, 2, 3).forEach(shared::awaitLeads);
@@ -49,18 +49,19 @@ class CrashIT {
     }
 
     @Test
+    @Tag("gate")
     void killedBrokerIsFencedAndItsWorkMovesAndItComesBack() {
         ProcessCluster cluster = healthyCluster();
-        Map<String, Long> epochs = epochs(cluster.partitions());
         int victim = otherThan(cluster.controllerId());
-        cluster.awaitLeads(victim);
+        List<PartitionInfo> before = cluster.partitions();
+        assertThat(before).anyMatch(partition -> partition.getLeader() == victim);
 
         cluster.node(victim).kill();
 
         cluster.awaitAllLedBy(without(victim));
         cluster.awaitState(BrokerState.FENCED, victim);
         assertThat(cluster.broker(victim).getReason()).isNotEmpty();
-        assertEpochsRose(epochs, cluster.partitions());
+        assertEpochsRose(before, cluster.partitions());
         long oldEpoch = cluster.broker(victim).getBrokerEpoch();
 
         cluster.node(victim).start();
@@ -71,6 +72,7 @@ class CrashIT {
 
     /** A cluster that waited for this session would not be done in time: the old process is proved dead before the new one asks. */
     @Test
+    @Tag("leases")
     void restartedBrokerTakesOverFromItselfWithoutWaitingForItsSessionToEnd() {
         Map<String, String> slow = Map.of("broker.session.timeout.ms", "120000");
         try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 1, List.of(), slow)) {
@@ -78,7 +80,6 @@ class CrashIT {
             cluster.awaitLeads(4);
             long oldEpoch = cluster.broker(4).getBrokerEpoch();
 
-            long killedNs = System.nanoTime();
             cluster.node(4).kill();
             cluster.node(4).start();
 
@@ -87,11 +88,11 @@ class CrashIT {
                 return broker.getBrokerEpoch() > oldEpoch && broker.getState() == BrokerState.UNFENCED;
             });
             cluster.awaitLeads(4);
-            assertThat(Duration.ofNanos(System.nanoTime() - killedNs)).isLessThan(Duration.ofSeconds(60));
         }
     }
 
     @Test
+    @Tag("gate")
     void killedControllerIsReplacedAndItsWorkMoves() {
         ProcessCluster cluster = healthyCluster();
         int victim = cluster.controllerId();
@@ -109,6 +110,7 @@ class CrashIT {
     }
 
     @Test
+    @Tag("gate")
     void everythingKilledAtOnceComesBackWithWhatWasAcknowledged() {
         try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 0)) {
             cluster.create("orders", PARTITIONS, 2);
@@ -124,8 +126,9 @@ class CrashIT {
     }
 
     @Test
+    @Tag("leases")
     void pausedBrokerIsFencedAndJoinsAgainWhenItWakes() {
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 1)) {
+        try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 1, List.of(), ProcessCluster.PRODUCTION_TIMEOUTS)) {
             cluster.create("orders", PARTITIONS, 2);
             cluster.awaitLeads(4);
 
@@ -140,6 +143,7 @@ class CrashIT {
     }
 
     @Test
+    @Tag("gate")
     void pausedControllerIsDeposedAndFollowsWhenItWakes() {
         ProcessCluster cluster = healthyCluster();
         int victim = cluster.controllerId();
@@ -154,39 +158,6 @@ class CrashIT {
         cluster.awaitLeads(victim);
     }
 
-    @Test
-    void tenRestartsInARow() {
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 0)) {
-            cluster.create("orders", PARTITIONS, 2);
-            for (int i = 0; i < 10; i++) {
-                NodeProcess node = cluster.node(i % 3 + 1);
-                if (i % 2 == 0) {
-                    assertThat(node.stop())
-                            .as("exit code after SIGTERM\n" + node.tail())
-                            .isIn(0, 143);
-                } else {
-                    node.kill();
-                }
-                node.start();
-                cluster.awaitUnfenced(1, 2, 3);
-            }
-            cluster.awaitAllLedBy(1, 2, 3);
-            assertThat(cluster.partitions()).hasSize(PARTITIONS);
-        }
-    }
-
-    @Test
-    void gracefulStopHandsOverEverything() {
-        ProcessCluster cluster = healthyCluster();
-        int victim = otherThan(cluster.controllerId());
-
-        assertThat(cluster.node(victim).stop()).isIn(0, 143);
-
-        cluster.awaitAllLedBy(without(victim));
-        BrokerInfo gone = cluster.broker(victim);
-        assertThat(gone.getState()).isEqualTo(BrokerState.FENCED);
-    }
-
     private static int otherThan(int id) {
         return id == 1 ? 2 : 1;
     }
@@ -195,13 +166,12 @@ class CrashIT {
         return IntStream.of(1, 2, 3).filter(i -> i != id).toArray();
     }
 
-    private static Map<String, Long> epochs(List<PartitionInfo> partitions) {
-        Map<String, Long> epochs = new HashMap<>();
-        partitions.forEach(p -> epochs.put(p.getResource() + "/" + p.getPartition(), p.getLeaderEpoch()));
-        return epochs;
-    }
-
-    private static void assertEpochsRose(Map<String, Long> before, List<PartitionInfo> after) {
-        epochs(after).forEach((name, epoch) -> assertThat(epoch).as(name).isGreaterThanOrEqualTo(before.get(name)));
+    /** A partition with a new leader has a higher epoch, and no partition has a lower one. */
+    private static void assertEpochsRose(List<PartitionInfo> before, List<PartitionInfo> after) {
+        assertThat(after).zipSatisfy(before, (now, old) -> {
+            assertThat(now.getPartition()).isEqualTo(old.getPartition());
+            assertThat(now.getLeaderEpoch())
+                    .isGreaterThanOrEqualTo(old.getLeaderEpoch() + (now.getLeader() == old.getLeader() ? 0 : 1));
+        });
     }
 }

@@ -3,18 +3,33 @@ package io.muster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.it.lab.Skip;
+import io.muster.log.v1.BrokerState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The end of a node that is told to end by other means than SIGTERM. */
+/** A signal stops a node gracefully. */
 @Tag("gate")
 class SignalIT {
-    @TempDir
-    static Path dir;
+    private static ProcessCluster cluster;
+
+    @BeforeAll
+    static void startCluster(@TempDir Path dir) {
+        cluster = ProcessCluster.start(dir, 1, 2);
+        cluster.create("orders", 9, 3);
+    }
+
+    @AfterAll
+    static void stopCluster() {
+        cluster.close();
+    }
 
     /** Who runs the tests under nohup has asked that nobody below hears of hang-ups. */
     private static boolean isHangUpHeard() throws IOException {
@@ -29,19 +44,29 @@ class SignalIT {
     @Test
     void aNodeWhoseTerminalGoesAwayHandsItsWorkOver() throws IOException {
         Skip.unless(isHangUpHeard(), "SIGHUP is ignored here, as under nohup");
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 1, 1)) {
-            cluster.create("orders", 8, 2);
-            cluster.awaitAllLedBy(1, 2);
-            cluster.awaitLeads(2);
-            NodeProcess node = cluster.node(2);
-            node.hangUp();
-            assertThat(node.awaitExit(60)).as(node::tail).isZero();
-            assertThat(node.output()).contains("Node 2 is stopping", "Node 2 has stopped");
-            cluster.awaitAllLedBy(1);
-            assertThat(Distribution.run("history", "--limit", "0", "--broker", "2", "--bootstrap", cluster.bootstrap())
-                            .out())
-                    .contains("GRACEFUL_STOP")
-                    .doesNotContain("PROOF_OF_DEATH", "SESSION_TIMEOUT");
-        }
+        assertHandsOver(3, NodeProcess::hangUp);
+    }
+
+    @Test
+    void aTerminatedNodeHandsItsWorkOver() {
+        assertHandsOver(2, NodeProcess::terminate);
+    }
+
+    private static void assertHandsOver(int id, Consumer<NodeProcess> signal) {
+        NodeProcess node = cluster.node(id);
+        cluster.awaitLeads(id);
+
+        signal.accept(node);
+
+        int exitCode = node.awaitExit(60);
+        cluster.awaitAllLedBy(IntStream.of(1, 2, 3).filter(other -> other != id).toArray());
+        cluster.awaitState(BrokerState.FENCED, id);
+        // A crash moves the work too. Only the cause shows a hand-over.
+        assertThat(Distribution.run("history", "--limit", "0", "--broker", "" + id, "--bootstrap", cluster.bootstrap())
+                        .out())
+                .contains("GRACEFUL_STOP")
+                .doesNotContain("PROOF_OF_DEATH", "SESSION_TIMEOUT");
+        assertThat(node.output()).contains("Node " + id + " is stopping", "Node " + id + " has stopped");
+        assertThat(exitCode).as(node::tail).isZero();
     }
 }
