@@ -1,18 +1,13 @@
 package io.muster.it;
 
-import static io.muster.it.ProcessCluster.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.client.Answers;
-import io.muster.client.MusterAdmin;
 import io.muster.it.lab.Skip;
-import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.testkit.process.NetworkLab;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -38,7 +33,7 @@ class StatusPageIT {
     @Test
     void threeBrokersThroughActionsAndFaults() throws Exception {
         Path token = Files.writeString(dir.resolve("token"), TOKEN + "\n");
-        Map<String, String> settings = new HashMap<>(PATIENT);
+        Map<String, String> settings = new HashMap<>();
         settings.put("http.status.token.file", token.toString());
         settings.put("broker.tags", "disk=ssd");
         try (Browser browser = new Browser();
@@ -47,7 +42,7 @@ class StatusPageIT {
             int controller = cluster.controllerId();
             NodeProcess own = cluster.node(controller % 3 + 1);
             NodeProcess third = cluster.node(own.id() % 3 + 1);
-            measure(browser, own, "3 brokers", "#controller", "Node");
+            openAndCheckSize(browser, own, "#controller", "Node");
             browser.sees("#verdict", "Healthy");
             browser.sees("#controller", "Node " + controller, "3 of 3 voters up; tolerates 1 more failure");
             browser.sees("#versions", "Versions agree", "Settings agree", "3 of 3 nodes");
@@ -76,7 +71,7 @@ class StatusPageIT {
             browser.sees("#runbook h3", "MusterNoController");
             browser.sees("#runbook li code", "/readyz");
             inspect(browser, "runbook");
-            measure(browser, own, "no quorum", "#verdict", "Quorum lost: 1 of 3 voters up");
+            openAndCheckSize(browser, own, "#verdict", "Quorum lost: 1 of 3 voters up");
             third.resume();
             browser.sees("#verdict", "Needs attention");
             browser.sees("#versions", "2 of 3 nodes");
@@ -116,21 +111,6 @@ class StatusPageIT {
                             + ".map(e => e.closest('section').id).join()"))
                     .as("clipped in %s", name)
                     .isEmpty();
-        }
-    }
-
-    private static void createSmallResources(ProcessCluster cluster, int count) {
-        try (MusterAdmin admin = MusterAdmin.connect(cluster.bootstrap(), Duration.ofMinutes(1))) {
-            for (int first = 0; first < count; first += 50) {
-                IntStream.range(first, Math.min(count, first + 50))
-                        .mapToObj(i -> admin.createResource(CreateResourceRequest.newBuilder()
-                                .setName(String.format(Locale.ROOT, "tenant-%04d", i))
-                                .setPartitions(1)
-                                .setReplicas(1)
-                                .build()))
-                        .toList()
-                        .forEach(Answers::await);
-            }
         }
     }
 
@@ -203,7 +183,7 @@ class StatusPageIT {
         Skip.unless(impossible.isEmpty(), impossible);
         try (NetworkLab lab = NetworkLab.create(3);
                 Browser browser = new Browser(lab.address(1), lab.address(2), lab.address(3));
-                ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 0, List.of(), PATIENT, lab)) {
+                ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 0, List.of(), Map.of(), lab)) {
             cluster.nodes().forEach(NodeProcess::start);
             cluster.awaitUnfenced(1, 2, 3);
             cluster.create("orders", 10, 2);
@@ -232,19 +212,13 @@ class StatusPageIT {
 
     @Test
     void threeHundredBrokersWithAHundredThousandPartitions() throws Exception {
-        Map<String, String> settings = Map.of(
-                "broker.session.timeout.ms", "12000", "broker.heartbeat.interval.ms", "3000", "broker.rack", "zone-1");
         try (Browser browser = new Browser();
-                ProcessCluster cluster = ProcessCluster.start(dir, 1, 0, List.of(), settings);
-                Heartbeaters others = new Heartbeaters(cluster.bootstrap(), 2, 299, cluster.freePort())) {
-            cluster.awaitUnfenced(IntStream.rangeClosed(1, 300).toArray());
-            int partitions = Integer.getInteger("muster.page.partitions", 100_000);
-            cluster.setPatience(Duration.ofMinutes(3));
-            muster(cluster, "balance pause --for 1h"); // the stand-ins never complete a move
-            createSmallResources(cluster, 9_999);
-            cluster.create("orders", partitions, 3);
-            measure(browser, cluster.node(1), "300 brokers", "#controller", "Node");
-            browser.sees("#partitions", String.format(Locale.ROOT, "%,d in 10,000 resources", partitions + 9_999));
+                ProcessCluster cluster = LargeCluster.startVoter(dir);
+                Heartbeaters others = LargeCluster.startBrokers(cluster)) {
+            int partitions = LargeCluster.fill(cluster);
+
+            openAndCheckSize(browser, cluster.node(1), "#controller", "Node");
+            browser.sees("#partitions", String.format(Locale.ROOT, "%,d in 10,000 resources", partitions));
             browser.sees("#history", "orders");
             assertThat(browser.evaluate("document.querySelector('#history').innerText"))
                     .as("pieces of the creation")
@@ -279,31 +253,13 @@ class StatusPageIT {
         }
     }
 
-    /** Prints the figures for docs/benchmarks.md. Only the size is checked, because times depend on the machine. */
-    private static void measure(Browser browser, NodeProcess node, String what, String selector, String text)
-            throws InterruptedException {
-        browser.open(page(node) + "livez"); // a new browser starts its network service at the first request
-        for (int i = 0; i < Integer.getInteger("muster.page.loads", 5); i++) {
-            browser.open("about:blank");
-            Thread.sleep(Long.getLong("muster.page.pause.ms", 0)); // lets the machine and the status stream go idle
-            browser.open(page(node));
-            browser.sees(selector, text);
-            browser.sees("#charts", "Brokers up");
-            int bytes = Integer.parseInt(browser.evaluate(
-                    "performance.getEntries().reduce((sum, entry) => sum + (entry.decodedBodySize ?? 0), 0)"
-                            + " - document.getElementById('initial').textContent.length"));
-            int status = Integer.parseInt(
-                    browser.evaluate(
-                            "new Promise(done => new EventSource('status/events').onmessage = done).then(event => (event.target.close(), new Blob([event.data]).stream()))"
-                                    + ".then(json => new Response(json.pipeThrough(new CompressionStream('gzip'))).blob()).then(sent => sent.size)"));
-            System.out.println(
-                    "status page, " + what + ": files " + bytes + " bytes, status " + status
-                            + " bytes with gzip; first view, painted (ms): "
-                            + browser.evaluate(
-                                    "['first-view', 'first-contentful-paint'].map(name => performance.getEntriesByName(name)[0]?.startTime).map(Math.round)"));
-            assertThat(bytes + 2 * status)
-                    .as("the files, and the status in the page and in the stream")
-                    .isBetween(10_000, 300_000);
-        }
+    private static void openAndCheckSize(Browser browser, NodeProcess node, String selector, String text) {
+        browser.open("about:blank");
+        browser.open(page(node));
+        browser.sees(selector, text);
+        PageSize size = PageSize.of(browser);
+        assertThat(size.fileBytes() + 2 * size.statusBytes())
+                .as("the files, and the status in the page and in the stream")
+                .isBetween(10_000, 300_000);
     }
 }
