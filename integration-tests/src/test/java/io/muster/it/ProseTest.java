@@ -1,61 +1,140 @@
 package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Sentences are for people: no code compares or searches a reason, an actor or a sentence. What code needs to know is a field or an
+ * Sentences are for people: no code compares or searches a message, a reason, an actor or a sentence. What code needs to know is a field or an
  * enum, so a reworded message changes no behaviour.
  */
 class ProseTest {
-    private static final String PROSE = "(?i:[a-z]*(?:reason|actor|sentence))\\(\\)";
+    private static final String NOUN =
+            "\\b(?i:[a-z]*(?:reason|actor|sentence|message|description|problem|failure|advice|why))\\b";
+
+    private static final String GETTER = NOUN + "\\(\\)";
     private static final String SEARCH =
-            "(?:startsWith|endsWith|contains|equals|equalsIgnoreCase|matches|indexOf|split)";
-    private static final Pattern PARSED =
-            Pattern.compile(PROSE + "\\s*\\.\\s*" + SEARCH + "\\(" // reason().startsWith(…)
-                    + "|" + SEARCH + "\\(\\s*(?:[\\w.]+\\.)?" + PROSE); // "…".equals(broker.reason())
+            "(?:startsWith|endsWith|contains|matches|indexOf|lastIndexOf|split|replace|replaceFirst|replaceAll)";
+
+    /** A variable whose initial value contains prose. */
+    private static final Pattern ALIAS = Pattern.compile("\\b(?:String|var) (\\w+) =[^;\">]*" + NOUN);
+
+    /** Selects the few statements that are worth the slow pattern. */
+    private static final Pattern CALL = Pattern.compile("\\.(?:" + SEARCH + "|equals|matcher)");
+
+    /** A file that must search text in so many places. */
+    private record Exemption(String file, int places, String justification) {}
+
+    private static final List<Exemption> EXEMPTIONS = List.of(
+            new Exemption("MigrateOperatorFences", 1, "a released log format marks these fences only in the reason"),
+            new Exemption("Plan", 1, "plan files and controllers of released versions state problems only as text"),
+            new Exemption("SimData", 1, "it checks that the history tells people of each unclean election"),
+            new Exemption("RestartPlan", 1, "it removes the final period of a quoted reason"),
+            new Exemption("CallFailure", 8, "messages of gRPC and the JDK"),
+            new Exemption("Refusals", 1, "a message of the JDK"),
+            new Exemption("ErrorReporter", 1, "a message of picocli"),
+            new Exemption("StartFailure", 3, "messages of gRPC and Ratis"),
+            new Exemption("PeerWatch", 1, "a message of the JDK"),
+            new Exemption("Manual", 1, "it prints the first sentence of a help text"),
+            new Exemption("Completions", 1, "it quotes a help text for the shell"),
+            new Exemption("MicrometerMetricRegistry", 1, "it removes the final period of a description by Ratis"),
+            new Exemption("Verifier", 1, "its messages are the payload of an example"),
+            new Exemption("DiskFailure", 2, "messages of the operating system and Ratis"),
+            new Exemption("Unreadable", 4, "messages of the operating system"));
 
     @Test
     void noCodeParsesProse() throws IOException {
-        List<String> found = new ArrayList<>();
-        int files = 0;
+        Map<String, List<String>> found = new TreeMap<>();
         for (Path root : sourceRoots()) {
             try (Stream<Path> all = Files.walk(root)) {
                 for (Path file :
                         all.filter(path -> path.toString().endsWith(".java")).toList()) {
-                    files++;
-                    parsed(Files.readString(file)).forEach(code -> found.add(file.getFileName() + ": " + code));
+                    found.computeIfAbsent(file.getFileName().toString(), name -> new ArrayList<>())
+                            .addAll(parsed(Files.readString(file)));
                 }
             }
         }
-        assertThat(files).isGreaterThan(300);
-        // One exception reads a stored format that had no field for it. The other is the simulator's check that the
-        // history tells
-        // people of each unclean election.
-        assertThat(found)
-                .containsExactlyInAnyOrder(
-                        "MigrateOperatorFences.java: reason().startsWith(", "SimData.java: getSentence().contains(");
+        assertThat(found).hasSizeGreaterThan(300);
+        found.values().removeIf(List::isEmpty);
+        assertSoftly(softly -> {
+            for (Exemption exemption : EXEMPTIONS) {
+                softly.assertThat(found.remove(exemption.file() + ".java"))
+                        .as("%s is exempt: %s", exemption.file(), exemption.justification())
+                        .hasSize(exemption.places());
+            }
+            softly.assertThat(found).as("use a field or a type instead").isEmpty();
+        });
     }
 
-    @Test
-    void wouldSeeIt() {
-        assertThat(parsed("if (broker.reason().startsWith(PREFIX))")).hasSize(1);
-        assertThat(parsed("if (\"controller\".equals(cause.getActor()))")).hasSize(1);
-        assertThat(parsed("reply.getVoter()\n    .getSentence()\n    .contains(\"x\")"))
-                .hasSize(1);
-        assertThat(parsed("table.text(\"Reason\", broker.reason());")).isEmpty();
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "broker.reason().startsWith(PREFIX)",
+                "\"controller\".equals(cause.getActor())",
+                "reply.getVoter()\n    .getSentence()\n    .contains(\"x\")",
+                "e.getMessage().equals(expected)",
+                "String.valueOf(e.getMessage()).contains(\"x\")",
+                "TLS.matcher(e.getStatus().getDescription()).find()",
+                "TLS.matcher(String.valueOf(e.getMessage())).find()",
+                "BOOTSTRAP.matcher(message).replaceFirst(\"x\")",
+                "message.indexOf(\"invariant \")",
+                "message.equals(\"x\")",
+                "EXPECTED.equals(message)",
+                "String text = problem; text = text.replace(earlier, current);",
+                "var text = e.getMessage(); return text.toLowerCase(Locale.ROOT).endsWith(\"x\");"
+            })
+    void findsASearch(String code) {
+        assertThat(parsed(code)).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "table.text(\"Reason\", broker.reason());",
+                "if (!message.equals(lastLogged))",
+                "e.getMessage().replace('\\n', ' ')"
+            })
+    void allowsPrinting(String code) {
+        assertThat(parsed(code)).isEmpty();
+    }
+
+    /** Recognizes prose by the name of its getter or variable, and follows one assignment. */
     private static List<String> parsed(String code) {
-        return PARSED.matcher(code).results().map(result -> result.group()).toList();
+        String calls = Stream.of(code.split(";")).filter(CALL.asPredicate()).collect(Collectors.joining(";"));
+        if (calls.isEmpty()) {
+            return List.of();
+        }
+        String variable = ALIAS.matcher(code)
+                .results()
+                .map(alias -> "|\\b" + alias.group(1) + "\\b")
+                .collect(Collectors.joining("", "(?:" + NOUN, ")"));
+        String prose = variable + "(?:\\(\\))?";
+        String then = "\\)*(?:\\s*\\.(?:strip|trim|toLowerCase)\\([\\w.]*\\))*\\s*\\.";
+        String argument = "\\(\\s*(?:String\\.valueOf\\()?(?:\\w+(?:\\(\\))?\\.)*";
+        String constant = "(?:\"|\\b[A-Z_]+\\b)";
+        String equals = "equals(?:IgnoreCase)?";
+        String searches = String.join(
+                "|",
+                prose + then + SEARCH + "\\((?!')",
+                GETTER + then + equals + "\\(",
+                variable + then + equals + "\\(" + constant,
+                "\\.(?:" + SEARCH + "|" + equals + ")" + argument + GETTER + "\\)",
+                "(?:\\.matcher|" + constant + "\\." + equals + ")" + argument + prose + "\\)");
+        return Pattern.compile(searches).matcher(calls).results().map(MatchResult::group).toList();
     }
 
     /** Of modules and examples. Not the whole tree: other modules write to their build directories meanwhile. */
