@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,16 +34,13 @@ class DemoIT {
 
         assertThat(Script.run(dir, "cd \"$DIST/../../..\"; export MUSTER_SKIP_BUILD=1\n" + line))
                 .contains("300 partitions", "rejoined and leads partitions", "overlaps: 0)")
+                .doesNotContain(", the controller, which leads")
                 .containsPattern("kill -9 of node \\d, which leads [1-9]")
                 .containsPattern("last partition served again +\\+ +[1-9]\\d* ms");
     }
 
     @Test
-    void aKilledBrokerIsNotTheController() {
-        assertBrokerFailover(demo("--kill", "broker"));
-    }
-
-    @Test
+    @Tag("tools")
     void aKilledControllersWorkIsServedAgainAndNothingOverlaps() {
         Distribution.Result result = demo("--kill", "controller");
         assertThat(number(result.out(), "overlaps")).isZero();
@@ -53,6 +51,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag("tools")
     void aPausedNodeRefusesToActWhenItWakes() {
         Distribution.Result result = demo("--fault", "pause");
         assertThat(number(result.out(), "overlaps")).isZero();
@@ -60,15 +59,25 @@ class DemoIT {
     }
 
     @Test
-    void aRollingRestartOfAllNodesLeavesNoPartitionUnservedForLong() {
-        Distribution.Result result = demo("--fault", "restart");
+    @Tag("tools")
+    void aRollingRestartOfAllNodesHandsAllWorkOver() {
+        Distribution.Result result = demo(Stream.concat(
+                        Stream.of("--fault=restart"),
+                        ProcessCluster.PATIENT.entrySet().stream().map(setting -> "--set=" + setting))
+                .toArray(String[]::new));
         assertThat(number(result.out(), "overlaps")).isZero();
         assertThat(result.out()).containsSubsequence("\"node\": 1", "\"node\": 2", "\"node\": 3");
-        // Crashes take longer; the figure proper, on a quiet machine, is in docs/benchmarks.md.
-        assertThat(number(result.out(), "longestGapMs")).isLessThan(1000);
+        assertThat(number(result.out(), "count")).as("hand-overs").isPositive();
+        Distribution.Result log = Distribution.run(
+                "log", "dump", "-c", dir.resolve("demo/node-1.properties").toString());
+        assertThat(log.all())
+                .as("no partition waited for a failure to be detected")
+                .contains("GRACEFUL_STOP", "HAND_OVER")
+                .doesNotContain("PROOF_OF_DEATH", "SESSION_TIMEOUT", "GRAY_FAILURE", "LEASE_OVER");
     }
 
     @Test
+    @Tag("tools")
     void aNodeThatIsCutOffStopsByItself() {
         Distribution.Result result = Distribution.run(
                 Duration.ofSeconds(150), Map.of(), "demo", "--fault", "partition", "--partitions", "60", "-o", "json");
@@ -85,6 +94,7 @@ class DemoIT {
 
     /** The demo can still reach the old controller, and must not take its view for the cluster's. */
     @Test
+    @Tag("tools")
     void aPartitionedControllerIsReplaced() {
         NetworkLab.impossible().ifPresent(why -> Skip.unless(false, why));
         Distribution.Result result = demo("--fault", "partition", "--kill", "controller");
@@ -95,12 +105,10 @@ class DemoIT {
     }
 
     @Test
+    @Tag("tools")
     void nodesAtIpv6AddressesTakeOverFromOneAnother() {
         Skip.unless(Loopback.hasIpv6(), "there is no IPv6 loopback address");
-        assertBrokerFailover(demo("--ipv6", "--kill", "broker"));
-    }
-
-    private static void assertBrokerFailover(Distribution.Result result) {
+        Distribution.Result result = demo("--ipv6", "--kill", "broker");
         assertThat(result.out()).contains("\"killedWasController\": false");
         assertThat(number(result.out(), "rejoinedMs")).isPositive();
         assertThat(number(result.out(), "overlaps")).isZero();
@@ -118,6 +126,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag("tools")
     void aUsedDirectoryIsToldInOneSentence() {
         ProcessCluster.write(dir.resolve("something"), "mine");
         Distribution.Result result = Distribution.run("demo", "--dir", dir.toString());
