@@ -23,8 +23,18 @@ class DifferingSettingsIT {
 
     @Test
     void aNewControllerWithAShorterTimeoutWaitsForLeasesOfTheLongerOne() throws IOException {
-        Map<String, String> old = Map.of("broker.session.timeout.ms", "12000");
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 1, List.of(), old)) {
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            if (lowerAndCheck(Files.createDirectory(dir.resolve("attempt-" + attempt)))) {
+                return;
+            }
+        }
+        throw new AssertionError("The controller changed during each rolling restart of its followers.");
+    }
+
+    /** Returns false if an election during the restarts has already shortened the leases. */
+    private static boolean lowerAndCheck(Path root) throws IOException {
+        Map<String, String> old = Map.of("broker.session.timeout.ms", "12000", "quorum.election.timeout.ms", "1400");
+        try (ProcessCluster cluster = ProcessCluster.start(root, 3, 1, List.of(), old)) {
             cluster.create("orders", 20, 2);
             cluster.awaitLeads(4);
             int first = cluster.controllerId();
@@ -36,28 +46,23 @@ class DifferingSettingsIT {
                     cluster.awaitUnfenced(1, 2, 3, 4);
                 }
             }
-            assertThat(cluster.controllerId()).isEqualTo(first);
+            if (cluster.controllerId() != first) {
+                return false;
+            }
 
             long pausedNs = System.nanoTime();
             cluster.node(4).pause();
             cluster.node(first).stop();
             cluster.awaitThat("another node is the controller", () -> cluster.controllerId() != first);
-            // By its own timeout the new controller would fence broker 4 in this time, and grant what it leads.
-            while (elapsed(pausedNs).toMillis() < OLD_LEASE_MS - 2000) {
-                BrokerState state = cluster.broker(4).getState();
-                if (elapsed(pausedNs).toMillis() < OLD_LEASE_MS) {
-                    assertThat(state).isEqualTo(BrokerState.UNFENCED);
-                }
-            }
+            cluster.awaitState(BrokerState.FENCED, 4);
+            // By its own timeout the new controller would have fenced broker 4 sooner. Load can only add time.
+            assertThat(Duration.ofNanos(System.nanoTime() - pausedNs)).isGreaterThan(Duration.ofMillis(OLD_LEASE_MS));
             cluster.node(4).resume();
             cluster.awaitUnfenced(4);
             cluster.awaitLeads(4);
             assertThat(cluster.node(4).output()).doesNotContain("two owners at once");
+            return true;
         }
-    }
-
-    private static Duration elapsed(long sinceNs) {
-        return Duration.ofNanos(System.nanoTime() - sinceNs);
     }
 
     private static void lower(Path config) throws IOException {
