@@ -6,7 +6,6 @@ import io.muster.metadata.storage.FileTree;
 import io.muster.rpc.v1.ListResourcesRequest;
 import io.muster.rpc.v1.ResourceInfo;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -107,34 +106,27 @@ class PutBackIT {
         }
     }
 
-    /** One cluster, one voter, one damage after the other: each told, and the same directory whole again is taken back. */
+    /** The loss of the mark hides the loss of the log from the local checks, which {@code StartChecksTest} covers. */
     @Test
     @Tag("trust-8")
-    void damagedRaftFilesAreToldBesideAHealthyMajority() throws IOException {
+    void logThatIsLostWithItsMarkIsRefusedBesideAHealthyMajority() throws IOException {
         try (ProcessCluster cluster = prepare()) {
             startAll(cluster);
             createMany(cluster);
             NodeProcess victim = cluster.node(2);
-            refuse(cluster, victim, "term", current -> setTermBack(current));
-            refuse(cluster, victim, "the end of the log is lost", current -> cutTail(current));
-            refuse(cluster, victim, "Raft log in", current -> Files.delete(openSegment(current)));
-            refuse(cluster, victim, "voter 2", current -> {
-                Files.delete(victim.dir().resolve("committed"));
-                Files.delete(openSegment(current));
-            });
-            refuse(
-                    cluster,
-                    victim,
-                    "is damaged",
-                    current -> Files.write(current.resolve("raft-meta.conf"), new byte[] {(byte) 0xff, 7, 7}));
-            refuse(cluster, victim, "has no file raft-meta", current -> {
-                try (Stream<Path> files = Files.list(current)) {
-                    for (Path file : files.toList()) {
-                        Files.delete(file);
-                    }
-                }
-                Files.delete(victim.dir().resolve("bootstrapped"));
-            });
+            victim.kill();
+            // Moved aside and back, not copied: then it is the very directory that the process left.
+            Path intact = putBack(copy(victim.dir(), "damaged"), victim);
+            Files.delete(victim.dir().resolve("committed"));
+            Files.delete(openSegment(victim));
+
+            victim.start();
+            assertRefused(victim, "voter 2");
+
+            FileTree.delete(victim.dir());
+            Files.move(intact, victim.dir());
+            victim.start();
+            cluster.awaitUnfenced(1, 2, 3);
             assertNothingIsGone(cluster);
         }
     }
@@ -150,48 +142,8 @@ class PutBackIT {
         cluster.awaitUnfenced(1, 2, 3);
     }
 
-    private interface Damage {
-        void to(Path current) throws IOException;
-    }
-
-    private void refuse(ProcessCluster cluster, NodeProcess victim, String word, Damage damage) throws IOException {
-        victim.kill();
-        // Moved aside and back, not copied: then it is the very directory that the process left.
-        Path aside = dir.resolve("aside");
-        Path copy = copy(victim.dir(), "damaged");
-        Files.move(victim.dir(), aside);
-        Files.move(copy, victim.dir());
-        try (Stream<Path> files = Files.walk(victim.dir().resolve("raft"))) {
-            damage.to(files.filter(path -> path.endsWith("current")).findFirst().orElseThrow());
-        }
-        victim.start();
-        assertRefused(victim, word);
-        FileTree.delete(victim.dir());
-        Files.move(aside, victim.dir());
-        victim.start();
-        cluster.awaitUnfenced(1, 2, 3);
-    }
-
-    private static void setTermBack(Path current) throws IOException {
-        Path file = current.resolve("raft-meta");
-        Files.writeString(file, Files.readString(file).replaceAll("term=\\d+", "term=0"));
-    }
-
-    /** Cuts half of it: a voter that is killed may not know yet that its very last entries were committed. */
-    private static void cutTail(Path current) throws IOException {
-        Path segment = openSegment(current);
-        byte[] bytes = Files.readAllBytes(segment);
-        int end = bytes.length;
-        while (bytes[end - 1] == 0) {
-            end--;
-        }
-        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-            file.setLength(end / 2);
-        }
-    }
-
-    private static Path openSegment(Path current) throws IOException {
-        try (Stream<Path> files = Files.list(current)) {
+    private static Path openSegment(NodeProcess voter) throws IOException {
+        try (Stream<Path> files = Files.walk(voter.dir().resolve("raft"))) {
             return files.filter(file -> String.valueOf(file.getFileName()).startsWith("log_inprogress"))
                     .findFirst()
                     .orElseThrow();
