@@ -241,8 +241,7 @@ class QuorumGuardTest {
     @Test
     void followersTermIsOnItsDiskAndInItsMark() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 3);
             quorum.awaitOffset(3);
             for (Node node : quorum.nodes()) {

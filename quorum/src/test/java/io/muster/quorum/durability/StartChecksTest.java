@@ -195,8 +195,7 @@ class StartChecksTest {
     void markFollowsWhatWasWrittenNotWhatWasApplied() throws Exception {
         var three = new QuorumHarness(dir.resolve("three"), 3, PATIENT);
         try (three) {
-            three.startAll();
-            Node leader = three.awaitLeader();
+            Node leader = three.startAndElect();
             QuorumHarness.appendMany(leader, 10);
             three.awaitOffset(10);
             int leads = leader.storage.identity().nodeId();

@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The followers of a dead leader elect the next one in one election. The election timeout is so long that a second election
  * would be noticed.
  */
-@Tag("gate")
 class LostLeaderTest {
     private static final String BEFORE_VOTE = "RaftServerImpl.requestVote";
 
@@ -53,16 +52,14 @@ class LostLeaderTest {
     }
 
     private static Node startAndElect(QuorumHarness quorum) throws Exception {
-        quorum.startAll();
-        quorum.awaitLeader();
-        Thread.sleep(500); // a follower's first election timeout is at most 300 ms, whatever the settings
-        Node leader = quorum.awaitLeader();
+        Node leader = quorum.startAndElect();
         QuorumHarness.appendMany(leader, 10);
         quorum.awaitOffset(10);
         return leader;
     }
 
     @Test
+    @Tag("gate")
     void firstInLineIsElectedAlthoughAllNoticeTheDeathAtOnce() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(5_000, 10_000))) {
             Node leader = startAndElect(quorum);
@@ -77,6 +74,7 @@ class LostLeaderTest {
     }
 
     @Test
+    @Tag("gate")
     void nextInLineIsElectedIfTheFirstIsDeadToo() throws Exception {
         try (var quorum = new QuorumHarness(dir, 5, settings -> settings.withElectionTimeoutMs(5_000, 10_000))) {
             Node leader = startAndElect(quorum);
@@ -93,6 +91,7 @@ class LostLeaderTest {
     }
 
     @ParameterizedTest(name = "the first is answered after the other election has started: {0}")
+    @Tag("gate")
     @ValueSource(booleans = {false, true})
     void preVotesThatCrossDoNotSplitTheVote(boolean isFirstLate) throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(3_000, 4_000))) {
@@ -132,6 +131,7 @@ class LostLeaderTest {
     }
 
     @ParameterizedTest(name = "the connection to the candidate is silent, too: {0}")
+    @Tag("voters")
     @ValueSource(booleans = {false, true})
     void voteIsGrantedWhileOwnPreVoteWaitsForSilentLeader(boolean isCandidateSilent) throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(4_000, 4_500))) {

@@ -49,7 +49,7 @@ public final class QuorumHarness implements AutoCloseable {
     public static final UnaryOperator<QuorumSettings> PATIENT = settings -> settings.withElectionTimeoutMs(1000, 2000);
 
     static final String CLUSTER = StorageIdentity.randomUuid();
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    public static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final FreePorts PORTS = new FreePorts(new Random());
 
@@ -197,6 +197,29 @@ public final class QuorumHarness implements AutoCloseable {
                 .atMost(PATIENCE)
                 .until(() -> Optional.ofNullable(leader()), Optional::isPresent)
                 .orElseThrow();
+    }
+
+    /** Starts all voters, and returns a leader that stays unless it is silent for the configured election timeout. */
+    public Node startAndElect() {
+        startAll();
+        Node leader = awaitCommonLeader();
+        nodes.values().stream().filter(node -> !node.equals(leader)).forEach(ElectionTimers::endStartupPhase);
+        return awaitCommonLeader();
+    }
+
+    private Node awaitCommonLeader() {
+        return await("a leader that all voters follow")
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(PATIENCE)
+                .until(() -> Optional.ofNullable(leader()).filter(this::isFollowedByAll), Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private boolean isFollowedByAll(Node leader) {
+        int id = leader.storage.identity().nodeId();
+        return nodes.values().stream()
+                .map(node -> node.log.leadership())
+                .allMatch(known -> known.leaderId() == id && known.epoch() == leader.listener.leadingEpoch);
     }
 
     private void refused(String role, String method) {

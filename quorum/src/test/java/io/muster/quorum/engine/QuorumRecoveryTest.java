@@ -55,8 +55,7 @@ class QuorumRecoveryTest {
     void oneDiskGoesOnAndTakesVotersAndTheOldQuorumCannotReachIt() throws Exception {
         try (QuorumHarness quorum =
                 new QuorumHarness(dir, 3, settings -> PATIENT.apply(settings).withSnapshots(40, 10))) {
-            quorum.startAll();
-            QuorumHarness.appendMany(quorum.awaitLeader(), 100);
+            QuorumHarness.appendMany(quorum.startAndElect(), 100);
             quorum.awaitOffset(100);
             byte[] before = QuorumHarness.bytes(quorum.node(3).log.image());
             long term = quorum.awaitLeader().log.leadership().epoch();

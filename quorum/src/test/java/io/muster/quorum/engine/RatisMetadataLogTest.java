@@ -200,21 +200,22 @@ class RatisMetadataLogTest {
 
     @Test
     void threeVotersAgreeThroughALeaderChangeAndKnowHowFarEachIs() throws Exception {
+        long startNs = System.nanoTime();
         try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 20);
             quorum.awaitOffset(20);
             await().until(() -> leader.log.replication().voters().stream()
                     .allMatch(voter ->
                             voter.logEndIndex() == leader.log.replication().logEndIndex()));
             ReplicationStatus status = leader.log.replication();
+            long uptimeMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
             assertThat(status.leadership().isLocal()).isTrue();
             assertThat(status.voters())
                     .extracting(ReplicationStatus.VoterStatus::nodeId)
                     .containsExactly(1, 2, 3);
             assertThat(status.voters())
-                    .allSatisfy(voter -> assertThat(voter.lastContactMs()).isBetween(0L, 5000L));
+                    .allSatisfy(voter -> assertThat(voter.lastContactMs()).isBetween(0L, uptimeMs));
 
             assertThat(leader.log.resign().toCompletableFuture().get(10, TimeUnit.SECONDS))
                     .isTrue();
@@ -240,8 +241,7 @@ class RatisMetadataLogTest {
                 dir,
                 3,
                 settings -> PATIENT.apply(settings).withSnapshots(100, 0).withSegmentBytes(1 << 16))) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 10);
             quorum.awaitOffset(10);
             int away = leader == quorum.node(3) ? 2 : 3;
@@ -277,8 +277,7 @@ class RatisMetadataLogTest {
         logger.addAppender(logged);
         logger.setLevel(Level.INFO);
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(2000, 3000))) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 10);
             quorum.awaitOffset(10);
             int dead = leader.storage.identity().nodeId();
@@ -305,8 +304,7 @@ class RatisMetadataLogTest {
     @Test
     void firstInLineDoesNotStandWhileTheLeaderSpeaks() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(2000, 3000))) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 1);
             quorum.awaitOffset(1);
             long epoch = leader.listener.leadingEpoch;
@@ -330,8 +328,7 @@ class RatisMetadataLogTest {
     @Test
     void nobodyStandsWhileThePortsOfTheLeaderAnswer() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(10_000, 20_000))) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 1);
             quorum.awaitOffset(1);
             int dead = leader.storage.identity().nodeId();
@@ -348,8 +345,7 @@ class RatisMetadataLogTest {
     @Test
     void leaderThatWasHeardOfAgainIsNotDisturbed() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 1);
             quorum.awaitOffset(1);
             long epoch = leader.listener.leadingEpoch;

@@ -1,5 +1,6 @@
 package io.muster.quorum.engine;
 
+import static io.muster.quorum.engine.QuorumHarness.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +10,6 @@ import io.muster.quorum.engine.QuorumHarness.Node;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,30 +17,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Voters reconnect in bounded time, in every Raft role. */
-@Tag("gate")
 class ReconnectTest {
     @TempDir
     Path dir;
 
     /** With gRPC's own backoff, the eighth attempt comes after 40 s. */
     @Test
+    @Tag("gate")
     void aCandidateDoesNotBackOffFromAVoterThatIsDown() throws Exception {
         try (var quorum = new QuorumHarness(dir, 2, settings -> settings)) {
             Relay down = quorum.relayTo(2);
             quorum.start(1);
 
-            await().atMost(Duration.ofSeconds(10)).until(() -> down.accepted() >= 8);
+            await().atMost(PATIENCE).until(() -> down.accepted() >= 8);
         }
     }
 
     /** Ratis sends 4 MB at once, and no heartbeat while it waits to send more. */
     @Test
+    @Tag("gate")
     void aFollowerCatchesUpOverALinkOnWhichOneAppendTakesSeconds() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(500, 1000))) {
             Relay slow = quorum.relayTo(3);
             quorum.start(1);
             quorum.start(2);
-            QuorumHarness.appendMany(quorum.awaitLeader(), 1);
+            await().pollInSameThread().until(() -> appendUpTo(quorum.awaitLeader(), 1, QuorumHarness.filler(0)));
             for (int i = 0; i < 5; i++) {
                 var large = QuorumHarness.request("large-" + i, "x".repeat(1_000_000));
                 long next = i + 2;
@@ -64,12 +65,12 @@ class ReconnectTest {
 
     /** Heartbeats have a connection of their own and acknowledge no entry, so they succeed throughout. */
     @ParameterizedTest(name = "the follower has received the entry: {0}")
+    @Tag("gate")
     @ValueSource(booleans = {false, true})
     void anEntryIsCommittedAlthoughItsConnectionStalls(boolean isDelivered) throws Exception {
         try (var quorum = new QuorumHarness(dir, 2, QuorumHarness.PATIENT)) {
             List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2));
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 5);
             Relay toFollower = relays.get(leader.storage.identity().nodeId() % 2);
             toFollower.stallAt("the last entry", isDelivered);
@@ -81,73 +82,72 @@ class ReconnectTest {
         }
     }
 
-    /** Ratis begins its timeout again after a pause of the JVM, so one attempt of three is enough. */
+    /** The leader loses its only follower and appends an entry, so that no other voter can win the next election. */
     @Test
+    @Tag("gate")
     void aLeaderThatLostItsMajorityIsElectedAgainBeforeASecondElectionTimeout() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 2, settings -> settings.withElectionTimeoutMs(3_000, 3_100))) {
-            quorum.startAll();
+        try (var quorum = new QuorumHarness(dir, 2, settings -> settings.withElectionTimeoutMs(2_000, 3_000))) {
+            Node leader = quorum.startAndElect();
+            int follower = leader.storage.identity().nodeId() % 2 + 1;
+            try (var timers = new ElectionTimers()) {
+                quorum.stop(follower);
+                var unused = QuorumHarness.append(leader, QuorumHarness.filler(0));
 
-            assertThat(Stream.generate(() -> timeWithoutLeader(quorum))
-                            .limit(3)
-                            .anyMatch(time -> time.toMillis() < 5_800))
-                    .isTrue();
+                await().atMost(PATIENCE).until(() -> !timers.eventsOf(leader).isEmpty());
+
+                assertThat(timers.eventsOf(leader).get(0)).contains("change to CANDIDATE");
+            }
+            quorum.start(follower);
+            assertThat(quorum.awaitLeader()).isSameAs(leader);
         }
     }
 
-    /** The leader loses its only follower and appends an entry, so that no other voter can win the next election. */
-    private static Duration timeWithoutLeader(QuorumHarness quorum) {
-        Node leader = quorum.awaitLeader();
-        int follower = leader.storage.identity().nodeId() % 2 + 1;
-        quorum.stop(follower);
-        var unused = QuorumHarness.append(
-                leader, QuorumHarness.filler(leader.log.image().nextOffset()));
-        await().atMost(Duration.ofSeconds(20)).until(quorum::hasNoLeader);
-        long steppedDownNs = System.nanoTime();
-        quorum.start(follower);
-        assertThat(quorum.awaitLeader()).isSameAs(leader);
-        return Duration.ofNanos(System.nanoTime() - steppedDownNs);
-    }
-
-    /** The election timeout is longer than the wait for the connection, so neither a vote request nor a failed probe opens it. */
+    /**
+     * A probe fails after more than 3 s and a vote request comes after 4 s, so neither opens the connection. This needs idle
+     * processors: a leader whose own checks are late does not blame its connections.
+     */
     @Test
+    @Tag("voters")
     void aLeaderThatStepsDownReplacesItsSilentConnections() throws Exception {
         try (var quorum = new QuorumHarness(dir, 2, settings -> settings.withElectionTimeoutMs(4_000, 4_100))) {
             List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2));
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 5);
             Relay toFollower = relays.get(leader.storage.identity().nodeId() % 2);
+            // Ratis checks its majority at multiples of the timeout after the last commit. Cut between two checks, or the
+            // leader may step down only when the ordinary replacement after two timeouts is due.
+            await().during(Duration.ofSeconds(2)).until(() -> !quorum.hasNoLeader());
             int accepted = toFollower.accepted();
 
             relays.forEach(Relay::cut);
-            await().atMost(Duration.ofSeconds(20)).until(quorum::hasNoLeader);
+            await().atMost(PATIENCE).until(quorum::hasNoLeader);
 
             await().atMost(Duration.ofSeconds(3)).until(() -> toFollower.accepted() > accepted);
         }
     }
 
     @Test
+    @Tag("gate")
     void votersElectALeaderAfterANetworkCut() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 3, settings -> settings)) {
+        try (var quorum = new QuorumHarness(dir, 3, QuorumHarness.PATIENT)) {
             List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
-            quorum.startAll();
-            QuorumHarness.appendMany(quorum.awaitLeader(), 5);
+            QuorumHarness.appendMany(quorum.startAndElect(), 5);
             relays.forEach(Relay::cut);
             // Longer than the deadline of the requests that were in progress at the cut.
-            await().during(Duration.ofSeconds(4)).atMost(Duration.ofSeconds(20)).until(quorum::hasNoLeader);
+            await().during(Duration.ofSeconds(4)).atMost(PATIENCE).until(quorum::hasNoLeader);
 
             relays.forEach(Relay::repair);
 
-            await().atMost(Duration.ofSeconds(5)).until(() -> !quorum.hasNoLeader());
+            await().atMost(PATIENCE).until(() -> !quorum.hasNoLeader());
         }
     }
 
     @Test
+    @Tag("gate")
     void aLeaderReachesAFollowerAfterANetworkCut() throws Exception {
-        try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(500, 1000))) {
+        try (var quorum = new QuorumHarness(dir, 3, QuorumHarness.PATIENT)) {
             List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 5);
             quorum.awaitOffset(5);
             long epoch = leader.log.leadership().epoch();
@@ -157,13 +157,14 @@ class ReconnectTest {
 
             relays.get(follower - 1).repair();
 
-            await().atMost(Duration.ofSeconds(5))
+            await().atMost(PATIENCE)
                     .until(() -> quorum.node(follower).log.image().nextOffset() == 10);
             assertThat(leader.log.leadership().epoch()).isEqualTo(epoch);
         }
     }
 
     @Test
+    @Tag("gate")
     void votersLeaveConnectionsThatLeadToTheWrongVoter() throws Exception {
         try (var quorum = new QuorumHarness(dir, 2, settings -> settings)) {
             Relay one = quorum.relayTo(1);
@@ -176,7 +177,7 @@ class ReconnectTest {
             one.forwardLike(one);
             two.forwardLike(two);
 
-            await().atMost(Duration.ofSeconds(20)).until(() -> !quorum.hasNoLeader());
+            await().atMost(PATIENCE).until(() -> !quorum.hasNoLeader());
         }
     }
 }

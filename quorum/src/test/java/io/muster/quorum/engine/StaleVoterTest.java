@@ -33,8 +33,7 @@ class StaleVoterTest {
     @Test
     void aRestartedVoterElectsTheReplacementOfAnother() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
-            quorum.startAll();
-            QuorumHarness.appendMany(quorum.awaitLeader(), 5);
+            QuorumHarness.appendMany(quorum.startAndElect(), 5);
             quorum.awaitOffset(5);
             int leader = quorum.awaitLeader().storage.identity().nodeId();
             int stale = leader % 3 + 1;
@@ -60,8 +59,7 @@ class StaleVoterTest {
     void aVoterThatWasCutOffElectsOneOfTwoAddedVoters() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
             List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
-            quorum.startAll();
-            QuorumHarness.appendMany(quorum.awaitLeader(), 5);
+            QuorumHarness.appendMany(quorum.startAndElect(), 5);
             quorum.awaitOffset(5);
             int leader = quorum.awaitLeader().storage.identity().nodeId();
             int stale = leader % 3 + 1;
@@ -84,8 +82,7 @@ class StaleVoterTest {
     @Test
     void aVoterGivesOneVoteInATermAndNoneToAShorterLog() throws Exception {
         try (var quorum = new QuorumHarness(dir, 2, PATIENT)) {
-            quorum.startAll();
-            QuorumHarness.appendMany(quorum.awaitLeader(), 5);
+            QuorumHarness.appendMany(quorum.startAndElect(), 5);
             quorum.awaitOffset(5);
             quorum.stop(2);
             await().atMost(Duration.ofSeconds(10))

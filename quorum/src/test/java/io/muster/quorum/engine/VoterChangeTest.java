@@ -111,8 +111,7 @@ class VoterChangeTest {
     @Test
     void aVoterThatWasAwayFollowsALeaderThatItDoesNotKnow() throws Exception {
         try (QuorumHarness quorum = new QuorumHarness(dir, 3, PATIENT)) {
-            quorum.startAll();
-            QuorumHarness.appendMany(quorum.awaitLeader(), 20);
+            QuorumHarness.appendMany(quorum.startAndElect(), 20);
             quorum.stop(3);
             add(quorum, 4);
             QuorumHarness.appendMany(quorum.awaitLeader(), 20);
@@ -138,8 +137,7 @@ class VoterChangeTest {
     @Test
     void aLostDiskIsReplacedAndTheOldOneCountsForNothing() throws Exception {
         try (QuorumHarness quorum = new QuorumHarness(dir, 3, PATIENT)) {
-            quorum.startAll();
-            QuorumHarness.appendMany(quorum.awaitLeader(), 50);
+            QuorumHarness.appendMany(quorum.startAndElect(), 50);
             quorum.stop(3);
             Path old = dir.resolve("old");
             Files.move(quorum.directory(3), old);
@@ -163,8 +161,7 @@ class VoterChangeTest {
     @Tag("trust-11")
     void aRemovedVoterDisturbsNobody() throws Exception {
         try (QuorumHarness quorum = new QuorumHarness(dir, 3, PATIENT)) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 10);
             int gone = leader.storage.identity().nodeId() % 3 + 1;
             change(
@@ -184,8 +181,7 @@ class VoterChangeTest {
     @Test
     void bothSidesReportAVoterThatAChangeInProgressAdds() throws Exception {
         try (var quorum = new QuorumHarness(dir, 2, settings -> settings.withElectionTimeoutMs(8000, 16_000))) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 1);
             Node added = quorum.startNewcomer(3);
             assertThat(leader.log.newestVoters().raftIds()).containsExactlyInAnyOrder("1", "2");
@@ -213,8 +209,7 @@ class VoterChangeTest {
     @Test
     void aChangeThatRestsOnOldKnowledgeIsRefused() throws Exception {
         try (QuorumHarness quorum = new QuorumHarness(dir, 3, PATIENT)) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 1);
             List<VoterSeat> all = leader.log.seats();
             var stale = leader.log
@@ -230,8 +225,7 @@ class VoterChangeTest {
     @Tag("trust-9")
     void aChangeThatDoesNotGetOnEndsByItselfOrWhenItIsCancelled() throws Exception {
         try (QuorumHarness quorum = new QuorumHarness(dir, 3, PATIENT)) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 1);
             List<VoterSeat> all = leader.log.seats();
             List<VoterSeat> next = new ArrayList<>(all);

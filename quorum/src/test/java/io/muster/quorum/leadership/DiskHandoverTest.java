@@ -25,8 +25,7 @@ class DiskHandoverTest {
     @Test
     void leaderWhoseDiskIsBehindTheOthersHandsLeadershipOn() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 10);
             quorum.awaitOffset(10);
             List<Follower> followers = IntStream.rangeClosed(1, 3)
@@ -47,8 +46,7 @@ class DiskHandoverTest {
     @Test
     void leaderWhoseFollowersAreNoFurtherKeepsLeadership() throws Exception {
         try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
-            quorum.startAll();
-            Node leader = quorum.awaitLeader();
+            Node leader = quorum.startAndElect();
             List<Follower> followers = IntStream.rangeClosed(1, 3)
                     .filter(id -> quorum.node(id) != leader)
                     .mapToObj(id -> new Follower(id, id == 3 || leader == quorum.node(3) && id == 2 ? 1_000 : 10, 0))
