@@ -17,9 +17,13 @@ public record LoopSettings(
         int maxQueue, int entriesInFlightMax, int batchesPerEntryMax, int bytesPerEntryMax, int bytesPerPieceMax) {
     private static final String PIECE_BYTES = "muster.decision.piece.bytes";
 
-    /** In force everywhere. Tests of whole processes make pieces smaller, by a system property. */
-    public static final LoopSettings DEFAULTS =
-            new LoopSettings(10_000, 4, 1024, 200_000, Integer.getInteger(PIECE_BYTES, PieceLimits.BYTES));
+    /** The limits in production. */
+    public static final LoopSettings DEFAULTS = new LoopSettings(10_000, 4, 1024, 200_000, PieceLimits.BYTES);
+
+    /** The defaults, unless a test of whole nodes has made pieces smaller by a system property. */
+    public static LoopSettings fromSystemProperties() {
+        return DEFAULTS.withBytesPerPieceMax(Integer.getInteger(PIECE_BYTES, PieceLimits.BYTES));
+    }
 
     /** @throws MusterException INVALID_ARGUMENT if a piece would not fit a log entry */
     public LoopSettings {

@@ -29,12 +29,13 @@ public record ControllerSettings(
         DutySettings duties,
         LoopSettings loop) {
     /** The documented defaults. */
-    public static final ControllerSettings DEFAULTS = of(Settings.DEFAULTS);
+    public static final ControllerSettings DEFAULTS =
+            inForce(Settings.DEFAULTS, Settings.DEFAULTS, LoopSettings.DEFAULTS);
 
     /** @throws io.muster.error.MusterException INVALID_ARGUMENT if the settings contradict each other */
     public static ControllerSettings of(Settings settings) {
         Contradiction.refuse(settings);
-        return inForce(settings, settings, LoopSettings.DEFAULTS);
+        return inForce(settings, settings, LoopSettings.fromSystemProperties());
     }
 
     private static ControllerSettings inForce(Settings node, Settings settings, LoopSettings loop) {
