@@ -1,7 +1,6 @@
 package io.muster.it;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.muster.it.compat.Cli;
 import io.muster.security.Identity;
 import io.muster.security.SecurityFiles;
 import io.muster.testkit.process.NodeHosts;
@@ -34,12 +33,8 @@ final class Certificates {
         return new Certificates(dir);
     }
 
-    private static void muster(String... command) {
-        String[] words = new String[command.length + 1];
-        words[0] = "cert";
-        System.arraycopy(command, 0, words, 1, command.length);
-        Distribution.Result result = Distribution.run(words);
-        assertThat(result.exitCode()).as(result.all()).isZero();
+    private static void muster(Object... args) {
+        Cli.ok("cert", args);
     }
 
     /** Issues the certificate of a node anew, for the same key. */

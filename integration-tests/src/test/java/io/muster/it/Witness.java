@@ -2,8 +2,11 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.agent.Workload;
+import io.muster.net.HostPort;
 import io.muster.testkit.witness.Overlap;
 import io.muster.testkit.witness.WitnessSink;
+import io.muster.testkit.witness.WitnessWorkload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -28,9 +31,18 @@ final class Witness implements AutoCloseable {
         return List.of("--workload", "witness", "--witness-sink", sink.address(), "--witness-interval", "200ms");
     }
 
+    /** The workload of a node in this JVM that reports here. */
+    Workload workload(int node) {
+        return new WitnessWorkload(node, HostPort.parse(sink.address()).bindAddress(), Duration.ofMillis(200));
+    }
+
     /** All partitions are served from now on, and none ever had two owners. */
     void seesAllServedByOneOwner(ProcessCluster cluster) throws InterruptedException {
-        assertThat(sink.awaitAllServed(cluster.partitions().size(), System.nanoTime(), PATIENCE))
+        seesAllServedByOneOwner(cluster.partitions().size());
+    }
+
+    void seesAllServedByOneOwner(int partitions) throws InterruptedException {
+        assertThat(sink.awaitAllServed(partitions, System.nanoTime(), PATIENCE))
                 .as("all partitions are served")
                 .isTrue();
         assertThat(sink.overlaps()).isEmpty();

@@ -14,18 +14,32 @@ import java.util.stream.Stream;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** The result of a {@code muster} command that ran in the test's JVM. */
-record Cli(int code, String out, String err) {
+public record Cli(int code, String out, String err) {
     /** Runs a command that must succeed, and returns its stdout. */
-    static String ok(String words, Object... more) {
+    public static String ok(String words, Object... more) {
         Cli result = run(words, more);
         assertThat(result.code()).as("muster %s: %s", words, result).isZero();
         return result.out();
     }
 
     /** Splits {@code words} at spaces; each of {@code more} is one argument. A watch ends after its first line, as in a closed pipe. */
-    static Cli run(String words, Object... more) {
+    public static Cli run(String words, Object... more) {
         List<String> args = new ArrayList<>(Splitter.on(' ').splitToList(words));
         Stream.of(more).forEach(arg -> args.add(arg.toString()));
+        return execute(args);
+    }
+
+    /** Runs a command with exactly these arguments. Not for {@code node}, which may halt the JVM. */
+    public static Cli of(String... args) {
+        return execute(List.of(args));
+    }
+
+    /** The exit code and both streams, for messages. */
+    public String all() {
+        return "exit " + code + "\n--- out\n" + out + "--- err\n" + err;
+    }
+
+    private static Cli execute(List<String> args) {
         StringWriter text = new StringWriter();
         StringWriter err = new StringWriter();
         PrintWriter pipe = new PrintWriter(text) {

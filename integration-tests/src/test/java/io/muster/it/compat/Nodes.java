@@ -4,7 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.Muster;
 import io.muster.agent.Workload;
+import io.muster.cli.command.node.NoWorkload;
+import io.muster.client.Credentials;
+import io.muster.client.MusterAdmin;
+import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.FreePorts;
+import io.muster.it.jvm.ClusterClient;
+import io.muster.it.jvm.JvmNode;
 import io.muster.testkit.witness.WitnessWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,30 +18,138 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Nodes in the test's JVM with config files, for the commands that read one. Node 1 is the only voter. Not thread-safe. */
-final class Nodes implements AutoCloseable {
+/**
+ * Nodes in the test's JVM with config files, for the commands that read one. Closing kills them, and fails if one has failed
+ * unexpectedly. Not thread-safe.
+ */
+public final class Nodes extends ClusterClient implements AutoCloseable {
+    public static final String CLUSTER_ID = "5f0c2a3e-7f0b-4c55-9d7e-0f4a6d1b2c3d";
+
+    /** For tests that assert that an action causes no election: a slow machine must not cause one either. */
+    public static final Map<String, String> STABLE_LEADER = Map.of("quorum.election.timeout.ms", "8000");
+
     static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** Timeouts are not the subject of these tests. */
+    private static final Map<String, String> DEFAULTS =
+            Map.of("quorum.election.timeout.ms", "2000", "broker.session.timeout.ms", "9000");
 
     private final Path dir;
     private final FreePorts ports = new FreePorts(new Random());
-    private final String bootstrap = freeAddress();
+    private final ClusterLayout layout;
+    private final List<JvmNode> nodes = new ArrayList<>();
     private final List<Muster> running = new ArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
+    private @Nullable MusterAdmin admin;
 
-    /** The storage directory of node N is {@code dir/node-N}. */
+    /** For nodes that are added with {@link #configure}. Node 1 is the only voter; the storage directory of node N is {@code dir/node-N}. */
     Nodes(Path dir) {
-        this.dir = dir;
+        this(dir, 1, 0);
     }
 
-    String freeAddress() {
+    private Nodes(Path dir, int voters, int brokers) {
+        this.dir = dir;
+        this.layout = new ClusterLayout(dir, voters, voters + brokers, id -> "127.0.0.1", ports::next);
+    }
+
+    public static Nodes prepare(Path dir, int voters, int brokers) {
+        return prepare(dir, voters, brokers, Map.of());
+    }
+
+    public static Nodes prepare(Path dir, int voters, int brokers, Map<String, String> settings) {
+        return prepare(dir, voters, brokers, id -> new NoWorkload(), settings);
+    }
+
+    /** Formats {@code voters} combined nodes, and {@code brokers} broker-only nodes after them. Starts none. */
+    public static Nodes prepare(
+            Path dir, int voters, int brokers, IntFunction<Workload> workloads, Map<String, String> settings) {
+        Nodes cluster = new Nodes(dir, voters, brokers);
+        for (int id = 1; id <= voters + brokers; id++) {
+            Map<String, String> config = cluster.layout.fileSettings(id, cluster.ports.next());
+            config.putAll(DEFAULTS);
+            config.putAll(settings);
+            cluster.layout.format(id, CLUSTER_ID);
+            cluster.nodes.add(new JvmNode(cluster.layout.configFile(id), config, workloads));
+        }
+        return cluster;
+    }
+
+    /** Starts the prepared nodes and waits until they are unfenced. Closes the cluster if that fails. */
+    public Nodes startAll() {
+        try {
+            nodes.forEach(JvmNode::start);
+            awaitUnfenced(nodes.stream().mapToInt(JvmNode::id).toArray());
+            return this;
+        } catch (Throwable t) {
+            close();
+            throw t;
+        }
+    }
+
+    public JvmNode node(int id) {
+        return nodes.get(id - 1);
+    }
+
+    @Override
+    public List<JvmNode> nodes() {
+        return nodes;
+    }
+
+    /** Adds a copy of a node with its own listeners and an unformatted directory, unless {@code changes} sets them. */
+    public JvmNode variant(int id, String name, Map<String, String> changes) {
+        JvmNode copy = node(id).copy(dir.resolve(name + ".properties"));
+        copy.configure(Map.of(
+                "listener", freeAddress(),
+                "http.listener", freeAddress(),
+                "log.dir", dir.resolve(name).toString()));
+        copy.configure(changes);
+        nodes.add(copy);
+        return copy;
+    }
+
+    public void format(JvmNode node) {
+        Cli.ok("storage format --cluster-id " + CLUSTER_ID + " -c", node.config());
+    }
+
+    public String freeAddress() {
         return "127.0.0.1:" + ports.next();
     }
 
-    String bootstrap() {
-        return bootstrap;
+    /** The listeners of the initial voters. */
+    public String bootstrap() {
+        return layout.bootstrap(layout.voters());
+    }
+
+    @Override
+    protected MusterAdmin admin() {
+        if (admin == null) {
+            admin = MusterAdmin.connect(bootstrap(), CONVERGENCE);
+        }
+        return admin;
+    }
+
+    /** Sends requests over TLS from now on. */
+    public void connectWith(Credentials credentials) {
+        disconnect();
+        admin = MusterAdmin.connect(bootstrap(), CONVERGENCE, credentials);
+    }
+
+    private void disconnect() {
+        if (admin != null) {
+            admin.close();
+        }
+    }
+
+    /** Runs a command against this cluster. */
+    public Cli run(String... args) {
+        return Cli.of(Stream.concat(Stream.of(args), Stream.of("--bootstrap", bootstrap())).toArray(String[]::new));
     }
 
     Path configure(int id, String roles, String... more) throws IOException {
@@ -43,8 +157,8 @@ final class Nodes implements AutoCloseable {
                 "node.id=" + id,
                 "process.roles=" + roles,
                 "log.dir=" + dir.resolve("node-" + id),
-                "listener=" + (id == 1 ? bootstrap : freeAddress()),
-                "controller.quorum.bootstrap.servers=" + bootstrap));
+                "listener=" + (id == 1 ? bootstrap() : freeAddress()),
+                "controller.quorum.bootstrap.servers=" + bootstrap()));
         if (id == 1) {
             String raft = freeAddress();
             lines.addAll(List.of("quorum.listener=" + raft, "controller.quorum.voters=1@" + raft));
@@ -68,12 +182,15 @@ final class Nodes implements AutoCloseable {
 
     /** The JSON output of a cluster command that must succeed. */
     String ask(String words, Object... more) {
-        return Cli.ok(words + " -o json --bootstrap " + bootstrap, more);
+        return Cli.ok(words + " -o json --bootstrap " + bootstrap(), more);
     }
 
     @Override
     public void close() {
+        disconnect();
         running.forEach(Muster::kill);
+        nodes.forEach(JvmNode::kill);
+        nodes.forEach(node -> node.unexpectedFailure().ifPresent(failures::add));
         assertThat(failures).as("node failures").isEmpty();
     }
 }
