@@ -3,8 +3,6 @@ package io.muster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.it.lab.Skip;
-import io.muster.metadata.storage.FileTree;
-import io.muster.rpc.v1.BrokerInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,59 +16,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node starts on its own directory only, and never on one that could make it vote twice. */
+/** Storage checks that need a process: its user, locale, file lock, exit code and output. See also {@link NodeStorageTest}. */
 @Tag("disk")
 class StorageIT {
+    private static final String FOREIGN_ID = "00000000-1111-2222-3333-444444444444";
+
     @TempDir
     Path dir;
-
-    @Test
-    void unformattedDirectoryIsRefused() throws IOException {
-        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 1, 0, List.of(), Map.of())) {
-            FileTree.delete(cluster.node(1).dir());
-            cluster.node(1).start();
-            assertRefused(cluster.node(1), "format");
-        }
-    }
-
-    @Test
-    void formatOverExistingDataIsRefusedAndChangesNothing() throws IOException {
-        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 1, 0, List.of(), Map.of())) {
-            Path meta = cluster.node(1).dir().resolve("meta.properties");
-            String before = Files.readString(meta);
-            Distribution.Result again = Distribution.run(
-                    "storage", "format", "-c", cluster.node(1).config().toString());
-            assertThat(again.exitCode()).as(again.all()).isEqualTo(1);
-            assertThat(again.err()).contains("already").doesNotContain("Exception");
-            assertThat(Files.readString(meta)).isEqualTo(before);
-        }
-    }
-
-    @Test
-    void aFormatThatWasKilledIsFinishedByTheSameCommand() throws IOException {
-        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 1, 0, List.of(), Map.of())) {
-            Path data = cluster.node(1).dir();
-            FileTree.delete(data);
-            Files.createDirectories(data.resolve("raft"));
-            Files.writeString(data.resolve("lock"), "");
-            Files.writeString(data.resolve("meta.properties.tmp"), "");
-            NodeProcess early = cluster.node(1);
-            early.start();
-            assertRefused(early, "partly formatted");
-            Distribution.Result again = Distribution.run(
-                    "storage",
-                    "format",
-                    "--ignore-formatted",
-                    "--cluster-id",
-                    ProcessCluster.CLUSTER_ID,
-                    "-c",
-                    early.config().toString());
-            assertThat(again.exitCode()).as(again.all()).isZero();
-            assertThat(again.err()).contains("was interrupted");
-            early.start();
-            cluster.awaitUnfenced(1);
-        }
-    }
 
     @Test
     void aDirectoryOfAnotherUserIsNotCalledUnformatted() throws Exception {
@@ -145,39 +97,8 @@ class StorageIT {
                     "twin",
                     Map.of("log.dir", cluster.node(1).dir().toString()));
             twin.start();
-            assertRefused(twin, cluster.node(1).dir().getFileName().toString());
+            assertRefused(twin, "in use by another process", cluster.node(1).dir().getFileName().toString());
             cluster.awaitUnfenced(1);
-        }
-    }
-
-    @Test
-    @Tag("trust-8")
-    void wipedVoterIsRefusedWhileTheOthersHoldALog() throws IOException {
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 0)) {
-            cluster.create("orders", 6, 2);
-            NodeProcess victim = cluster.node(2);
-            victim.kill();
-            FileTree.delete(victim.dir());
-            cluster.format(victim);
-
-            victim.start();
-
-            assertRefused(victim, "committed");
-            cluster.awaitAllLedBy(1, 3);
-        }
-    }
-
-    @Test
-    @Tag("trust-8")
-    void directoryOfAnotherVoterIsRefused() {
-        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 0, List.of(), Map.of())) {
-            NodeProcess swapped = cluster.variant(
-                    cluster.node(1),
-                    1,
-                    "swapped",
-                    Map.of("log.dir", cluster.node(2).dir().toString()));
-            swapped.start();
-            assertRefused(swapped, "formatted for node id 2");
         }
     }
 
@@ -191,25 +112,11 @@ class StorageIT {
                     "-c",
                     stranger.config().toString(),
                     "--cluster-id",
-                    "00000000-1111-2222-3333-444444444444");
+                    FOREIGN_ID);
             assertThat(format.exitCode()).as(format.all()).isZero();
             stranger.start();
-            assertRefused(stranger, "cluster");
+            assertRefused(stranger, "belongs to cluster " + FOREIGN_ID, ProcessCluster.CLUSTER_ID);
             assertThat(cluster.brokers()).containsOnlyKeys(1);
-        }
-    }
-
-    @Test
-    void duplicateNodeIdIsRefusedAndTheFirstGoesOn() {
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 1, 1)) {
-            BrokerInfo before = cluster.broker(2);
-            NodeProcess twin = cluster.variant(cluster.node(2), 2, "twin", Map.of());
-            cluster.format(twin);
-            twin.start();
-            assertRefused(twin, "node.id 2 belongs");
-            BrokerInfo after = cluster.broker(2);
-            assertThat(after.getIncarnation()).isEqualTo(before.getIncarnation());
-            assertThat(after.getState()).isEqualTo(before.getState());
         }
     }
 
@@ -221,9 +128,14 @@ class StorageIT {
                 Map.of("process.roles", "broker", "controller.quorum.voters", "", "quorum.listener", ""));
     }
 
-    private static void assertRefused(NodeProcess node, String word) {
-        int exit = node.awaitExit(40);
-        assertThat(exit).as(node.tail()).isNotZero();
-        assertThat(node.output()).contains(word).doesNotContain("\tat ");
+    /** Searches only the error message: a healthy node also logs its directory and its cluster. */
+    private static void assertRefused(NodeProcess node, String... words) {
+        assertThat(node.awaitExit(40)).as(node.tail()).isEqualTo(1);
+        assertThat(node.output().lines().filter(line -> line.startsWith("muster: ")))
+                .as(node.tail())
+                .singleElement()
+                .asString()
+                .contains(words);
+        assertThat(node.output()).doesNotContain("\tat ");
     }
 }

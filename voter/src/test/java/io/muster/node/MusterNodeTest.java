@@ -243,18 +243,21 @@ class MusterNodeTest {
     }
 
     @Test
+    @Tag("trust-8")
     void aVoterWhoseDirectoryWasFormattedAnewMayNotVote() throws Exception {
         try (LocalCluster cluster = new LocalCluster(dir, 3, 0)) {
             cluster.start(1, 2, 3);
             for (MusterNode node : cluster.nodes.values()) {
                 assertThat(node.awaitUnfenced(SOON)).isTrue();
             }
-            cluster.stop(3);
+            create(cluster, "orders", 6, 2);
+            cluster.kill(3);
             cluster.reformat(3);
             cluster.start(3);
             assertThat(cluster.node(3).awaitExit().reason())
-                    .contains("log of voter 3 is blank", "Restore the directory");
+                    .contains("log of voter 3 is blank", "committed", "Restore the directory");
             assertThat(cluster.failures.get(3)).extracting(NodeExit::code).isEqualTo(1);
+            await().atMost(SOON).until(() -> cluster.led(1) + cluster.led(2) == 6);
             assertThat(cluster.failures).containsOnlyKeys(3);
         }
     }

@@ -2,7 +2,9 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.it.compat.Cli;
+import io.muster.it.compat.Nodes;
+import io.muster.it.jvm.JvmNode;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node refuses data that is damaged or from a newer version, with one sentence; with the data mended it starts. */
 @Tag("disk")
-class DamagedDataIT {
+class DamagedDataTest {
     private static final int SNAPSHOT_EVERY = 100;
 
     @TempDir
@@ -41,8 +43,8 @@ class DamagedDataIT {
 
     private void assertDamageIsRefused(UnaryOperator<byte[]> damage) throws IOException {
         Map<String, String> settings = Map.of("snapshot.interval.batches", Integer.toString(SNAPSHOT_EVERY));
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 1, 0, List.of(), settings)) {
-            NodeProcess node = cluster.node(1);
+        try (Nodes cluster = Nodes.prepare(dir, 1, 0, settings).startAll()) {
+            JvmNode node = cluster.node(1);
             cluster.create("orders", 12, 1);
             change(cluster, SNAPSHOT_EVERY);
             cluster.awaitThat("a snapshot is written", () -> !snapshots(node).isEmpty());
@@ -52,9 +54,7 @@ class DamagedDataIT {
             byte[] whole = Files.readAllBytes(newest);
             Files.write(newest, damage.apply(whole));
 
-            node.start();
-            assertRefused(node, "snapshot");
-            assertThat(node.output()).contains(String.valueOf(newest.getFileName()));
+            assertThat(node.startAndAwaitFailure()).containsIgnoringCase("snapshot").contains(String.valueOf(newest.getFileName()));
 
             Files.write(newest, whole);
             node.start();
@@ -63,20 +63,16 @@ class DamagedDataIT {
         }
     }
 
-    private static void change(ProcessCluster cluster, int times) {
+    private static void change(Nodes cluster, int times) {
         for (int i = 0; i < times; i++) {
-            cluster.controller(stub -> stub.createResource(CreateResourceRequest.newBuilder()
-                    .setName("passing")
-                    .setPartitions(1)
-                    .setReplicas(1)
-                    .build()));
-            cluster.controller(stub -> stub.deleteResource(
+            cluster.create("passing", 1, 1);
+            cluster.controller(admin -> admin.deleteResource(
                     DeleteResourceRequest.newBuilder().setName("passing").build()));
         }
     }
 
     /** Whole snapshots, oldest first. */
-    private static List<Path> snapshots(NodeProcess node) throws IOException {
+    private static List<Path> snapshots(JvmNode node) throws IOException {
         try (Stream<Path> files = Files.walk(node.dir())) {
             return files.filter(f -> String.valueOf(f.getFileName()).matches("snapshot\\.\\d+_\\d+"))
                     .filter(f -> Files.exists(f.resolveSibling(f.getFileName() + ".md5")))
@@ -92,8 +88,8 @@ class DamagedDataIT {
 
     @Test
     void aRecordOfAFutureFormatLevelIsRefusedAndNothingIsSkipped() throws IOException {
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 1, 0)) {
-            NodeProcess node = cluster.node(1);
+        try (Nodes cluster = Nodes.prepare(dir, 1, 0).startAll()) {
+            JvmNode node = cluster.node(1);
             cluster.create("orders", 12, 1);
             node.kill();
             Path whole = dir.resolve("whole");
@@ -101,12 +97,10 @@ class DamagedDataIT {
             Path segment = segment(node);
             Files.write(segment, RaftSegment.raiseFormatLevel(Files.readAllBytes(segment)));
 
-            node.start();
-            assertRefused(node, "format level");
-            assertThat(node.output()).contains("upgrade this node");
-            Distribution.Result dump =
-                    Distribution.run("log", "dump", "-c", node.config().toString());
-            assertThat(dump.exitCode()).as(dump.all()).isEqualTo(1);
+            assertThat(node.startAndAwaitFailure()).containsIgnoringCase("format level").contains("upgrade this node");
+            Cli dump =
+                    Cli.of("log", "dump", "-c", node.config().toString());
+            assertThat(dump.code()).as(dump.all()).isEqualTo(1);
             assertThat(dump.err()).contains("format level").doesNotContain("Exception");
 
             // a node that refuses closes the segment under another name first
@@ -126,21 +120,11 @@ class DamagedDataIT {
         }
     }
 
-    private static Path segment(NodeProcess node) throws IOException {
+    private static Path segment(JvmNode node) throws IOException {
         try (Stream<Path> files = Files.walk(node.dir())) {
             return files.filter(f -> String.valueOf(f.getFileName()).startsWith("log_inprogress_"))
                     .findFirst()
                     .orElseThrow();
         }
-    }
-
-    private static void assertRefused(NodeProcess node, String words) {
-        assertThat(node.awaitExit(40)).as(node.tail()).isEqualTo(1);
-        List<String> said = node.output()
-                .lines()
-                .filter(line -> line.startsWith("muster: "))
-                .toList();
-        assertThat(said).as(node.tail()).hasSize(1);
-        assertThat(said.get(0).toLowerCase(java.util.Locale.ROOT)).contains(words);
     }
 }
