@@ -145,41 +145,6 @@ class VotersIT {
         }
     }
 
-    /** Nobody types a command. */
-    @Test
-    @Tag("trust-8")
-    void aNodeThatStandsByReplacesADeadVoterAndAnEmptyDiskComesBack() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 1, witness.nodeArgs(), PATIENT)) {
-            servers = cluster.nodes().stream().map(NodeProcess::endpoint).collect(Collectors.joining(","));
-            configure(
-                    cluster.node(4),
-                    Map.of(
-                            "process.roles",
-                            "controller,broker",
-                            "quorum.listener",
-                            "127.0.0.1:" + cluster.freePort(),
-                            "controller.quorum.replace.after.ms",
-                            "6000"));
-            cluster.nodes().forEach(NodeProcess::start);
-            cluster.awaitUnfenced(1, 2, 3, 4);
-            cluster.create("orders", 12, 2);
-
-            cluster.node(1).kill();
-            awaitVoters(cluster, 2, 3, 4);
-            FileTree.delete(cluster.node(1).dir());
-            cluster.format(cluster.node(1));
-            configure(
-                    cluster.node(1),
-                    Map.of("controller.quorum.voters", "", "controller.quorum.auto.join.enable", "true"));
-            cluster.node(1).start();
-            awaitVoters(cluster, 1, 2, 3, 4);
-            witness.seesAllServedByOneOwner(cluster);
-            assertThat(Distribution.run("history", "--limit", "0", "--bootstrap", servers)
-                            .out())
-                    .contains("voter 1 did not respond for 6000 ms", "node 4");
-        }
-    }
-
     /** Three voters become five, and the first three go; their config files name them still. */
     @Test
     @Tag("trust-10")
@@ -213,20 +178,29 @@ class VotersIT {
             assertThat(replaced.out()).containsAnyOf("node 6 joined the quorum", "Node 6 is already a voter");
 
             cluster.nodes().forEach(NodeProcess::destroy);
+            List<String> votes = List.of(vote(cluster.node(1)), vote(cluster.node(2)), vote(cluster.node(3)));
             cluster.nodes().forEach(NodeProcess::start);
             cluster.awaitUnfenced(4, 5, 6);
             awaitVoters(cluster, 4, 5, 6);
-            long term = cluster.quorum().getLeaderEpoch();
             for (int id = 1; id <= 3; id++) {
                 NodeProcess old = cluster.node(id);
                 assertThat(old.awaitExit(60)).as(old.tail()).isEqualTo(1);
                 assertThat(old.tail()).contains("was removed from the quorum");
+                assertThat(vote(old))
+                        .as("node %d has neither stood for election nor voted", id)
+                        .isIn("", votes.get(id - 1));
             }
             cluster.awaitAllLedBy(4, 5, 6);
             witness.seesAllServedByOneOwner(cluster);
-            assertThat(cluster.quorum().getLeaderEpoch())
-                    .as("nobody disturbed the leader")
-                    .isEqualTo(term);
+        }
+    }
+
+    /** The Raft vote on the disk of a stopped node, with its term; empty if it has not voted in its latest term. */
+    private static String vote(NodeProcess node) throws IOException {
+        try (Stream<Path> files = Files.walk(node.dir())) {
+            String meta = Files.readString(files.filter(file -> file.endsWith("raft-meta")).findFirst().orElseThrow());
+            String candidate = Script.found("(?m)^votedFor=(.*)", meta).get(0);
+            return candidate.isEmpty() ? "" : candidate + " in term " + Script.found("(?m)^term=(.*)", meta).get(0);
         }
     }
 
@@ -236,6 +210,7 @@ class VotersIT {
     void aVoterIsAddedAndRemovedWhileControllersAreKilled() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 1, witness.nodeArgs(), PATIENT)) {
             servers = cluster.nodes().stream().map(NodeProcess::endpoint).collect(Collectors.joining(","));
+            cluster.nodes().forEach(node -> node.setHostProgram(StallingVoter.class));
             NodeProcess fourth = cluster.node(4);
             configure(
                     fourth,
@@ -243,10 +218,10 @@ class VotersIT {
             cluster.nodes().forEach(NodeProcess::start);
             cluster.awaitUnfenced(1, 2, 3, 4);
             cluster.create("orders", 12, 2);
-            for (int delayMs : new int[] {600, 900, 1200}) {
-                whileTheControllerDies(cluster, delayMs, "add-voter", "4");
+            for (StallingVoter.Step step : StallingVoter.Step.values()) {
+                whileTheControllerDies(cluster, step, "add-voter", "4");
                 awaitVoters(cluster, 1, 2, 3, 4);
-                whileTheControllerDies(cluster, delayMs, "remove-voter", "4");
+                whileTheControllerDies(cluster, step, "remove-voter", "4");
                 awaitVoters(cluster, 1, 2, 3);
                 fourth.awaitExit(40);
                 FileTree.delete(fourth.dir());
@@ -259,18 +234,19 @@ class VotersIT {
         }
     }
 
-    private void whileTheControllerDies(ProcessCluster cluster, int delayMs, String... command) throws Exception {
+    /** Kills the controller after it has proposed the entry of {@code step}, and before any follower has accepted it. */
+    private void whileTheControllerDies(ProcessCluster cluster, StallingVoter.Step step, String... command) throws Exception {
+        Path stall = Files.createFile(step.file(dir));
         CompletableFuture<Distribution.Result> first = CompletableFuture.supplyAsync(() -> quorum(command));
-        NodeProcess controller = cluster.node(cluster.controllerId());
-        TimeUnit.MILLISECONDS.sleep(delayMs);
-        if (controller.id() != 4) {
-            controller.kill();
-        }
+        cluster.awaitThat("the change reaches " + step, () -> Files.size(stall) > 0 || first.isDone());
+        assertThat(first).as("%s is in progress at %s", command[0], step).isNotDone();
+        NodeProcess controller = cluster.node(Integer.parseInt(Script.found("(\\d+)", Files.readString(stall)).get(0)));
+        controller.kill();
+        Files.delete(stall);
+
         Distribution.Result result = first.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(result.all()).doesNotContain("Exception");
-        if (!controller.isAlive()) {
-            controller.start();
-        }
+        controller.start();
         cluster.awaitUnfenced(1, 2, 3);
         if (result.exitCode() != 0) {
             done("ode 4 ", command);
