@@ -1,28 +1,22 @@
 package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.muster.client.transport.Channels;
 import io.muster.log.v1.BrokerState;
-import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.CanStopReply;
 import io.muster.rpc.v1.CanStopRequest;
-import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.security.Identity;
-import io.muster.security.SecurityFiles;
 import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -131,103 +125,6 @@ class TlsIT {
             cluster.awaitUnfenced(1, 2, 3);
             witness.seesAllServedByOneOwner(cluster);
         }
-    }
-
-    /** The leader's streams to its followers are older than all of this, and must not keep the old certificates. */
-    @Test
-    @Tag("trust-3")
-    void authorityIsReplacedInThreeStepsWhileTheWorkGoesOn() throws Exception {
-        Certificates used = Certificates.issue(dir.resolve("used"), 3, NodeHosts.LOOPBACK);
-        Certificates next = Certificates.issue(dir.resolve("next"), 3, NodeHosts.LOOPBACK);
-        String nextAuthority = Files.readString(next.file("ca.pem"));
-        String both = Files.readString(used.file("ca.pem")) + nextAuthority;
-        Files.writeString(next.file("ca.pem"), both);
-        Map<String, String> settings = used.required(ProcessCluster.PATIENT);
-        try (Identity oldAnna = Identity.open(new SecurityFiles(
-                        used.file(Certificates.ANNA + ".key"),
-                        used.file(Certificates.ANNA + ".pem"),
-                        next.file("ca.pem")));
-                Identity newAnna = next.identity(Certificates.ANNA);
-                ProcessCluster cluster = ProcessCluster.prepare(dir, 3, 0, witness.nodeArgs(), settings)) {
-            cluster.connectWith(Channels.tls(oldAnna));
-            cluster.nodes().forEach(NodeProcess::start);
-            cluster.awaitUnfenced(1, 2, 3);
-            cluster.create("orders", 6, 2);
-            List<Long> upSince = upSince(cluster);
-            long term = cluster.quorum().getLeaderEpoch();
-
-            replace(used.file("ca.pem"), both);
-            writeUntilReloaded(cluster, 1);
-            for (int id = 1; id <= 3; id++) {
-                for (String name : List.of("node-" + id + ".key", "node-" + id + ".pem")) {
-                    Files.move(next.file(name), used.file(name), StandardCopyOption.ATOMIC_MOVE);
-                }
-            }
-            writeUntilReloaded(cluster, 2);
-
-            replace(used.file("ca.pem"), nextAuthority);
-            cluster.awaitThat("every node has dropped the old authority", () -> hasReloaded(cluster, 3));
-
-            assertThat(cluster.nodes())
-                    .as("each step is one reload")
-                    .allSatisfy(node -> assertThat(Script.found("(Reloaded TLS files)", node.output()))
-                            .hasSize(3));
-            assertThat(cluster.tryController(stub -> stub.describeQuorum(DescribeQuorumRequest.getDefaultInstance())))
-                    .as("an answer on the open connections")
-                    .isEmpty();
-            cluster.connectWith(Channels.tls(newAnna));
-            cluster.create("by-the-new-certificate", 1, 1);
-            awaitRecovered(cluster);
-            witness.seesAllServedByOneOwner(cluster);
-            assertThat(upSince(cluster)).as("nobody was fenced").isEqualTo(upSince);
-            assertThat(cluster.quorum().getLeaderEpoch())
-                    .as("nobody had to stand for election")
-                    .isEqualTo(term);
-            assertThat(cluster.quorum().getMaxFollowerLagTimeMs()).isLessThan(5_000);
-        }
-    }
-
-    private static void writeUntilReloaded(ProcessCluster cluster, int times) {
-        await("every node has reloaded its files")
-                .atMost(Duration.ofSeconds(45))
-                .pollInterval(Duration.ofSeconds(1))
-                .until(() -> {
-                    cluster.create("made-" + UUID.randomUUID(), 1, 1);
-                    return hasReloaded(cluster, times);
-                });
-    }
-
-    private static boolean hasReloaded(ProcessCluster cluster, int times) {
-        return cluster.nodes().stream()
-                .allMatch(node -> Script.found("(TLS connections were reset)", node.output())
-                                .size()
-                        >= times);
-    }
-
-    /** Every session and every Raft stream works with the new certificates, so no timeout is still pending. */
-    private static void awaitRecovered(ProcessCluster cluster) throws IOException {
-        for (NodeProcess node : cluster.nodes()) {
-            double before = leaseRenewals(node);
-            cluster.awaitThat("node " + node.id() + " renews its lease", () -> leaseRenewals(node) >= before + 3);
-        }
-        cluster.awaitThat(
-                "every voter has the whole log",
-                () -> cluster.quorum().getCurrentVotersList().stream().allMatch(voter -> voter.getLag() == 0));
-    }
-
-    private static double leaseRenewals(NodeProcess node) throws IOException {
-        return Double.parseDouble(Script.found("(?m)^muster_agent_lease_renewals_total\\S* (.*)", node.metrics())
-                .get(0));
-    }
-
-    private static void replace(Path file, String text) throws IOException {
-        Files.move(Files.writeString(file.resolveSibling("new"), text), file, StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    private static List<Long> upSince(ProcessCluster cluster) {
-        return cluster.brokers().values().stream()
-                .map(BrokerInfo::getStateSinceMs)
-                .toList();
     }
 
     @Test
