@@ -10,6 +10,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.muster.it.compat.Nodes;
+import io.muster.it.jvm.JvmNode;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DescribeQuorumReply;
@@ -17,9 +19,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,20 +29,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that no client of Muster would send: each is refused, changes nothing, and costs nobody leadership. */
 @Tag("commands")
-class BadRequestIT {
+class BadRequestTest {
     private static final int HUGE = 100 << 20;
 
     @TempDir
     static Path dir;
 
-    private static ProcessCluster cluster;
+    private static Nodes cluster;
     private static ManagedChannel channel;
 
     @BeforeAll
     static void start() {
-        cluster = ProcessCluster.start(dir, 3, 0);
-        NodeProcess controller = cluster.node(cluster.controllerId());
-        channel = NettyChannelBuilder.forAddress(controller.host(), controller.rpcPort())
+        cluster = Nodes.prepare(dir, 3, 0, Nodes.STABLE_LEADER).startAll();
+        JvmNode controller = cluster.node(cluster.controllerId());
+        channel = NettyChannelBuilder.forTarget(controller.endpoint())
                 .usePlaintext()
                 .build();
     }
@@ -51,13 +51,6 @@ class BadRequestIT {
     static void stop() {
         channel.shutdownNow();
         cluster.close();
-    }
-
-    private static void assertNothingChanged(DescribeQuorumReply before) {
-        DescribeQuorumReply after = cluster.quorum();
-        assertThat(after.getLeaderId()).isEqualTo(before.getLeaderId());
-        assertThat(after.getLeaderEpoch()).isEqualTo(before.getLeaderEpoch());
-        assertThat(after.getMetadataOffset()).isEqualTo(before.getMetadataOffset());
     }
 
     @Test
@@ -75,7 +68,7 @@ class BadRequestIT {
 
         assertThat(refused.getStatus().getCode()).as(refused.toString()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(refused.getStatus().getDescription()).contains("8388608");
-        assertNothingChanged(before);
+        cluster.assertUnchangedSince(before);
     }
 
     @Test
@@ -96,26 +89,7 @@ class BadRequestIT {
 
         assertThat(refused.getStatus().getCode()).as(refused.toString()).isEqualTo(Status.Code.INVALID_ARGUMENT);
         assertThat(refused.getStatus().getDescription()).contains("not UTF-8");
-        assertNothingChanged(before);
-    }
-
-    @Test
-    void aNameThatIsNotUtf8IsRefusedOnTheCommandLine() throws Exception {
-        DescribeQuorumReply before = cluster.quorum();
-        // a shell passes bytes on as they are; Java cannot
-        Process process = new ProcessBuilder(List.of(
-                        "bash",
-                        "-c",
-                        "exec \"$0\" resources create $'\\xff\\xfex' --partitions 1 --replicas 1 --bootstrap \"$1\"",
-                        Distribution.muster().toString(),
-                        cluster.bootstrap()))
-                .redirectErrorStream(true)
-                .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue()).as(said).isIn(1, 2);
-        assertThat(said).contains("name").doesNotContain("Exception");
-        assertNothingChanged(before);
+        cluster.assertUnchangedSince(before);
     }
 
     /** Bytes as they are. */

@@ -3,9 +3,10 @@ package io.muster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.client.MusterClient;
+import io.muster.it.compat.Nodes;
+import io.muster.it.jvm.JvmNode;
 import io.muster.routes.Leader;
 import io.muster.routes.RoutesChange;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -19,20 +20,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A program that is no member of the cluster knows who leads what. */
 @Tag("commands")
-class RoutesIT {
+class ClientRoutesTest {
     @TempDir
     Path dir;
 
     @Test
     void aClientLearnsOfANewLeaderAndSurvivesTheRestartOfEveryNode() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start(dir, 3, 1);
+        try (Nodes cluster = Nodes.prepare(dir, 3, 1).startAll();
                 MusterClient client = MusterClient.connect(cluster.bootstrap(), Duration.ofSeconds(30))) {
             Queue<RoutesChange> told = new ConcurrentLinkedQueue<>();
             client.watch(told::add);
             cluster.create("orders", 4, 2);
             cluster.awaitThat("the client knows every leader", () -> ledOf(client) == 4);
             cluster.awaitThat("the routes are fresh", () -> client.age().toSeconds() < 5);
-            for (NodeProcess node : cluster.nodes()) {
+            for (JvmNode node : cluster.nodes()) {
                 cluster.awaitThat("node " + node.id() + " serves the routes", () -> serves(node));
             }
 
@@ -50,13 +51,13 @@ class RoutesIT {
                             .anyMatch(
                                     led -> led.before() != null && led.before().nodeId() == lost));
 
-            for (NodeProcess node : cluster.nodes()) {
+            for (JvmNode node : cluster.nodes()) {
                 if (node.id() != lost) {
                     node.kill();
                 }
             }
             assertThat(client.routes().partitionsOf("orders")).isEqualTo(4);
-            for (NodeProcess node : cluster.nodes()) {
+            for (JvmNode node : cluster.nodes()) {
                 node.start();
             }
             cluster.awaitUnfenced(1, 2, 3, 4);
@@ -75,9 +76,9 @@ class RoutesIT {
         return led;
     }
 
-    private static boolean serves(NodeProcess node) throws Exception {
+    private static boolean serves(JvmNode node) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + node.httpPort() + "/routes?resource=orders"))
+                        node.http("/routes?resource=orders"))
                 .build();
         HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
         return response.statusCode() == 200 && response.body().contains("\"partition\":3,\"leader\":");

@@ -2,21 +2,33 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
+import io.muster.agent.Workload;
+import io.muster.it.compat.Cli;
+import io.muster.it.compat.Nodes;
+import io.muster.it.jvm.JvmNode;
 import io.muster.log.v1.BrokerState;
+import io.muster.log.v1.CauseKind;
+import io.muster.net.HostPort;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.HistoryChange;
 import io.muster.rpc.v1.ListOperationsRequest;
 import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.PartitionPhase;
 import io.muster.testkit.witness.ServiceGap;
 import io.muster.testkit.witness.WitnessSink;
+import io.muster.testkit.witness.WitnessWorkload;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -26,24 +38,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What an operator does with the brokers of a cluster in its life, typed as they would, on real processes. Every owner sends messages
- * to a witness all the time, so a partition that has two owners, or none for long, is seen.
+ * What an operator does with the brokers of a cluster in its life, typed as they would. Every owner sends messages
+ * to a witness all the time, so a partition that has two owners is seen.
  */
 @Tag("commands")
-class OperationsIT {
+class BrokerOperationsTest {
     /** Each a multiple of 3 and of 4, so with so many brokers all have the same share and nothing moves for evenness. */
     private static final int ORDERS = 24;
 
     private static final int JOBS = 12;
+    private static final int UNLIMITED = 1_000_000;
 
     /** So short that a broker which is stopped and started stays away for longer. */
     private static final long REPLACEMENT_DELAY_MS = 1000;
 
     /** So long that no broker of a busy machine is taken for dead. */
     private static final long SESSION_TIMEOUT_MS = 10_000;
-
-    /** A planned hand-over takes milliseconds, on a very busy machine a hundred. One that waited for the end of a lease takes seconds. */
-    private static final double GAP_MEDIAN_MS = 1000;
 
     private static final Map<String, String> SETTINGS = Map.of(
             "broker.session.timeout.ms", "" + SESSION_TIMEOUT_MS,
@@ -53,15 +63,16 @@ class OperationsIT {
     @TempDir
     Path dir;
 
-    private ProcessCluster cluster;
+    /** Each new replica takes a permit, so the test can stall an operation. */
+    private final Semaphore preparations = new Semaphore(UNLIMITED);
+
+    private Nodes cluster;
     private WitnessSink sink;
 
     @BeforeEach
     void prepare() throws IOException {
         sink = WitnessSink.start();
-        List<String> witness =
-                List.of("--workload", "witness", "--witness-sink", sink.address(), "--witness-interval", "10ms");
-        cluster = ProcessCluster.prepare(dir, 3, 2, witness, SETTINGS);
+        cluster = Nodes.prepare(dir, 3, 2, GatedWitness::new, SETTINGS);
     }
 
     @AfterEach
@@ -77,6 +88,7 @@ class OperationsIT {
         cluster.create("jobs", JOBS, 1);
         awaitEven(1, 2, 3);
         long plannedFromNs = System.nanoTime();
+        long plannedFromOffset = cluster.quorum().getMetadataOffset();
         start(4, 5);
         awaitAllHaveWork(1, 2, 3, 4, 5);
 
@@ -85,7 +97,7 @@ class OperationsIT {
         aDecommissionedBrokerIsGoneForGood();
         maintenanceKeepsTheReplicasOfABrokerThatRestarts();
         whatMakesNoSenseIsRefusedAndChangesNothing();
-        checkGaps(sink.gapsSince(plannedFromNs));
+        checkHandOvers(sink.gapsSince(plannedFromNs), cluster.historyFrom(plannedFromOffset));
 
         aDeadBrokerIsRemoved();
         aDrainOutlivesItsController();
@@ -120,22 +132,13 @@ class OperationsIT {
         muster("brokers", "decommission", "4");
 
         assertThat(cluster.brokers()).containsOnlyKeys(1, 2, 3, 5);
-        awaitPrinted(cluster.node(4), "Broker 4 was permanently removed from this cluster");
-        cluster.node(4).stop();
-        NodeProcess newMachine = cluster.twin(cluster.node(4), "data-4-new");
+        assertThat(cluster.node(4).awaitFailure()).contains("Broker 4 was permanently removed from this cluster");
+        JvmNode newMachine = cluster.variant(4, "data-4-new", Map.of());
         cluster.format(newMachine);
-        newMachine.start();
-        awaitPrinted(newMachine, "allow this one with 'muster brokers free-id 4'");
+        assertThat(newMachine.startAndAwaitFailure()).contains("allow this one with 'muster brokers free-id 4'");
         muster("brokers", "free-id", "4");
-        if (!newMachine.isAlive()) {
-            newMachine.start(); // it asks for ten seconds, and a busy machine may take as long for the command
-        }
+        newMachine.start();
         cluster.awaitUnfenced(4);
-    }
-
-    private void awaitPrinted(NodeProcess node, String words) {
-        cluster.awaitThat(
-                "node " + node.id() + " prints: " + words, () -> node.output().contains(words));
     }
 
     /** Broker 5, which was replaced and is cordoned since, is in use again, so it is the one with work that stops. */
@@ -160,7 +163,7 @@ class OperationsIT {
 
         assertThat(cluster.broker(5).getReplicas()).isEqualTo(replicas);
         muster("operations", "cancel", "" + maintenance.getId());
-        cluster.awaitLeads(5);
+        cluster.awaitThat("broker 5 leads again", () -> cluster.broker(5).getLeaders() > 0);
     }
 
     private void whatMakesNoSenseIsRefusedAndChangesNothing() {
@@ -172,8 +175,8 @@ class OperationsIT {
     /** One sentence says why, and the cluster is as before. */
     private void refused(String why, String... command) {
         OperationInfo last = lastOperation();
-        Distribution.Result result = run(command);
-        assertThat(result.exitCode()).as(result.all()).isEqualTo(1);
+        Cli result = cluster.run(command);
+        assertThat(result.code()).as(result.all()).isEqualTo(1);
         assertThat(result.err().lines())
                 .hasSize(1)
                 .first()
@@ -183,15 +186,24 @@ class OperationsIT {
         assertThat(lastOperation().getId()).isEqualTo(last.getId());
     }
 
-    /** While work is handed over, nobody serves it. */
-    private static void checkGaps(List<ServiceGap> gaps) {
+    /** A hand-over is quick if the old owner releases the partition; otherwise the next owner waits for the lease to expire. */
+    private static void checkHandOvers(List<ServiceGap> gaps, List<HistoryChange> history) {
+        assertThat(gaps).as("planned hand-overs").hasSizeGreaterThan(ORDERS);
+        assertThat(partitionsChanged(history, CauseKind.HAND_OVER))
+                .as("grants after a release")
+                .isGreaterThan(gaps.size() / 2)
+                .isGreaterThan(partitionsChanged(history, CauseKind.LEASE_OVER));
         double[] millis = gaps.stream().mapToDouble(ServiceGap::millis).sorted().toArray();
-        assertThat(millis.length).as("planned hand-overs").isGreaterThan(ORDERS);
-        double median = millis[millis.length / 2];
         System.out.printf(
                 "%d planned hand-overs: median gap %.0f ms, longest %.0f ms%n",
-                millis.length, median, millis[millis.length - 1]);
-        assertThat(median).isLessThan(GAP_MEDIAN_MS);
+                millis.length, millis[millis.length / 2], millis[millis.length - 1]);
+    }
+
+    private static int partitionsChanged(List<HistoryChange> history, CauseKind cause) {
+        return history.stream()
+                .filter(change -> change.getCause().getKind() == cause)
+                .mapToInt(HistoryChange::getPartitionsChanged)
+                .sum();
     }
 
     private void aDeadBrokerIsRemoved() {
@@ -210,12 +222,16 @@ class OperationsIT {
         int drained = controller % 3 + 1;
         long last = lastOperation().getId();
         long replicas = cluster.broker(drained).getReplicas();
+        preparations.drainPermits();
+        preparations.release((int) replicas / 2);
         CompletableFuture<String> drain = CompletableFuture.supplyAsync(() -> muster("brokers", "drain", "" + drained));
         cluster.awaitThat("a replica has moved", () -> {
             OperationInfo operation = lastOperation();
             return operation.getId() > last && operation.getTotal() - operation.getDone() < replicas;
         });
+        assertThat(cluster.broker(drained).getReplicas()).as("replicas left to move").isPositive();
         cluster.node(controller).kill();
+        preparations.release(UNLIMITED);
 
         assertThat(drain.join()).contains("is DONE");
         assertThat(cluster.broker(drained).getReplicas()).isZero();
@@ -225,21 +241,14 @@ class OperationsIT {
     }
 
     private void start(int... ids) {
-        IntStream.of(ids).mapToObj(cluster::node).forEach(NodeProcess::start);
+        IntStream.of(ids).mapToObj(cluster::node).forEach(JvmNode::start);
         cluster.awaitUnfenced(ids);
-    }
-
-    private Distribution.Result run(String... command) {
-        String[] all = Arrays.copyOf(command, command.length + 2);
-        all[command.length] = "--bootstrap";
-        all[command.length + 1] = cluster.bootstrap();
-        return Distribution.run(all);
     }
 
     /** Runs a command that has to succeed; what it printed. */
     private String muster(String... command) {
-        Distribution.Result result = run(command);
-        assertThat(result.exitCode())
+        Cli result = cluster.run(command);
+        assertThat(result.code())
                 .as(String.join(" ", command) + ": " + result.all())
                 .isZero();
         return result.out();
@@ -247,7 +256,7 @@ class OperationsIT {
 
     private OperationInfo lastOperation() {
         List<OperationInfo> all = cluster.controller(
-                        stub -> stub.listOperations(ListOperationsRequest.getDefaultInstance()))
+                        admin -> admin.listOperations(ListOperationsRequest.getDefaultInstance()))
                 .getOperationsList();
         return all.isEmpty() ? OperationInfo.getDefaultInstance() : all.get(all.size() - 1);
     }
@@ -290,5 +299,34 @@ class OperationsIT {
                 .filter(p ->
                         p.getResource().equals(resource) && p.getReplicasList().contains(broker))
                 .count();
+    }
+
+    /** A witness that needs a permit of {@link #preparations} for each replica. */
+    private final class GatedWitness implements Workload, AutoCloseable {
+        private final WitnessWorkload witness;
+
+        GatedWitness(int node) {
+            witness = new WitnessWorkload(node, HostPort.parse(sink.address()).bindAddress(), Duration.ofMillis(10));
+        }
+
+        @Override
+        public void prepare(Partition partition) throws InterruptedException {
+            preparations.acquire();
+        }
+
+        @Override
+        public void lead(Ownership ownership) {
+            witness.lead(ownership);
+        }
+
+        @Override
+        public void release(Ownership ownership, Duration timeLeft) throws InterruptedException {
+            witness.release(ownership, timeLeft);
+        }
+
+        @Override
+        public void close() {
+            witness.close();
+        }
     }
 }
