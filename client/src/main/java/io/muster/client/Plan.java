@@ -18,7 +18,7 @@ import java.util.Set;
  * @param forecast the controller's reply when the plan was made
  */
 record Plan(ForecastReply forecast) {
-    /** Problems are compared as text. These are the phrases of release 0.1.0, with their current wording. */
+    /** Problems are compared as text. These are the phrases of release 67b1080a, with their current wording. */
     private static final Map<String, String> REWORDED = Map.ofEntries(
             Map.entry("It is paused; go on with", "Paused; resume with"),
             Map.entry("It waits for", "Waiting for"),

@@ -7,7 +7,7 @@ import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.muster.rpc.v1.DescribeFeaturesRequest;
 
-/** A controller of release 0.1.0 would store fields of a failure policy that it does not know, so the client checks first. Stateless. */
+/** A controller of release 67b1080a would store fields of a failure policy that it does not know, so the client checks first. Stateless. */
 final class PolicyLevel {
     private PolicyLevel() {}
 

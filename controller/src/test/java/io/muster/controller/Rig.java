@@ -228,7 +228,7 @@ public final class Rig implements AutoCloseable {
         public long sequence;
         /** Fake agent: always caught up. */
         public long applied = -1;
-        /** False for a broker of release 0.1.0. */
+        /** False for a broker of release 67b1080a. */
         public boolean enforcesReleaseTimeout = true;
 
         public Client(int id) {

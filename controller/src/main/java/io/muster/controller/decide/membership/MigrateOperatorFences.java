@@ -15,7 +15,7 @@ import java.util.List;
  * Converts the operator fences of commit 2e2b2144, which stored them as a prefix of the broker's reason, to {@link Duty#HELD}. True if
  * there were any. A new controller runs it before any registration, which would replace the reason.
  *
- * <p>This is a decision and not part of the replay, so that logs in which 0.1.0 has since unfenced such a broker still apply.
+ * <p>This is a decision and not part of the replay, so that logs in which 67b1080a has since unfenced such a broker still apply.
  */
 public record MigrateOperatorFences() implements Command<Boolean> {
     /** Part of that stored format: never reword it. */

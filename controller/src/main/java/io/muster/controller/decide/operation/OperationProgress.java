@@ -31,7 +31,7 @@ public final class OperationProgress {
     /**
      * The remaining steps, in which progress is counted: {@link #left}, plus the leaderships that move separately from their replica.
      *
-     * <p>Release 0.1.0 stored a total without those leaderships. Its operations show too little progress until the leaderships have moved,
+     * <p>Release 67b1080a stored a total without those leaderships. Its operations show too little progress until the leaderships have moved,
      * which balance does first.
      */
     static int stepsLeft(MetadataImage image, OperationRecord operation) {
