@@ -9,8 +9,8 @@ cd "$(dirname "$0")/.."
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 
-mvn -B -ntp -q -DskipTests -pl integration-tests -am package \
-    org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath -Dmdep.outputFile=target/classpath.txt
+mvn -B -ntp -q -DskipTests '-P!dist' -pl integration-tests -am package \
+    dependency:build-classpath -Dmdep.outputFile=target/classpath.txt
 version=$(sed -n '1,/<artifactId>muster<\/artifactId>/d; s:.*<version>\(.*\)</version>.*:\1:p' pom.xml | head -n 1)
 java -cp "integration-tests/target/test-classes:$(<integration-tests/target/classpath.txt)" \
     "-Dmuster.dist=cli/target/muster-$version" io.muster.it.StatusPageFigures "$dir" "${1:-5}" "${2:-10}"
