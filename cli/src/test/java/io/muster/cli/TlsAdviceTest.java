@@ -30,8 +30,9 @@ class TlsAdviceTest {
                 assertThat(Outcome.at(cluster.bootstrap(), line.split(" ")).err())
                         .as(line)
                         .contains("--config");
-                Outcome secured =
-                        Outcome.at(cluster.bootstrap(), (line.replace(" --timeout 3s", "") + " -c " + dir + "/operator-anna.properties").split(" "));
+                Outcome secured = Outcome.at(
+                        cluster.bootstrap(),
+                        (line.replace(" --timeout 3s", "") + " -c " + dir + "/operator-anna.properties").split(" "));
                 assertThat(secured.err()).as(line).isEmpty();
                 assertThat(secured.out()).as(line).isNotEmpty();
             }

@@ -77,7 +77,9 @@ class AuthorityRotationTest {
                     .allSatisfy(node -> assertThat(log.containing("Reloaded TLS files"))
                             .filteredOn(line -> line.contains("node/" + node.id()))
                             .hasSize(3));
-            assertThat(isAnswered(oldClient)).as("an answer on the open connections").isFalse();
+            assertThat(isAnswered(oldClient))
+                    .as("an answer on the open connections")
+                    .isFalse();
             cluster.connectWith(newAnna);
             cluster.create("by-the-new-certificate", 1, 1);
             awaitRecovered(cluster);
@@ -102,7 +104,8 @@ class AuthorityRotationTest {
     }
 
     private boolean hasReloaded(Nodes cluster, int times) {
-        return log.containing("TLS connections were reset").size() >= times * cluster.nodes().size();
+        return log.containing("TLS connections were reset").size()
+                >= times * cluster.nodes().size();
     }
 
     private static boolean isAnswered(MusterAdmin client) {

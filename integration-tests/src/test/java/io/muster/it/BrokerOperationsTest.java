@@ -229,7 +229,9 @@ class BrokerOperationsTest {
             OperationInfo operation = lastOperation();
             return operation.getId() > last && operation.getTotal() - operation.getDone() < replicas;
         });
-        assertThat(cluster.broker(drained).getReplicas()).as("replicas left to move").isPositive();
+        assertThat(cluster.broker(drained).getReplicas())
+                .as("replicas left to move")
+                .isPositive();
         cluster.node(controller).kill();
         preparations.release(UNLIMITED);
 

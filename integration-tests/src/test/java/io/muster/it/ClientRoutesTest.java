@@ -77,9 +77,8 @@ class ClientRoutesTest {
     }
 
     private static boolean serves(JvmNode node) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(
-                        node.http("/routes?resource=orders"))
-                .build();
+        HttpRequest request =
+                HttpRequest.newBuilder(node.http("/routes?resource=orders")).build();
         HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
         return response.statusCode() == 200 && response.body().contains("\"partition\":3,\"leader\":");
     }

@@ -51,8 +51,7 @@ class ClusterCommandsTest {
     @Test
     void anyNodeFindsTheController() {
         for (JvmNode node : cluster.nodes()) {
-            Cli result =
-                    Cli.of("quorum", "status", "--bootstrap", node.endpoint(), "-o", "json");
+            Cli result = Cli.of("quorum", "status", "--bootstrap", node.endpoint(), "-o", "json");
             assertThat(result.code()).as(result.all()).isZero();
             assertThat(result.out()).contains("\"leaderId\"", "\"highWatermark\"", "\"currentVoters\"");
         }
@@ -124,8 +123,7 @@ class ClusterCommandsTest {
     })
     void aBadResourceIsRefusedAndChangesNothing(String name, String partitions, String replicas, String word) {
         DescribeQuorumReply before = cluster.quorum();
-        Cli result =
-                cluster.run("resources", "create", name, "--partitions", partitions, "--replicas", replicas);
+        Cli result = cluster.run("resources", "create", name, "--partitions", partitions, "--replicas", replicas);
         assertThat(result.code()).as(result.all()).isIn(1, 2);
         assertThat(result.err()).contains(word).doesNotContain("Exception");
         assertThat(result.err().strip().lines().count()).as(result.err()).isLessThanOrEqualTo(3);
@@ -144,8 +142,7 @@ class ClusterCommandsTest {
     @Test
     void nobodyAtBootstrapIsExitThree() {
         int port = new FreePorts(new Random()).next();
-        Cli result =
-                Cli.of("brokers", "list", "--bootstrap", "127.0.0.1:" + port, "--timeout", "3s");
+        Cli result = Cli.of("brokers", "list", "--bootstrap", "127.0.0.1:" + port, "--timeout", "3s");
         assertThat(result.code()).as(result.all()).isEqualTo(3);
         assertThat(result.err()).contains("127.0.0.1:" + port).doesNotContain("Exception");
     }
@@ -154,22 +151,21 @@ class ClusterCommandsTest {
     void usageErrorsAreExitTwo() {
         assertThat(Cli.of("brokers", "list", "--nonsense").code()).isEqualTo(2);
         assertThat(Cli.of("nonsense").code()).isEqualTo(2);
-        assertThat(cluster.run("resources", "create", "x", "--partitions", "many").code())
+        assertThat(cluster.run("resources", "create", "x", "--partitions", "many")
+                        .code())
                 .isEqualTo(2);
     }
 
     @Test
     void theLogOfARunningNodeCanBeRead() {
-        Cli result =
-                Cli.of("log", "dump", "-c", cluster.node(1).config().toString());
+        Cli result = Cli.of("log", "dump", "-c", cluster.node(1).config().toString());
         assertThat(result.code()).as(result.all()).isZero();
         assertThat(result.out()).contains("BROKER_REGISTERED", "orders");
     }
 
     @Test
     void theLogOfARunningNodeHoldsWhatALogCanShow() {
-        Cli result =
-                Cli.of("log", "verify", "-c", cluster.node(1).config().toString());
+        Cli result = Cli.of("log", "verify", "-c", cluster.node(1).config().toString());
         assertThat(result.code()).as(result.all()).isZero();
         assertThat(result.out()).contains("invariant 4", "invariant 5", "no violation found");
     }
@@ -178,8 +174,7 @@ class ClusterCommandsTest {
     void noQuorumIsSaidInTime(@TempDir Path other) {
         try (Nodes lonely = Nodes.prepare(other, 3, 0)) {
             lonely.node(1).start();
-            Cli result = Cli.of(
-                    "brokers", "list", "--bootstrap", lonely.node(1).endpoint(), "--timeout", "2s");
+            Cli result = Cli.of("brokers", "list", "--bootstrap", lonely.node(1).endpoint(), "--timeout", "2s");
             assertThat(result.code()).as(result.all()).isIn(4, 5);
             assertThat(result.err()).doesNotContain("Exception");
         }

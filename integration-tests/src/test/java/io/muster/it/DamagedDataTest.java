@@ -54,7 +54,9 @@ class DamagedDataTest {
             byte[] whole = Files.readAllBytes(newest);
             Files.write(newest, damage.apply(whole));
 
-            assertThat(node.startAndAwaitFailure()).containsIgnoringCase("snapshot").contains(String.valueOf(newest.getFileName()));
+            assertThat(node.startAndAwaitFailure())
+                    .containsIgnoringCase("snapshot")
+                    .contains(String.valueOf(newest.getFileName()));
 
             Files.write(newest, whole);
             node.start();
@@ -97,9 +99,10 @@ class DamagedDataTest {
             Path segment = segment(node);
             Files.write(segment, RaftSegment.raiseFormatLevel(Files.readAllBytes(segment)));
 
-            assertThat(node.startAndAwaitFailure()).containsIgnoringCase("format level").contains("upgrade this node");
-            Cli dump =
-                    Cli.of("log", "dump", "-c", node.config().toString());
+            assertThat(node.startAndAwaitFailure())
+                    .containsIgnoringCase("format level")
+                    .contains("upgrade this node");
+            Cli dump = Cli.of("log", "dump", "-c", node.config().toString());
             assertThat(dump.code()).as(dump.all()).isEqualTo(1);
             assertThat(dump.err()).contains("format level").doesNotContain("Exception");
 

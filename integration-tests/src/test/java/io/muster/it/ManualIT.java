@@ -67,8 +67,8 @@ class ManualIT {
         // Doclint checks the references inside the javadoc.
         Path javadoc = Distribution.home().resolve("site/api");
         try (Stream<Path> files = Files.walk(Distribution.home().resolve("site"))) {
-            for (Path page :
-                    files.filter(file -> file.toString().endsWith(".html") && !file.startsWith(javadoc)).toList()) {
+            for (Path page : files.filter(file -> file.toString().endsWith(".html") && !file.startsWith(javadoc))
+                    .toList()) {
                 for (String link : Script.found("(?:href|src)=\"(?!http)([^\"]+)", Files.readString(page))) {
                     String[] parts = link.split("#", 2);
                     Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);

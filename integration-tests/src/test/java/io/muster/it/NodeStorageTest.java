@@ -34,8 +34,8 @@ class NodeStorageTest {
         try (Nodes cluster = Nodes.prepare(dir, 1, 0)) {
             Path meta = cluster.node(1).dir().resolve("meta.properties");
             String before = Files.readString(meta);
-            Cli again = Cli.of(
-                    "storage", "format", "-c", cluster.node(1).config().toString());
+            Cli again =
+                    Cli.of("storage", "format", "-c", cluster.node(1).config().toString());
             assertThat(again.code()).as(again.all()).isEqualTo(1);
             assertThat(again.err()).contains("already").doesNotContain("Exception");
             assertThat(Files.readString(meta)).isEqualTo(before);
@@ -71,9 +71,8 @@ class NodeStorageTest {
     @Tag("trust-8")
     void directoryOfAnotherVoterIsRefused() {
         try (Nodes cluster = Nodes.prepare(dir, 3, 0)) {
-            JvmNode swapped = cluster.variant(1,
-                    "swapped",
-                    Map.of("log.dir", cluster.node(2).dir().toString()));
+            JvmNode swapped = cluster.variant(
+                    1, "swapped", Map.of("log.dir", cluster.node(2).dir().toString()));
             assertThat(swapped.startAndAwaitFailure()).contains("formatted for node id 2");
         }
     }

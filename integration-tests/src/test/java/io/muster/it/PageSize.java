@@ -10,8 +10,8 @@ record PageSize(int fileBytes, int statusBytes) {
     /** Measures the open page when its charts have loaded. */
     static PageSize of(Browser browser) {
         browser.sees("#charts", "Brokers up");
-        String files =
-                browser.evaluate("performance.getEntries().reduce((sum, entry) => sum + (entry.decodedBodySize ?? 0), 0)"
+        String files = browser.evaluate(
+                "performance.getEntries().reduce((sum, entry) => sum + (entry.decodedBodySize ?? 0), 0)"
                         + " - document.getElementById('initial').textContent.length");
         String status = browser.evaluate("new Promise(done => new EventSource('status/events').onmessage = done)"
                 + ".then(event => (event.target.close(), new Blob([event.data]).stream()))"

@@ -134,7 +134,11 @@ class ProseTest {
                 variable + then + equals + "\\(" + constant,
                 "\\.(?:" + SEARCH + "|" + equals + ")" + argument + GETTER + "\\)",
                 "(?:\\.matcher|" + constant + "\\." + equals + ")" + argument + prose + "\\)");
-        return Pattern.compile(searches).matcher(calls).results().map(MatchResult::group).toList();
+        return Pattern.compile(searches)
+                .matcher(calls)
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 
     /** Of modules and examples. Not the whole tree: other modules write to their build directories meanwhile. */

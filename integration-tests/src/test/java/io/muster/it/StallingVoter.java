@@ -34,8 +34,11 @@ final class StallingVoter {
             return switch (this) {
                 case JOINT_CONFIGURATION -> oldPeers > 0;
                 case FINAL_CONFIGURATION -> entry.hasConfigurationEntry() && oldPeers == 0;
-                case HISTORY_ENTRY -> entry.getStateMachineLogEntry().getLogData().toStringUtf8()
-                        .matches("(?s).*(joined|removed from) the quorum.*");
+                case HISTORY_ENTRY ->
+                    entry.getStateMachineLogEntry()
+                            .getLogData()
+                            .toStringUtf8()
+                            .matches("(?s).*(joined|removed from) the quorum.*");
             };
         }
 

@@ -25,7 +25,8 @@ class StandbyVoterTest {
     @Tag("trust-8")
     void aNodeThatStandsByReplacesADeadVoterAndAnEmptyDiskComesBack() throws Exception {
         try (Nodes cluster = Nodes.prepare(dir, 3, 1, witness::workload, Map.of())) {
-            cluster.node(4).configure(Map.of(
+            cluster.node(4)
+                    .configure(Map.of(
                             "process.roles",
                             "controller,broker",
                             "quorum.listener",
@@ -39,12 +40,12 @@ class StandbyVoterTest {
             awaitVoters(cluster, 2, 3, 4);
             FileTree.delete(cluster.node(1).dir());
             cluster.format(cluster.node(1));
-            cluster.node(1).configure(Map.of("controller.quorum.voters", "", "controller.quorum.auto.join.enable", "true"));
+            cluster.node(1)
+                    .configure(Map.of("controller.quorum.voters", "", "controller.quorum.auto.join.enable", "true"));
             cluster.node(1).start();
             awaitVoters(cluster, 1, 2, 3, 4);
             witness.seesAllServedByOneOwner(cluster.partitions().size());
-            assertThat(cluster.run("history", "--limit", "0")
-                            .out())
+            assertThat(cluster.run("history", "--limit", "0").out())
                     .contains("voter 1 did not respond for 6000 ms", "node 4");
         }
     }

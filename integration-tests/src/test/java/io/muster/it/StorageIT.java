@@ -97,7 +97,10 @@ class StorageIT {
                     "twin",
                     Map.of("log.dir", cluster.node(1).dir().toString()));
             twin.start();
-            assertRefused(twin, "in use by another process", cluster.node(1).dir().getFileName().toString());
+            assertRefused(
+                    twin,
+                    "in use by another process",
+                    cluster.node(1).dir().getFileName().toString());
             cluster.awaitUnfenced(1);
         }
     }
@@ -107,12 +110,7 @@ class StorageIT {
         try (ProcessCluster cluster = ProcessCluster.start(dir, 1, 0)) {
             NodeProcess stranger = stranger(cluster, 7, "stranger");
             Distribution.Result format = Distribution.run(
-                    "storage",
-                    "format",
-                    "-c",
-                    stranger.config().toString(),
-                    "--cluster-id",
-                    FOREIGN_ID);
+                    "storage", "format", "-c", stranger.config().toString(), "--cluster-id", FOREIGN_ID);
             assertThat(format.exitCode()).as(format.all()).isZero();
             stranger.start();
             assertRefused(stranger, "belongs to cluster " + FOREIGN_ID, ProcessCluster.CLUSTER_ID);

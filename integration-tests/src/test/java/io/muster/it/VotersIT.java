@@ -198,9 +198,13 @@ class VotersIT {
     /** The Raft vote on the disk of a stopped node, with its term; empty if it has not voted in its latest term. */
     private static String vote(NodeProcess node) throws IOException {
         try (Stream<Path> files = Files.walk(node.dir())) {
-            String meta = Files.readString(files.filter(file -> file.endsWith("raft-meta")).findFirst().orElseThrow());
+            String meta = Files.readString(
+                    files.filter(file -> file.endsWith("raft-meta")).findFirst().orElseThrow());
             String candidate = Script.found("(?m)^votedFor=(.*)", meta).get(0);
-            return candidate.isEmpty() ? "" : candidate + " in term " + Script.found("(?m)^term=(.*)", meta).get(0);
+            return candidate.isEmpty()
+                    ? ""
+                    : candidate + " in term "
+                            + Script.found("(?m)^term=(.*)", meta).get(0);
         }
     }
 
@@ -235,12 +239,14 @@ class VotersIT {
     }
 
     /** Kills the controller after it has proposed the entry of {@code step}, and before any follower has accepted it. */
-    private void whileTheControllerDies(ProcessCluster cluster, StallingVoter.Step step, String... command) throws Exception {
+    private void whileTheControllerDies(ProcessCluster cluster, StallingVoter.Step step, String... command)
+            throws Exception {
         Path stall = Files.createFile(step.file(dir));
         CompletableFuture<Distribution.Result> first = CompletableFuture.supplyAsync(() -> quorum(command));
         cluster.awaitThat("the change reaches " + step, () -> Files.size(stall) > 0 || first.isDone());
         assertThat(first).as("%s is in progress at %s", command[0], step).isNotDone();
-        NodeProcess controller = cluster.node(Integer.parseInt(Script.found("(\\d+)", Files.readString(stall)).get(0)));
+        NodeProcess controller = cluster.node(
+                Integer.parseInt(Script.found("(\\d+)", Files.readString(stall)).get(0)));
         controller.kill();
         Files.delete(stall);
 

@@ -119,7 +119,7 @@ class AgentTest {
         assertThat(calls).containsExactly("prepare", "lead", "release");
         assertThat(controller.acks).isNotEmpty();
         assertThat(agent.status().state()).isEqualTo(AgentState.STOPPED);
-        assertThat(agent.stopped().get(10,  TimeUnit.SECONDS)).isNull();
+        assertThat(agent.stopped().get(10, TimeUnit.SECONDS)).isNull();
     }
 
     @Test

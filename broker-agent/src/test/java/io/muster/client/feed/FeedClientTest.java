@@ -90,9 +90,7 @@ class FeedClientTest {
         ScriptedFeed second = voter("b:1", true);
         client.start();
         awaitOffset(2);
-        assertThat(first.requests)
-                .extracting(WatchRequest::getMaxFormatLevel)
-                .containsExactly(LogCodec.NEWEST_LEVEL);
+        assertThat(first.requests).extracting(WatchRequest::getMaxFormatLevel).containsExactly(LogCodec.NEWEST_LEVEL);
         log.setState(1, BrokerState.UNFENCED); // not published: only who asks anew gets it
         voters.kill("a:1");
         awaitOffset(3);

@@ -20,7 +20,9 @@ class ConnectionAdviceTest {
                     MusterException.class,
                     () -> Answers.await(admin.describeQuorum(DescribeQuorumRequest.getDefaultInstance())));
 
-            assertThat(ConnectionAdvice.forClient(failure)).contains("--bootstrap").doesNotContain("TLS");
+            assertThat(ConnectionAdvice.forClient(failure))
+                    .contains("--bootstrap")
+                    .doesNotContain("TLS");
             assertThat(ConnectionAdvice.forNodeConfig(failure))
                     .isEqualTo("Cannot connect to " + closed
                             + ": connection refused. The addresses come from the config file.");

@@ -63,8 +63,10 @@ public final class NodeSurvey {
      */
     public NodeList inspectAll() {
         Map<String, Integer> known = new TreeMap<>();
-        List<Inspection> first = inspectBootstrap(InspectNodeRequest.newBuilder().setWithPeers(true));
-        List<NodeStatus> nodes = first.stream().map(Inspection::status).collect(Collectors.toCollection(ArrayList::new));
+        List<Inspection> first =
+                inspectBootstrap(InspectNodeRequest.newBuilder().setWithPeers(true));
+        List<NodeStatus> nodes =
+                first.stream().map(Inspection::status).collect(Collectors.toCollection(ArrayList::new));
         if (nodes.stream().noneMatch(NodeSurvey::answers)) {
             String problem = nodes.stream()
                     .map(node -> node.getListener() + ": " + node.getFailure())

@@ -89,9 +89,8 @@ class DownConversionTest {
         for (FieldDescriptor field : empty.getDescriptorForType().getFields()) {
             for (Object value : values(empty, field)) {
                 Message.Builder sample = empty.toBuilder();
-                samples.add(
-                        (field.isRepeated() ? sample.addRepeatedField(field, value) : sample.setField(field, value))
-                                .build());
+                samples.add((field.isRepeated() ? sample.addRepeatedField(field, value) : sample.setField(field, value))
+                        .build());
             }
         }
         return samples.isEmpty() ? List.of(empty) : samples;

@@ -47,7 +47,10 @@ class EarlierReplayTest {
                     3,
                     StateKind.STATE_DURABLE,
                     OwnershipMode.LEASED,
-                    FailurePolicy.newBuilder().setReplicated(true).setMinReady(3).build())),
+                    FailurePolicy.newBuilder()
+                            .setReplicated(true)
+                            .setMinReady(3)
+                            .build())),
             true);
 
     @TempDir
@@ -101,7 +104,10 @@ class EarlierReplayTest {
     private static void assertPlantedBugsAreFound(Reader oldest, List<Applied> log) {
         assertThatThrownBy(() -> oldest.replay(log, batch -> batch)).hasMessageContaining("cannot be constant");
         assertThatThrownBy(() -> oldest.replay(
-                        log, batch -> batch.getBaseOffset() == 0 ? batch : batch.toBuilder().clearRecords().build()))
+                        log,
+                        batch -> batch.getBaseOffset() == 0
+                                ? batch
+                                : batch.toBuilder().clearRecords().build()))
                 .hasMessageContaining("routes at offset");
     }
 

@@ -40,7 +40,9 @@ record LoadedRelease(ClassLoader loader) {
     static LoadedRelease of(EarlierVersion version, Path dir) throws IOException, InterruptedException {
         List<Path> jars;
         try (Stream<Path> files = Files.list(version.distributionOrSkip().resolve("lib"))) {
-            jars = files.filter(file -> file.toString().endsWith(".jar")).sorted().toList();
+            jars = files.filter(file -> file.toString().endsWith(".jar"))
+                    .sorted()
+                    .toList();
         }
         Path classes = Files.createTempDirectory(dir, "classes");
         String classPath = jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));

@@ -149,7 +149,8 @@ public final class Nodes extends ClusterClient implements AutoCloseable {
 
     /** Runs a command against this cluster. */
     public Cli run(String... args) {
-        return Cli.of(Stream.concat(Stream.of(args), Stream.of("--bootstrap", bootstrap())).toArray(String[]::new));
+        return Cli.of(Stream.concat(Stream.of(args), Stream.of("--bootstrap", bootstrap()))
+                .toArray(String[]::new));
     }
 
     Path configure(int id, String roles, String... more) throws IOException {

@@ -41,7 +41,10 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
     }
 
     private List<String> messages(Predicate<ILoggingEvent> filter) {
-        return events.stream().filter(filter).map(ILoggingEvent::getFormattedMessage).toList();
+        return events.stream()
+                .filter(filter)
+                .map(ILoggingEvent::getFormattedMessage)
+                .toList();
     }
 
     @Override

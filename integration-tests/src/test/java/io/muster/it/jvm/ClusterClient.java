@@ -72,9 +72,14 @@ public abstract class ClusterClient {
     }
 
     public List<HistoryChange> historyFrom(long offset) {
-        ReadHistoryRequest request = ReadHistoryRequest.newBuilder().setFromOffset(offset).setStrict(true).build();
+        ReadHistoryRequest request = ReadHistoryRequest.newBuilder()
+                .setFromOffset(offset)
+                .setStrict(true)
+                .build();
         List<HistoryChange> changes = new ArrayList<>();
-        admin().readHistory(request, chunk -> changes.addAll(chunk.getChangesList())).toCompletableFuture().join();
+        admin().readHistory(request, chunk -> changes.addAll(chunk.getChangesList()))
+                .toCompletableFuture()
+                .join();
         return changes;
     }
 
@@ -123,7 +128,8 @@ public abstract class ClusterClient {
     public void awaitAllLedBy(int... ids) {
         awaitThat("every partition is led by one of " + Arrays.toString(ids), () -> {
             List<PartitionInfo> all = partitions();
-            return !all.isEmpty() && all.stream().allMatch(p -> IntStream.of(ids).anyMatch(id -> id == p.getLeader()));
+            return !all.isEmpty()
+                    && all.stream().allMatch(p -> IntStream.of(ids).anyMatch(id -> id == p.getLeader()));
         });
     }
 }

@@ -121,7 +121,9 @@ public final class JvmNode {
     /** False for the epoch of an earlier run. */
     boolean hasBrokerEpoch(long epoch) {
         return running != null
-                && running.broker().filter(agent -> agent.brokerEpoch() == epoch).isPresent();
+                && running.broker()
+                        .filter(agent -> agent.brokerEpoch() == epoch)
+                        .isPresent();
     }
 
     /** Stops gracefully. */

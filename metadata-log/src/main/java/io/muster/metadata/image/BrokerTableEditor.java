@@ -68,7 +68,8 @@ final class BrokerTableEditor {
         Broker old = brokers.get(record.getBrokerId());
         check(
                 old == null || old.epoch() < offset,
-                4, "broker %d registered at offset %d after epoch %d",
+                4,
+                "broker %d registered at offset %d after epoch %d",
                 record.getBrokerId(),
                 offset,
                 old == null ? 0 : old.epoch());
@@ -97,8 +98,10 @@ final class BrokerTableEditor {
     private Broker current(int id, long epoch) {
         Broker broker = brokers.get(id);
         if (broker == null || broker.epoch() != epoch) {
-            throw new InvariantViolation(4, "record names broker " + id + " at epoch " + epoch
-                    + ", the image has " + (broker == null ? "no such broker" : "epoch " + broker.epoch()));
+            throw new InvariantViolation(
+                    4,
+                    "record names broker " + id + " at epoch " + epoch + ", the image has "
+                            + (broker == null ? "no such broker" : "epoch " + broker.epoch()));
         }
         return broker;
     }

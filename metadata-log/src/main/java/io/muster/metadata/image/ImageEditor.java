@@ -84,7 +84,8 @@ final class ImageEditor {
         check(offset == before.nextOffset, "batch at offset %d does not follow %d", offset, before.nextOffset - 1);
         check(
                 batch.getControllerEpoch() >= before.controllerEpoch,
-                1, "batch at offset %d of epoch %d comes after epoch %d",
+                1,
+                "batch at offset %d of epoch %d comes after epoch %d",
                 offset,
                 batch.getControllerEpoch(),
                 before.controllerEpoch);
@@ -480,12 +481,14 @@ final class ImageEditor {
         require(
                 ((state.readyMask() | state.eligibleMask() | state.addingMask() | state.removingMask()) & ~all) == 0,
                 state,
-                6, "it names replicas it does not have");
+                6,
+                "it names replicas it does not have");
         require(
                 state.eligibleMask() == 0
                         || (state.isBelowMinReady() && (state.eligibleMask() & state.readyMask()) == 0),
                 state,
-                20, "only a replica outside a ready set that is below its minimum is eligible");
+                20,
+                "only a replica outside a ready set that is below its minimum is eligible");
         if (state.leader() != NONE) {
             require(state.isReady(state.leader()), state, 6, "its leader is not ready");
             require(!state.isHandingOver(), state, "a leader was granted before the last one released");

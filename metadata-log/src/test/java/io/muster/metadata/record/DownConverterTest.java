@@ -44,8 +44,8 @@ class DownConverterTest {
     @Test
     void theLevelIsLoweredInASnapshotButNotInARecord() {
         SnapshotHeader header = SnapshotHeader.newBuilder().setFormatLevel(3).build();
-        Batch finalized = batch(
-                Record.newBuilder().setFormatLevel(FormatLevelRecord.newBuilder().setLevel(5)));
+        Batch finalized = batch(Record.newBuilder()
+                .setFormatLevel(FormatLevelRecord.newBuilder().setLevel(5)));
 
         assertThat(DownConverter.to(2).convert(header).getFormatLevel()).isEqualTo(2);
         assertThat(DownConverter.to(4).convert(header).getFormatLevel()).isEqualTo(3);

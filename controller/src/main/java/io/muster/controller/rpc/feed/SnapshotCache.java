@@ -117,10 +117,9 @@ final class SnapshotCache {
             Entry oldest = sameLevel.getFirst();
             entries.remove(oldest);
             for (LogWatcher reader : List.copyOf(oldest.readers)) {
-                reader.end(
-                        new MusterException(
-                                ErrorCode.TIMED_OUT,
-                                "The watcher read its snapshot too slowly, and the snapshot was evicted; restart the watch."));
+                reader.end(new MusterException(
+                        ErrorCode.TIMED_OUT,
+                        "The watcher read its snapshot too slowly, and the snapshot was evicted; restart the watch."));
             }
         }
         entries.addLast(entry);
