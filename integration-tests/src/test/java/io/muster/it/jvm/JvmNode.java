@@ -135,6 +135,7 @@ public final class JvmNode {
     /** Stops without a hand-over, if it is running. Unlike kill -9, this interrupts no disk write. */
     public void kill() {
         if (running != null) {
+            running.cut(true); // otherwise a last heartbeat may start a graceful stop
             running.kill();
             running = null;
         }
