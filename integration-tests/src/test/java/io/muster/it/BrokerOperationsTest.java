@@ -7,12 +7,11 @@ import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.it.compat.Cli;
 import io.muster.it.compat.Nodes;
+import io.muster.it.jvm.CapturedLog;
 import io.muster.it.jvm.JvmNode;
 import io.muster.log.v1.BrokerState;
-import io.muster.log.v1.CauseKind;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.BrokerInfo;
-import io.muster.rpc.v1.HistoryChange;
 import io.muster.rpc.v1.ListOperationsRequest;
 import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.PartitionInfo;
@@ -32,6 +31,7 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +66,9 @@ class BrokerOperationsTest {
     /** Each new replica takes a permit, so the test can stall an operation. */
     private final Semaphore preparations = new Semaphore(UNLIMITED);
 
+    @AutoClose
+    private final CapturedLog log = new CapturedLog();
+
     private Nodes cluster;
     private WitnessSink sink;
 
@@ -88,7 +91,6 @@ class BrokerOperationsTest {
         cluster.create("jobs", JOBS, 1);
         awaitEven(1, 2, 3);
         long plannedFromNs = System.nanoTime();
-        long plannedFromOffset = cluster.quorum().getMetadataOffset();
         start(4, 5);
         awaitAllHaveWork(1, 2, 3, 4, 5);
 
@@ -97,7 +99,7 @@ class BrokerOperationsTest {
         aDecommissionedBrokerIsGoneForGood();
         maintenanceKeepsTheReplicasOfABrokerThatRestarts();
         whatMakesNoSenseIsRefusedAndChangesNothing();
-        checkHandOvers(sink.gapsSince(plannedFromNs), cluster.historyFrom(plannedFromOffset));
+        checkHandOvers(sink.gapsSince(plannedFromNs));
 
         aDeadBrokerIsRemoved();
         aDrainOutlivesItsController();
@@ -186,24 +188,18 @@ class BrokerOperationsTest {
         assertThat(lastOperation().getId()).isEqualTo(last.getId());
     }
 
-    /** A hand-over is quick if the old owner releases the partition; otherwise the next owner waits for the lease to expire. */
-    private static void checkHandOvers(List<ServiceGap> gaps, List<HistoryChange> history) {
+    /** Most hand-overs must end with the old owner's release, not with a timeout. */
+    private void checkHandOvers(List<ServiceGap> gaps) {
         assertThat(gaps).as("planned hand-overs").hasSizeGreaterThan(ORDERS);
-        assertThat(partitionsChanged(history, CauseKind.HAND_OVER))
-                .as("grants after a release")
-                .isGreaterThan(gaps.size() / 2)
-                .isGreaterThan(partitionsChanged(history, CauseKind.LEASE_OVER));
+        List<String> warnings = log.containing("missed the release deadline");
+        int more = Script.found("and (\\d+) more", String.join("\n", warnings)).stream()
+                .mapToInt(Integer::parseInt)
+                .sum();
+        assertThat(warnings.size() + more).as("overdue releases").isLessThan(gaps.size() / 2);
         double[] millis = gaps.stream().mapToDouble(ServiceGap::millis).sorted().toArray();
         System.out.printf(
                 "%d planned hand-overs: median gap %.0f ms, longest %.0f ms%n",
                 millis.length, millis[millis.length / 2], millis[millis.length - 1]);
-    }
-
-    private static int partitionsChanged(List<HistoryChange> history, CauseKind cause) {
-        return history.stream()
-                .filter(change -> change.getCause().getKind() == cause)
-                .mapToInt(HistoryChange::getPartitionsChanged)
-                .sum();
     }
 
     private void aDeadBrokerIsRemoved() {
