@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that no client of Muster would send: each is refused, changes nothing, and costs nobody leadership. */
-@Tag("commands")
+@Tag("gate")
 class BadRequestTest {
     private static final int HUGE = 100 << 20;
 
