@@ -30,7 +30,10 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - name: Install the tools that the runner lacks
-        run: sudo bash -c 'source .ci/common.sh && install_tools promtool shellcheck'
+        run: |
+          sudo bash -c 'source .ci/common.sh && install_tools promtool shellcheck'
+          go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.7
+          echo "$(go env GOPATH)/bin" >>"$GITHUB_PATH"
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v5

@@ -49,3 +49,22 @@ jobs:
             target/suites
             */target/*-reports
             integration-tests/target/screenshots
+
+  soak:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/soak
+      - if: failure()
+        uses: actions/upload-artifact@v5
+        with:
+          name: reports-soak
+          path: '*/target/*-reports'

@@ -82,7 +82,8 @@ class BuildScriptsIT {
         run(".ci/set-version 99.0.0");
 
         assertThat(run("git diff -U0 | grep '^- '").lines()).isNotEmpty().allMatch(line -> line.contains(current));
-        assertThat(run("git grep -F '" + current + "' || true")).isEmpty();
+        // A library may have the same version as a release, but is never a snapshot.
+        assertThat(run("git grep -Fe '-SNAPSHOT<' || true")).isEmpty();
         assertThat(dir.resolve("tree/bom/pom.xml")).content().contains("<version>99.0.0</version>");
     }
 

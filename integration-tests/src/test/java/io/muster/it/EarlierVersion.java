@@ -47,7 +47,7 @@ public enum EarlierVersion {
     }
 
     /** Its distribution; empty if it is neither cached nor in the history, as in a shallow clone or a source archive. */
-    Optional<Path> distribution() throws IOException, InterruptedException {
+    private Optional<Path> distribution() throws IOException, InterruptedException {
         Path cache = cache();
         Path home = cache.resolve(commit);
         // Parallel test JVMs and other checkouts share the cache.
@@ -99,7 +99,7 @@ public enum EarlierVersion {
                 "-pl",
                 "cli",
                 "-am",
-                "-Dlauncher",
+                "-Dlauncher", // a profile of c770419e
                 "-Dmaven.test.skip",
                 "-Denforcer.skip",
                 "-Dmaven.javadoc.skip",

@@ -96,7 +96,7 @@ class NemesisIT {
         String impossible = NetworkLab.impossible().orElse("");
         Skip.unless(impossible.isEmpty(), impossible);
         System.out.println("nemesis: seed " + seed + "; again with -Dmuster.nemesis.seed=" + seed);
-        Optional<Path> earlier = upgrades ? EarlierVersion.LEVEL_2.distribution() : Optional.empty();
+        Optional<Path> earlier = upgrades ? Optional.of(EarlierVersion.LEVEL_2.distributionOrSkip()) : Optional.empty();
         try (NetworkLab lab = NetworkLab.create(BROKERS)) {
             run(lab, earlier);
         } finally {

@@ -37,7 +37,8 @@ final class TestTiers {
             for (CompilationUnitTree unit : task.parse()) {
                 for (Tree declaration : unit.getTypeDecls()) {
                     if (declaration instanceof ClassTree type) {
-                        visit(type.getSimpleName().toString(), type, Set.of(), true);
+                        String name = type.getSimpleName().toString();
+visit(name, type, Set.of(), isDiscovered(name, unit.getSourceFile().getName()));
                     }
                 }
             }
@@ -51,6 +52,10 @@ final class TestTiers {
 
     Set<String> usedTiers() {
         return usedTiers;
+    }
+
+    private static boolean isDiscovered(String name, String file) {
+        return file.endsWith("/" + name + ".java") && (name.endsWith("Test") || (name.endsWith("IT") && file.contains("/integration-tests/")));
     }
 
     private void visit(String topLevel, ClassTree type, Set<String> inherited, boolean isDiscovered) {
@@ -76,8 +81,8 @@ final class TestTiers {
                         .toList();
         usedTiers.addAll(tiers);
         String test = topLevel + "." + name;
-        if (!isDiscovered || !(usesProcesses || topLevel.endsWith("Test"))) {
-            problems.add(test + " never runs: its class must be a *Test, an *IT, or @Nested in one");
+        if (!isDiscovered) {
+            problems.add(test + " never runs: its class must be a *Test or, in integration-tests, an *IT, with its own file or @Nested");
         } else if (tiers.isEmpty()) {
             problems.add(test + " is in no tier: its tags are " + tags);
         } else if (tiers.size() > 1) {

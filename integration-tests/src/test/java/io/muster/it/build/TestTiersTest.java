@@ -6,6 +6,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -50,7 +51,7 @@ class TestTiersTest {
 
     @Test
     void findsPlantedMistakes(@TempDir Path dir) throws IOException {
-        Path source = Files.writeString(dir.resolve("Planted.java"), """
+        String classes = """
                 class PlainTest { @Test void fine() {} }
                 class MixedIT { @Test @Tag("disk") @Tag("trust-1") void fine() {} @Test void untagged() {} }
                 class TypoTest { @ParameterizedTest @Tag("dsik") void typo() {} @Test @Tag("smoke") void smoke() {} }
@@ -58,9 +59,17 @@ class TestTiersTest {
                 class HiddenTest { static class Inner { @Test void hidden() {} } }
                 class Checks { @Test void misnamed() {} }
                 class ConstantTest { @Test @Tag(DISK) void constant() {} }
-                """);
+                class FirstTest {} class SecondTest { @Test @Tag("disk") void sharesAFile() {} }
+                class ElsewhereIT { @Test @Tag("smoke") void otherModule() {} }
+                """;
+        List<Path> sources = new ArrayList<>();
+        for (String source : classes.lines().toList()) {
+            String name = source.split(" ", 3)[1];
+            Path module = Files.createDirectories(dir.resolve(name.equals("ElsewhereIT") ? "cli" : "integration-tests"));
+            sources.add(Files.writeString(module.resolve(name + ".java"), source));
+        }
 
-        assertThat(new TestTiers(Set.of("disk"), List.of(source)).problems())
+        assertThat(new TestTiers(Set.of("disk"), sources).problems())
                 .map(problem -> problem.substring(0, problem.indexOf(':')))
                 .containsExactly(
                         "MixedIT.untagged is in no tier",
@@ -69,7 +78,7 @@ class TestTiersTest {
                         "OuterTest.twice is in several tiers",
                         "HiddenTest.hidden never runs",
                         "Checks.misnamed never runs",
-                        "ConstantTest.constant is in no tier");
+                        "ConstantTest.constant is in no tier", "SecondTest.sharesAFile never runs", "ElsewhereIT.otherModule never runs");
     }
 
     private static Stream<List<String>> suiteRows() throws IOException {
