@@ -45,7 +45,7 @@ class AuthorityRotationTest {
         String nextAuthority = Files.readString(next.file("ca.pem"));
         String both = Files.readString(used.file("ca.pem")) + nextAuthority;
         Files.writeString(next.file("ca.pem"), both);
-        Map<String, String> settings = used.required(Nodes.STABLE_LEADER);
+        Map<String, String> settings = used.required(Map.of());
         try (Credentials oldAnna = Credentials.of(
                         used.file(Certificates.ANNA + ".key"),
                         used.file(Certificates.ANNA + ".pem"),

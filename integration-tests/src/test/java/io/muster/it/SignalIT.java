@@ -22,7 +22,7 @@ class SignalIT {
 
     @BeforeAll
     static void startCluster(@TempDir Path dir) {
-        cluster = ProcessCluster.start(dir, 1, 2);
+        cluster = ProcessCluster.start(dir, 3, 1);
         cluster.create("orders", 9, 3);
     }
 
@@ -44,11 +44,11 @@ class SignalIT {
     @Test
     void aNodeWhoseTerminalGoesAwayHandsItsWorkOver() throws IOException {
         Skip.unless(isHangUpHeard(), "SIGHUP is ignored here, as under nohup");
-        assertHandsOver(3, NodeProcess::hangUp);
+        assertHandsOver(4, NodeProcess::hangUp);
     }
 
     @Test
-    void aTerminatedNodeHandsItsWorkOver() {
+    void aTerminatedVoterHandsItsWorkOver() {
         assertHandsOver(2, NodeProcess::terminate);
     }
 
@@ -59,7 +59,7 @@ class SignalIT {
         signal.accept(node);
 
         int exitCode = node.awaitExit(60);
-        cluster.awaitAllLedBy(IntStream.of(1, 2, 3).filter(other -> other != id).toArray());
+        cluster.awaitAllLedBy(IntStream.of(1, 2, 3, 4).filter(other -> other != id).toArray());
         cluster.awaitState(BrokerState.FENCED, id);
         // A crash moves the work too. Only the cause shows a hand-over.
         assertThat(Distribution.run("history", "--limit", "0", "--broker", "" + id, "--bootstrap", cluster.bootstrap())

@@ -200,22 +200,22 @@ class RatisMetadataLogTest {
 
     @Test
     void threeVotersAgreeThroughALeaderChangeAndKnowHowFarEachIs() throws Exception {
-        long startNs = System.nanoTime();
         try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
             Node leader = quorum.startAndElect();
+            long appendNs = System.nanoTime();
             QuorumHarness.appendMany(leader, 20);
             quorum.awaitOffset(20);
             await().until(() -> leader.log.replication().voters().stream()
                     .allMatch(voter ->
                             voter.logEndIndex() == leader.log.replication().logEndIndex()));
             ReplicationStatus status = leader.log.replication();
-            long uptimeMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+            long sinceAppendMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - appendNs);
             assertThat(status.leadership().isLocal()).isTrue();
             assertThat(status.voters())
                     .extracting(ReplicationStatus.VoterStatus::nodeId)
                     .containsExactly(1, 2, 3);
             assertThat(status.voters())
-                    .allSatisfy(voter -> assertThat(voter.lastContactMs()).isBetween(0L, uptimeMs));
+                    .allSatisfy(voter -> assertThat(voter.lastContactMs()).isBetween(0L, sinceAppendMs));
 
             assertThat(leader.log.resign().toCompletableFuture().get(10, TimeUnit.SECONDS))
                     .isTrue();

@@ -114,9 +114,8 @@ class ReconnectTest {
             Node leader = quorum.startAndElect();
             QuorumHarness.appendMany(leader, 5);
             Relay toFollower = relays.get(leader.storage.identity().nodeId() % 2);
-            // Ratis checks its majority at multiples of the timeout after the last commit. Cut between two checks, or
-            // the
-            // leader may step down only when the ordinary replacement after two timeouts is due.
+            // Ratis checks its majority at multiples of the timeout after the last commit. Cut between two checks,
+            // or the leader may step down only when the ordinary replacement after two timeouts is due.
             await().during(Duration.ofSeconds(2)).until(() -> !quorum.hasNoLeader());
             int accepted = toFollower.accepted();
 
