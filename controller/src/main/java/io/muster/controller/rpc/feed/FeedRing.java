@@ -34,8 +34,8 @@ public final class FeedRing implements LogListener {
 
     private long next;
     private boolean started;
-    private long logId;
     private long bytes;
+    private volatile MetadataImage announced = MetadataImage.EMPTY;
     private volatile Runnable onNews = () -> {};
 
     /** @param log whose image is read; this ring must be among its listeners */
@@ -58,7 +58,7 @@ public final class FeedRing implements LogListener {
             if (next - first == slots.length) {
                 grow();
             }
-            logId = applied.after().logId();
+            announced = applied.after();
             slots[slot(next)] = applied.batch();
             next++;
             bytes += cost(applied.batch());
@@ -77,7 +77,7 @@ public final class FeedRing implements LogListener {
     public void onImageReplaced(MetadataImage image) {
         synchronized (this) {
             clear(image.nextOffset());
-            logId = image.logId();
+            announced = image;
         }
         excerpts.replaced(image);
         onNews.run();
@@ -123,12 +123,7 @@ public final class FeedRing implements LogListener {
 
     /** The id of the log; empty while it has no batch. */
     OptionalLong logId() {
-        synchronized (this) {
-            if (next > 0) {
-                return OptionalLong.of(logId);
-            }
-        }
-        MetadataImage image = log.image();
+        MetadataImage image = image();
         return image.nextOffset() == 0 ? OptionalLong.empty() : OptionalLong.of(image.logId());
     }
 
@@ -157,8 +152,11 @@ public final class FeedRing implements LogListener {
         return batches;
     }
 
+    /** The newest image. The log's own is empty while the log starts or stops, although it notifies its listeners then. */
     MetadataImage image() {
-        return log.image();
+        MetadataImage current = log.image();
+        MetadataImage last = announced;
+        return current.nextOffset() > last.nextOffset() ? current : last;
     }
 
     /** For watchers that need only what concerns one broker. */

@@ -42,6 +42,21 @@ class FeedRingTest {
         return new WeakReference<>(batch);
     }
 
+    /** A log that is starting or stopping notifies its listeners, but its own image is empty. */
+    @Test
+    void snapshotsIncludeEverythingThatTheRingAnnounced() {
+        Rig running = new Rig();
+        running.lead();
+        MetadataImage image = running.log.image();
+        assertThat(image.nextOffset()).isPositive();
+        assertThat(ring.image().nextOffset()).isZero();
+
+        ring.onImageReplaced(image);
+
+        assertThat(ring.nextOffset()).isEqualTo(image.nextOffset());
+        assertThat(ring.image()).isSameAs(image);
+    }
+
     @Test
     void whatTheRingServesNoMoreIsNotKeptInMemory() {
         List<WeakReference<Batch>> batches = new ArrayList<>();
