@@ -65,7 +65,8 @@ class TestTiersTest {
         List<Path> sources = new ArrayList<>();
         for (String source : classes.lines().toList()) {
             String name = source.split(" ", 3)[1];
-            Path module = Files.createDirectories(dir.resolve(name.equals("ElsewhereIT") ? "cli" : "integration-tests"));
+            Path module =
+                    Files.createDirectories(dir.resolve(name.equals("ElsewhereIT") ? "cli" : "integration-tests"));
             sources.add(Files.writeString(module.resolve(name + ".java"), source));
         }
 
@@ -78,7 +79,9 @@ class TestTiersTest {
                         "OuterTest.twice is in several tiers",
                         "HiddenTest.hidden never runs",
                         "Checks.misnamed never runs",
-                        "ConstantTest.constant is in no tier", "SecondTest.sharesAFile never runs", "ElsewhereIT.otherModule never runs");
+                        "ConstantTest.constant is in no tier",
+                        "SecondTest.sharesAFile never runs",
+                        "ElsewhereIT.otherModule never runs");
     }
 
     private static Stream<List<String>> suiteRows() throws IOException {
@@ -91,7 +94,7 @@ class TestTiersTest {
     /** Stays out of build directories, which other modules change meanwhile. */
     private static Stream<String> filesBelow(File directory) {
         return Arrays.stream(Objects.requireNonNull(directory.listFiles()))
-                .filter(file -> !file.getName().matches("\\..*|target"))
+                .filter(file -> !file.getName().matches("\\.(?!ci$).*|target|node_modules"))
                 .flatMap(file -> file.isDirectory() ? filesBelow(file) : Stream.of(file.getPath()));
     }
 }
