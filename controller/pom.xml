@@ -11,7 +11,7 @@
   <description>Muster's controller: who is in the cluster, who has died, and who does which work.</description>
 
   <properties>
-    <test.jit.level>4</test.jit.level>
+    <test.jit.level>${compute.jit.level}</test.jit.level>
     <inside.jar.phase>package</inside.jar.phase>
   </properties>
 

@@ -11,7 +11,7 @@
   <description>Tests a program that embeds Muster in simulated clusters that break.</description>
 
   <properties>
-    <test.jit.level>4</test.jit.level>
+    <test.jit.level>${compute.jit.level}</test.jit.level>
     <api.jar.phase>package</api.jar.phase>
     <api.sources>src/main/java;../broker-agent/src/main/java;../client/src/main/java;../metadata-log/src/main/java</api.sources>
   </properties>

@@ -11,7 +11,7 @@
   <description>What makes a node a voter: the metadata log on Apache Ratis, and the controller. Brings all of Muster.</description>
 
   <properties>
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
     <api.jar.phase>package</api.jar.phase>
     <api.sources>../broker-agent/src/main/java;../client/src/main/java;../metadata-log/src/main/java</api.sources>
   </properties>

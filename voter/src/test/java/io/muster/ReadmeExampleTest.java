@@ -18,12 +18,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the blocks of README.md and docs/embedding.md; {@link DocBlocksTest} checks that none is left out. */
 @Timeout(180)
+@Tag("gate")
 class ReadmeExampleTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int SIGTERM_CODE = 128 + 15;

@@ -19,10 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The generation that a restore or a recovery chooses. The backup names one broker, which is running. */
+@Tag("gate")
 class RestoreCommandTest {
     private static final String CLUSTER = StorageIdentity.randomUuid();
 

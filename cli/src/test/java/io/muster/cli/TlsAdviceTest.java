@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands against a node that requires TLS. */
+@Tag("gate")
 class TlsAdviceTest {
     @Test
     void aMissingCertificatePointsToConfig(@TempDir Path dir) {

@@ -75,7 +75,10 @@ class DemoIT {
                 .contains("GRACEFUL_STOP", "HAND_OVER")
                 .doesNotContain("PROOF_OF_DEATH", "SESSION_TIMEOUT", "GRAY_FAILURE", "LEASE_OVER");
         for (int id = 1; id <= 3; id++) {
-            assertThat(dir.resolve("demo/node-" + id + ".log")).content().contains("has stopped").doesNotContain("missed the release deadline");
+            assertThat(dir.resolve("demo/node-" + id + ".log"))
+                    .content()
+                    .contains("has stopped")
+                    .doesNotContain("missed the release deadline");
         }
     }
 

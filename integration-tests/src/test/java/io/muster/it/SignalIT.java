@@ -59,7 +59,8 @@ class SignalIT {
         signal.accept(node);
 
         int exitCode = node.awaitExit(60);
-        cluster.awaitAllLedBy(IntStream.of(1, 2, 3, 4).filter(other -> other != id).toArray());
+        cluster.awaitAllLedBy(
+                IntStream.of(1, 2, 3, 4).filter(other -> other != id).toArray());
         cluster.awaitState(BrokerState.FENCED, id);
         // A crash moves the work too. Only the cause shows a hand-over.
         assertThat(Distribution.run("history", "--limit", "0", "--broker", "" + id, "--bootstrap", cluster.bootstrap())

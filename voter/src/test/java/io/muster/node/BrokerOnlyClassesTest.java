@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that is only a broker loads no class of Ratis: shown by a JVM of its own that lists what it loads. */
 @Timeout(60)
+@Tag("gate")
 class BrokerOnlyClassesTest {
     @TempDir
     Path dir;

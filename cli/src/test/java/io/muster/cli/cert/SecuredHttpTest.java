@@ -41,10 +41,12 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with TLS and all roles: what it shows over HTTP, and what it lets the status page do. */
+@Tag("gate")
 class SecuredHttpTest {
     private static final Path PAGE = Path.of("../docs/metrics.md");
     private static final String TOKEN = "0123456789abcdef";

@@ -26,9 +26,11 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The fake nodes answer gRPC's keep-alive pings, so only Muster's own checks can notice their silence. */
+@Tag("gate")
 class SilentControllerTest {
     private final FakeNode one = new FakeNode(1);
     private final FakeNode two = new FakeNode(2);

@@ -38,7 +38,11 @@ final class TestTiers {
                 for (Tree declaration : unit.getTypeDecls()) {
                     if (declaration instanceof ClassTree type) {
                         String name = type.getSimpleName().toString();
-visit(name, type, Set.of(), isDiscovered(name, unit.getSourceFile().getName()));
+                        visit(
+                                name,
+                                type,
+                                Set.of(),
+                                isDiscovered(name, unit.getSourceFile().getName()));
                     }
                 }
             }
@@ -55,7 +59,8 @@ visit(name, type, Set.of(), isDiscovered(name, unit.getSourceFile().getName()));
     }
 
     private static boolean isDiscovered(String name, String file) {
-        return file.endsWith("/" + name + ".java") && (name.endsWith("Test") || (name.endsWith("IT") && file.contains("/integration-tests/")));
+        return file.endsWith("/" + name + ".java")
+                && (name.endsWith("Test") || (name.endsWith("IT") && file.contains("/integration-tests/")));
     }
 
     private void visit(String topLevel, ClassTree type, Set<String> inherited, boolean isDiscovered) {
@@ -82,7 +87,9 @@ visit(name, type, Set.of(), isDiscovered(name, unit.getSourceFile().getName()));
         usedTiers.addAll(tiers);
         String test = topLevel + "." + name;
         if (!isDiscovered) {
-            problems.add(test + " never runs: its class must be a *Test or, in integration-tests, an *IT, with its own file or @Nested");
+            problems.add(
+                    test
+                            + " never runs: its class must be a *Test or, in integration-tests, an *IT, with its own file or @Nested");
         } else if (tiers.isEmpty()) {
             problems.add(test + " is in no tier: its tags are " + tags);
         } else if (tiers.size() > 1) {

@@ -28,12 +28,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Invariants 15 to 17 over random sequences of decisions, with a model of the data: every ready replica has every write, and a complete copy
  * leaves the ready set last only with its disk or by a recorded unclean election. {@code -Dmuster.property.seeds} runs more seeds.
  */
+@Tag("gate")
 class LastCopyPropertyTest {
     private static final int BROKERS = 5;
     private static final int PARTITIONS = 4;
