@@ -179,13 +179,18 @@ class VotersIT {
 
             cluster.nodes().forEach(NodeProcess::destroy);
             List<String> votes = List.of(vote(cluster.node(1)), vote(cluster.node(2)), vote(cluster.node(3)));
+            List<Integer> logSizes = Stream.of(1, 2, 3)
+                    .map(id -> cluster.node(id).output().length())
+                    .toList();
             cluster.nodes().forEach(NodeProcess::start);
             cluster.awaitUnfenced(4, 5, 6);
             awaitVoters(cluster, 4, 5, 6);
             for (int id = 1; id <= 3; id++) {
                 NodeProcess old = cluster.node(id);
                 assertThat(old.awaitExit(60)).as(old.tail()).isEqualTo(1);
-                assertThat(old.tail()).contains("was removed from the quorum");
+                assertThat(old.output().substring(logSizes.get(id - 1)))
+                        .contains("was removed from the quorum")
+                        .doesNotContain("This node is the controller");
                 assertThat(vote(old))
                         .as("node %d has neither stood for election nor voted", id)
                         .isIn("", votes.get(id - 1));
