@@ -121,6 +121,10 @@ public final class DataDirectory {
         return new LocalData(id, stored);
     }
 
+    Path path() {
+        return dir;
+    }
+
     private Properties read() {
         if (!Files.isDirectory(dir)) {
             throw new MusterException(

@@ -17,6 +17,7 @@ final class Attempts {
 
     private int failures;
     private String lastFailure = "";
+    private String waitReason = "";
     private long retryAtNs = Long.MIN_VALUE;
     /** When the application first asked for time; {@link Nanos#NEVER} if it did not. */
     private long waitingSinceNs = Nanos.NEVER;
@@ -34,6 +35,11 @@ final class Attempts {
     /** What the last failure said; empty if there was none. */
     String lastFailure() {
         return lastFailure;
+    }
+
+    /** The message of the last {@link RetryLater}. */
+    String waitReason() {
+        return waitReason;
     }
 
     long retryAtNs() {
@@ -67,17 +73,18 @@ final class Attempts {
     }
 
     /**
-     * The application asked for time: the next try is due after {@code pauseNs}, and this one is no failure.
+     * The application asked for time: the next try is due after its pause, and this one is no failure.
      *
      * @return false if it has been asking for too long; then nothing changes
      */
-    boolean waits(long pauseNs, long nowNs) {
+    boolean waits(RetryLater request, long nowNs) {
         if (waitingSinceNs == Nanos.NEVER) {
             waitingSinceNs = nowNs;
         } else if (nowNs - waitingSinceNs >= MAX_WAITING_NS) {
             return false;
         }
-        retryAtNs = nowNs + pauseNs;
+        retryAtNs = nowNs + request.pause().toNanos();
+        waitReason = "RetryLater: " + request.getMessage();
         return true;
     }
 

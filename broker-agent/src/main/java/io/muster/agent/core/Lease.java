@@ -35,6 +35,10 @@ final class Lease {
         return lease;
     }
 
+    boolean isNone() {
+        return usableFromOffset == Long.MAX_VALUE;
+    }
+
     /** True while the lease is valid, by the clock. The first caller that sees it expired ends it for all threads. */
     boolean holds() {
         while (true) {

@@ -1,6 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.rpc.v1.LeaseRenewal;
+import java.util.OptionalLong;
 
 /**
  * This broker's leases and its {@link Tenure}. A renewal extends the newest lease or begins another. A lease that follows a gap is used
@@ -29,6 +30,9 @@ final class LeaseKeeper {
 
     /** What {@link #update} finds. */
     interface Events {
+        /** The lease in use has ended; {@link #suspended} or {@link #expired} follows. */
+        void lost(long nowNs);
+
         /** The lease has expired, and the tenure goes on. */
         void suspended();
 
@@ -83,6 +87,7 @@ final class LeaseKeeper {
     void update(long imageOffset, long nowNs) {
         if (phase == Phase.HELD && !tenure.holds() && !tenure.isOver()) {
             phase = Phase.SUSPENDED;
+            events.lost(nowNs);
             events.suspended();
         }
         boolean isUsable = newest.holds() && imageOffset >= newest.usableFromOffset();
@@ -91,6 +96,9 @@ final class LeaseKeeper {
             events.resumed(true, nowNs);
         }
         if (phase != Phase.NONE && tenure.isOver()) {
+            if (phase == Phase.HELD) {
+                events.lost(nowNs);
+            }
             phase = Phase.NONE;
             tenure.end();
             events.expired(nowNs);
@@ -109,6 +117,15 @@ final class LeaseKeeper {
             case HELD -> tenure.lease().untilNanos();
             case SUSPENDED -> tenure.overNs();
         };
+    }
+
+    /** The time since the last lease in use ended, or 0 before the first one; empty while it holds. */
+    OptionalLong withoutLeaseMs(long nowNs) {
+        Lease last = tenure.lease();
+        if (last.holds()) {
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(last.isNone() ? 0 : Math.max(0, nowNs - last.untilNanos()) / 1_000_000);
     }
 
     Tenure tenure() {

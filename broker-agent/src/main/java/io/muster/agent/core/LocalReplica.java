@@ -445,7 +445,33 @@ final class LocalReplica {
                         : adding && !isPrepared() && attempts.areHopeless());
     }
 
-    private boolean isPrepared() {
+    /** The application has prepared the replica or declared it as stored, and has not failed to open it since. */
+    boolean hasCopy() {
+        boolean isOpening = phase == ReplicaPhase.NOT_READY || phase == ReplicaPhase.PREPARING;
+        return assigned && built && !stale && phase != ReplicaPhase.DROPPING && !(isOpening && attempts.failures() > 0);
+    }
+
+    /** The application's call that the next step waits for; empty if there is none, or the replica is serving or unassigned and released. */
+    String awaitedCall() {
+        boolean isReleasing = ownership != null && ownership.isClosed();
+        if (!isReleasing && (!assigned || phase == ReplicaPhase.LEADING)) {
+            return "";
+        }
+        return switch (phase) {
+            case PREPARING -> preparing != null && preparation(preparing).hasStarted() ? "prepare" : "";
+            case STARTING -> "lead";
+            case RELEASING -> "release";
+            case DROPPING -> "drop";
+            case NOT_READY, STANDBY, LEADING -> isTelling() ? "replicasChanged" : isReleasing ? "a guarded action" : "";
+        };
+    }
+
+    /** The work that the running {@code prepare} has reported as done. */
+    long prepareProgress() {
+        return preparing == null ? 0 : preparation(preparing).done();
+    }
+
+    boolean isPrepared() {
         return !stale
                 && !abandoned
                 && switch (phase) {

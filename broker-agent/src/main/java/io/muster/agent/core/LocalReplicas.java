@@ -7,6 +7,7 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.StatusUpdate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -205,7 +206,7 @@ final class LocalReplicas {
         brokerWasAway(); // the batches in between may have removed a replica and added it again
         generation = Generation.of(image.nextOffset());
         Set<LocalReplica> missing = new LinkedHashSet<>(replicas.values());
-        List<LocalReplica> touched = followAll(assignments.all(image));
+        List<LocalReplica> touched = followAll(assignments.all(image), nowNs);
         touched.forEach(missing::remove);
         for (LocalReplica replica : missing) {
             replica.unassign();
@@ -224,10 +225,10 @@ final class LocalReplicas {
         replicated
                 .withChangedBrokers(applied)
                 .forEach(state -> changes.add(AssignmentReader.read(state, applied.after())));
-        stand(now, followAll(changes), nowNs);
+        stand(now, followAll(changes, nowNs), nowNs);
     }
 
-    private List<LocalReplica> followAll(List<Assignment> some) {
+    private List<LocalReplica> followAll(List<Assignment> some, long nowNs) {
         List<LocalReplica> touched = new ArrayList<>(some.size());
         for (Assignment assignment : some) {
             PartitionState state = assignment.state();
@@ -239,8 +240,8 @@ final class LocalReplicas {
                 replica = new LocalReplica(assignment.partition());
                 replicas.put(assignment.partition(), replica);
             }
-            if (state != null) {
-                overlaps.check(replica.ownership(), state);
+            if (state != null && overlaps.check(replica.ownership(), state)) {
+                reports.vitals().overlapped(nowNs);
             }
             replica.follow(assignment, me);
             replicated.follow(replica, state);
@@ -259,6 +260,7 @@ final class LocalReplicas {
         }
         boolean cancelled = replica.isCancelled();
         CallbackKind kind = replica.returned(failure == null);
+        reports.status().callReturned(replica);
         boolean othersWaited = false;
         switch (kind) {
             case PREPARE -> repeatIfFailed(replica, kind, cancelled ? null : failure, nowNs);
@@ -443,7 +445,7 @@ final class LocalReplicas {
             awaitingLease.remove(replica);
         }
         replicated.schedule(replica);
-        reports.update(replica, standing);
+        reports.update(replica, standing, nowNs);
         retries.update(replica);
         prepareAdmission.update(replica);
         if (replica.isGone()) {
@@ -532,6 +534,16 @@ final class LocalReplicas {
     }
 
     // ---- questions
+
+    /** The changes to the observed status since the last heartbeat. */
+    StatusUpdate.Builder statusUpdate(long nowNs) {
+        StatusUpdate.Builder update = StatusUpdate.newBuilder();
+        reports.vitals().fill(update, nowNs);
+        if (reports.status().fill(update, standing, nowNs) && due.isEmpty() && standing.registered()) {
+            update.setOffset(host.image().nextOffset());
+        }
+        return update;
+    }
 
     Reports reports() {
         return reports;

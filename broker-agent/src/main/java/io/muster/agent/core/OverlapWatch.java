@@ -19,8 +19,9 @@ record OverlapWatch(int me, AgentListener listener) {
      * Compares what this broker owns with what the image says.
      *
      * @param ownership this broker's ownership of the partition; null if it has none
+     * @return true if the partition has two owners
      */
-    void check(@Nullable OwnershipHandle ownership, PartitionState state) {
+    boolean check(@Nullable OwnershipHandle ownership, PartitionState state) {
         if (ownership != null
                 && state.leader() != PartitionState.NONE
                 && state.leader() != me
@@ -37,6 +38,8 @@ record OverlapWatch(int me, AgentListener listener) {
                     state.leader(),
                     state.leaderEpoch(),
                     ownership.epoch());
+            return true;
         }
+        return false;
     }
 }

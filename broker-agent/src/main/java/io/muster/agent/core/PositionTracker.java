@@ -5,6 +5,7 @@ import io.muster.agent.Ownership;
 import io.muster.agent.ReplicationTracker;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.rpc.v1.FollowerLag;
 import io.muster.text.Lengths;
 import java.time.Duration;
 import java.util.List;
@@ -254,6 +255,22 @@ final class PositionTracker implements ReplicationTracker {
     private void failWaiting(Supplier<RuntimeException> why) {
         waiting.values().forEach(stage -> proposals.fail(stage, why));
         waiting.clear();
+    }
+
+    /** The followers outside the ready set that have reported a position. */
+    List<FollowerLag> unreadyFollowers() {
+        synchronized (proposals) {
+            return followers.entrySet().stream()
+                    .filter(each -> each.getValue().position >= 0
+                            && !proposals.state().ready().contains(each.getKey()))
+                    .map(each -> FollowerLag.newBuilder()
+                            .setResourceId(ownership.partition().resourceId())
+                            .setPartition(ownership.partition().number())
+                            .setBrokerId(each.getKey())
+                            .setLag(Math.max(0, end - each.getValue().position))
+                            .build())
+                    .toList();
+        }
     }
 
     long nextCheckNs() {

@@ -5,8 +5,10 @@ import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
 import io.muster.agent.ReadySet;
 import io.muster.agent.ReplicationTracker;
+import io.muster.rpc.v1.FollowerLag;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -137,5 +139,18 @@ public final class ReadySetHandle implements ReadySet {
         if (current != null) {
             current.check(nowNs);
         }
+    }
+
+    boolean isFull() {
+        synchronized (proposals) {
+            return proposals.state().ready().size()
+                    == proposals.state().replicas().size();
+        }
+    }
+
+    /** Empty unless the application uses a tracker. */
+    List<FollowerLag> lags() {
+        PositionTracker current = tracker;
+        return current == null ? List.of() : current.unreadyFollowers();
     }
 }

@@ -150,7 +150,7 @@ final class ReplicatedReplicas {
         }
     }
 
-    private static @Nullable ReadySetHandle readySetOf(LocalReplica replica) {
+    static @Nullable ReadySetHandle readySetOf(LocalReplica replica) {
         OwnershipHandle ownership = replica.ownership();
         return ownership == null || ownership.isClosed() ? null : ownership.keptReadySet();
     }

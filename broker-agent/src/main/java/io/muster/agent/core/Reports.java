@@ -31,6 +31,16 @@ final class Reports {
     private final ReportList led = new ReportList();
     private final ReplicationReports replication = new ReplicationReports();
     private final ProgressReports progress = new ProgressReports();
+    private final StatusReports status = new StatusReports();
+    private final VitalsReport vitals = new VitalsReport();
+
+    StatusReports status() {
+        return status;
+    }
+
+    VitalsReport vitals() {
+        return vitals;
+    }
 
     /** A call of {@code prepare} has reported progress for the first time. Any thread may call this. */
     void addProgress(PreparationHandle preparation) {
@@ -38,7 +48,7 @@ final class Reports {
     }
 
     /** Compares what the image says about {@code replica} with what is true here. */
-    void update(LocalReplica replica, Standing standing) {
+    void update(LocalReplica replica, Standing standing, long nowNs) {
         // Only an unfenced broker's replicas get into the ready set. A fenced one reports them once it is unfenced.
         ready.update(replica, standing.unfenced() && replica.becameReady());
         unready.update(replica, standing.registered() && replica.becameUnready());
@@ -47,6 +57,7 @@ final class Reports {
         // A promise for good: the image has taken the leadership away, so no ownership can begin at this epoch again.
         released.update(replica, standing.registered() && replica.hasReleased());
         replication.update(replica, standing);
+        status.update(replica, standing, nowNs);
     }
 
     boolean hasUnsent() {
@@ -65,6 +76,8 @@ final class Reports {
         failing.repeatAll();
         led.repeatAll();
         replication.repeatAll();
+        status.repeatAll();
+        vitals.repeatAll();
     }
 
     /** Adds the reports that are due, releases first: the next owners wait for them. */

@@ -43,7 +43,7 @@ final class Retries {
      * @return false if it has been asking for too long: that is a failure
      */
     boolean waits(LocalReplica replica, RetryLater request, long nowNs) {
-        if (!replica.attempts().waits(request.pause().toNanos(), nowNs)) {
+        if (!replica.attempts().waits(request, nowNs)) {
             return false;
         }
         if (replica.attempts().isWaiting()) {

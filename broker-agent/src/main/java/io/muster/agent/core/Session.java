@@ -114,6 +114,7 @@ final class Session {
                 .setClusterId(settings.clusterId())
                 .setGeneration(generation)
                 .setEnforcesReleaseTimeout(true)
+                .setReportsStatus(true)
                 .setBroker(record())
                 .addAllDiedLeading(diedLeading());
         if (image.nextOffset() > 0) {

@@ -299,6 +299,11 @@ public final class Agent implements AutoCloseable {
         inbox.add((agent, nowNs) -> agent.announce(copy, nowNs));
     }
 
+    /** The space of the file system with the application's data directory. Any thread may call this. */
+    public void dataSpace(long freeBytes, long totalBytes) {
+        core.dataSpace(freeBytes, totalBytes);
+    }
+
     /** Tells the cluster whether the application is ready to own work; true from the start. */
     public void applicationReady(boolean ready) {
         inbox.add((agent, nowNs) -> agent.applicationReady(ready, nowNs));

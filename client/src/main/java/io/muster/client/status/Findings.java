@@ -8,6 +8,7 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.OperationKind;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.BrokerStatus;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.NodeStatus;
@@ -16,16 +17,18 @@ import io.muster.rpc.v1.StatusReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What is wrong with a cluster, and where to begin.  Pure. */
-final class Findings {
+public final class Findings {
     /** There is a controller: it is of an earlier version, busy, or does not accept this caller. */
     private static final Set<ErrorCode> REFUSALS =
             Set.of(ErrorCode.FAILED_PRECONDITION, ErrorCode.OVERLOADED, ErrorCode.PERMISSION_DENIED);
@@ -43,6 +46,9 @@ final class Findings {
     /** Nodes that a finding names already: a dead broker is not also reported as a node that gives no answer. */
     private final Set<Integer> explained = new HashSet<>();
 
+    /** The observed state by broker id. What it covers is not repeated from the poll of the nodes. */
+    private final Map<Integer, BrokerStatus> observed = new HashMap<>();
+
     private Findings() {}
 
     /**
@@ -50,7 +56,7 @@ final class Findings {
      *
      * @param failure why the controller gave no status; null if it did
      */
-    static StatusReport judge(StatusReport.Builder report, @Nullable MusterException failure, long nowMs) {
+    public static StatusReport judge(StatusReport.Builder report, @Nullable MusterException failure, long nowMs) {
         Findings findings = new Findings();
         report.setStale(failure != null);
         if (failure != null && REFUSALS.contains(failure.code())) {
@@ -71,6 +77,7 @@ final class Findings {
                     "MusterNoController");
         } else {
             findings.brokers(report.getCluster());
+            findings.observed(report.getCluster());
             findings.voters(report.getCluster());
             findings.paused(report.getCluster().getPausedDurableResourcesList());
             report.getCluster()
@@ -124,6 +131,24 @@ final class Findings {
         }
     }
 
+    private void observed(ClusterStatus cluster) {
+        found.addAll(ObservedFindings.of(cluster));
+        for (BrokerInfo broker : cluster.getBrokersList()) {
+            observed.put(broker.getId(), broker.getObserved());
+            if (broker.getObserved().getSilent()) {
+                explained.add(broker.getId());
+            }
+        }
+    }
+
+    private BrokerStatus observed(NodeStatus node) {
+        return observed.getOrDefault(node.getId(), BrokerStatus.getDefaultInstance());
+    }
+
+    static boolean isAlmostFull(long freeBytes, long totalBytes) {
+        return freeBytes < Math.min(DISK_BYTES_ENOUGH, DISK_FREE_MIN * totalBytes);
+    }
+
     private static boolean isInMaintenance(ClusterStatus cluster, BrokerInfo broker) {
         return cluster.getOperationsList().stream()
                 .anyMatch(operation -> operation.getKind() == OperationKind.MAINTENANCE
@@ -162,11 +187,7 @@ final class Findings {
         if (trouble.getCount() == 0) {
             return;
         }
-        String these = String.format(
-                Locale.ROOT,
-                "%,d %s ",
-                trouble.getCount(),
-                trouble.getCount() == 1 ? "partition has" : "partitions have");
+        String these = partitionsHave(trouble);
         switch (trouble.getKind()) {
             case LEADERLESS ->
                 add(
@@ -183,7 +204,7 @@ final class Findings {
             case UNDER_REPLICATED ->
                 add(
                         WARNING,
-                        these + "fewer ready replicas than configured: a follower is down or lags.",
+                        these + "fewer copies than configured: a replica is down, lags or is not prepared.",
                         "muster partitions list --under-replicated",
                         "MusterUnderReplicated");
             case BELOW_MIN_READY ->
@@ -220,7 +241,7 @@ final class Findings {
         warn(others, node -> node.getProblemsCount() > 0, "failed the readiness check.", "");
         warn(
                 nodes,
-                node -> node.getCallbacksHung() > 0,
+                node -> node.getCallbacksHung() > 0 && observed(node).getStuckReplicas() == 0,
                 "reported application callbacks that hang.",
                 "MusterCallbacksHung");
         warn(
@@ -235,7 +256,7 @@ final class Findings {
                 "");
         warn(
                 nodes,
-                node -> node.getPartitionsFailing() > 0,
+                node -> node.getPartitionsFailing() > 0 && !observed(node).hasVitals(),
                 "reported application callbacks that fail.",
                 "MusterCallbacksFail");
         warn(
@@ -250,7 +271,7 @@ final class Findings {
                 "MusterBrokersUnreachable");
         warn(
                 nodes,
-                node -> node.getDiskFreeBytes() < Math.min(DISK_BYTES_ENOUGH, DISK_FREE_MIN * node.getDiskTotalBytes()),
+                node -> isAlmostFull(node.getDiskFreeBytes(), node.getDiskTotalBytes()),
                 "reported less than 10 % free disk space.",
                 "MusterDiskFull");
         warn(
@@ -279,7 +300,7 @@ final class Findings {
     }
 
     /** "Node 3", "Nodes 1, 2, 3, 4, 5 and 7 more". */
-    private static String named(String noun, List<?> ids) {
+    static String named(String noun, List<?> ids) {
         return noun
                 + (ids.size() == 1 ? " " : "s ")
                 + ids.stream().limit(NAMED).map(String::valueOf).collect(Collectors.joining(", "))
@@ -287,11 +308,23 @@ final class Findings {
     }
 
     private void add(Finding.Severity severity, String sentence, String command, String runbook) {
-        found.add(Finding.newBuilder()
+        found.add(finding(severity, sentence, command, runbook));
+    }
+
+    static String partitionsHave(PartitionTrouble trouble) {
+        return String.format(
+                Locale.ROOT,
+                "%,d %s ",
+                trouble.getCount(),
+                trouble.getCount() == 1 ? "partition has" : "partitions have");
+    }
+
+    static Finding finding(Finding.Severity severity, String sentence, String command, String runbook) {
+        return Finding.newBuilder()
                 .setSeverity(severity)
                 .setSentence(sentence)
                 .setCommand(command)
                 .setRunbook(runbook)
-                .build());
+                .build();
     }
 }

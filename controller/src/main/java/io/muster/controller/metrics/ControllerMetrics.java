@@ -154,10 +154,30 @@ public final class ControllerMetrics implements ControllerEvents {
         partitions(controller, "unsettled", i -> i.sets().unsettledCount());
         partitions(controller, "not_preferred", i -> i.sets().notPreferredCount());
         partitions(controller, "not_ready", i -> i.sets().notReadyCount());
-        partitions(controller, "under_replicated", i -> i.sets().underReplicatedCount());
+        ScrapedCounts observed = new ScrapedCounts(controller, registry.config().clock());
+        partitions(controller, "unserved", i -> observed.of(i).getUnserved());
+        partitions(controller, "unknown", i -> observed.of(i).getUnknown());
+        partitions(controller, "failing", i -> observed.of(i).getFailing());
+        partitions(controller, "stuck", i -> observed.of(i).getStuck());
+        partitions(controller, "under_replicated", i -> observed.of(i).getUnderReplicated());
         partitions(controller, "below_min_ready", i -> i.sets().belowMinReadyCount());
         partitions(controller, "parked", i -> i.parkedCount());
         partitions(controller, "suspected", i -> i.suspectCount());
+        counter(
+                "muster.unserved.partition.seconds",
+                "Time that partitions were unserved, summed over partitions; sum it over all voters",
+                controller,
+                u -> u.unservedTime().partitionSeconds());
+        gauge(
+                "muster.brokers.up",
+                "Unfenced brokers that have sent this controller a heartbeat within the lease duration",
+                controller,
+                u -> u.observe(u.image()).brokersUp());
+        gauge(
+                "muster.brokers.refused",
+                "Brokers whose registration this controller has rejected within the last minute",
+                controller,
+                u -> u.observed().refusedBrokers(System.nanoTime()).size());
         gauge("muster.resources", "Resources", controller, u -> u.image().resourceCount());
     }
 
@@ -177,7 +197,8 @@ public final class ControllerMetrics implements ControllerEvents {
                         "Partitions: all; leaderless; leaderless because their resource is paused; in a hand-over or move; not on "
                                 + "the preferred leader; with an unready replica; under-replicated; with too few ready replicas for a write;"
                                 + " parked, because successive owners failed or died leading them (alert on it: they are unserved until "
-                                + "'muster partitions release'); suspected of causing such failures, including parked ones")
+                                + "'muster partitions release'); suspected of causing such failures, including parked ones;"
+                                + " unserved; not known to be served; with a failing replica; with a stuck replica. Only the controller has the brokers' reports")
                 .register(registry);
     }
 

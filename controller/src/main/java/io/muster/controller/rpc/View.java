@@ -1,26 +1,33 @@
 package io.muster.controller.rpc;
 
+import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.liveness.BrokerLiveness;
+import io.muster.controller.observed.Observation;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.BrokerWork;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.Operations;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.log.ReplicationStatus;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.DescribeQuorumReply;
+import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.PartitionPhase;
 import io.muster.rpc.v1.ResourceInfo;
+import io.muster.rpc.v1.ServiceCounts;
 import io.muster.rpc.v1.Voter;
 import io.muster.rpc.v1.VoterStatus;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -33,7 +40,8 @@ public final class View {
      *
      * @param voters node ids of the voters
      */
-    public static BrokerInfo broker(MetadataImage image, Broker broker, BrokerLiveness life, Set<Integer> voters) {
+    public static BrokerInfo broker(Observation observation, Broker broker, BrokerLiveness life, Set<Integer> voters) {
+        MetadataImage image = observation.image();
         BrokerWork work = image.work(broker.id());
         BrokerInfo.Builder info = BrokerInfo.newBuilder();
         image.operations().openOn(broker.id()).ifPresent(operation -> info.setOperation(operation.getOperationId()));
@@ -59,29 +67,43 @@ public final class View {
                 .setVoter(voters.contains(broker.id()))
                 .setAddress(life.address())
                 .setVersion(life.version())
+                .setObserved(observation.status(broker))
                 .build();
     }
 
     /** A resource. */
-    public static ResourceInfo resource(MetadataImage image, Resource resource) {
+    public static ResourceInfo resource(Observation observation, Resource resource) {
+        MetadataImage image = observation.image();
+        ServiceCounts counts = observation.sets().counts(resource);
         ResourceInfo.Builder info = CreateResource.info(image, resource);
         if (!resource.isComplete()) {
             info.setPlannedPartitions(resource.planned());
         }
         return info.setLeaderless(image.sets().leaderlessIn(resource))
                 .setBelowMinReady(image.sets().belowMinReadyIn(resource))
-                .setUnderReplicated(underReplicated(image, resource))
+                .setUnderReplicated(counts.getUnderReplicated())
+                .setObserved(counts)
                 .build();
     }
 
-    /** Partitions with fewer ready replicas than wanted. */
-    private static int underReplicated(MetadataImage image, Resource resource) {
-        int count = 0;
-        PrimitiveIterator.OfInt slots = image.sets().notReadyIn(resource);
-        while (slots.hasNext()) {
-            count += image.partitionAt(slots.nextInt()).readyCount() < resource.replicationFactor() ? 1 : 0;
+    /** An operation, with the progress of the replicas that are being prepared for the partitions of its brokers. */
+    public static OperationInfo operation(Observation observation, OperationRecord operation, long clockMs) {
+        OperationInfo info = OperationProgress.of(observation.image(), operation, clockMs);
+        if (!Operations.isOpen(operation)) {
+            return info;
         }
-        return count;
+        DoubleSummaryStatistics shares = observation.preparedShares(
+                state -> operation.getBrokersList().stream().anyMatch(state::hasReplica));
+        int count = (int) shares.getCount();
+        int percent = (int) (100 * shares.getAverage());
+        return count == 0
+                ? info
+                : info.toBuilder()
+                        .setPreparing(count)
+                        .setPreparedPercent(percent)
+                        .setWaitsFor(info.getWaitsFor() + "; preparing " + Sentences.count(count, "replica") + ", "
+                                + percent + " % done")
+                        .build();
     }
 
     /** @throws MusterException NOT_FOUND if the resource has no partition of this number */
@@ -94,7 +116,13 @@ public final class View {
         }
     }
 
-    public static PartitionInfo partition(MetadataImage image, PartitionState state) {
+    public static PartitionInfo partition(Observation observation, PartitionState state) {
+        return assignment(observation.image(), state)
+                .setObserved(observation.status(state))
+                .build();
+    }
+
+    static PartitionInfo.Builder assignment(MetadataImage image, PartitionState state) {
         PartitionInfo.Builder info = PartitionInfo.newBuilder()
                 .setResource(state.resource().name())
                 .setPartition(state.partition())
@@ -120,7 +148,7 @@ public final class View {
         }
         addAll(state.brokersIn(state.addingMask()), info::addAdding);
         addAll(state.brokersIn(state.removingMask()), info::addRemoving);
-        return info.build();
+        return info;
     }
 
     private static PartitionPhase phase(PartitionState state) {
@@ -139,9 +167,10 @@ public final class View {
     }
 
     /** The partitions with a replica on a broker. */
-    public static List<PartitionInfo> partitionsOf(MetadataImage image, int broker) {
+    public static List<PartitionInfo> partitionsOf(Observation observation, int broker) {
+        MetadataImage image = observation.image();
         List<PartitionInfo> infos = new ArrayList<>();
-        image.work(broker).replicaSlots().forEach(slot -> infos.add(partition(image, image.partitionAt(slot))));
+        image.work(broker).replicaSlots().forEach(slot -> infos.add(partition(observation, image.partitionAt(slot))));
         return infos;
     }
 

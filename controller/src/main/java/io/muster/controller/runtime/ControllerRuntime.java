@@ -4,23 +4,23 @@ import io.muster.controller.confirm.Appends;
 import io.muster.controller.confirm.StrictReads;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.handover.ElectLeader;
-import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.duties.Duties;
 import io.muster.controller.liveness.DeathSigns;
 import io.muster.controller.liveness.FailingPrepares;
 import io.muster.controller.liveness.Liveness;
 import io.muster.controller.loop.DecisionLoop;
+import io.muster.controller.observed.Observation;
+import io.muster.controller.observed.ObservedStatus;
+import io.muster.controller.observed.UnservedTime;
 import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.session.BrokerSession;
 import io.muster.controller.session.ControllerStatus;
 import io.muster.controller.session.ControllerWatchers;
-import io.muster.controller.session.PreparingReplicas;
 import io.muster.controller.session.ReportBudget;
 import io.muster.controller.session.ReportedPositions;
 import io.muster.controller.session.SessionContext;
 import io.muster.controller.session.SessionPeer;
 import io.muster.controller.submit.Submitter;
-import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -30,8 +30,6 @@ import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.MetadataLog;
 import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.ElectLeaderRequest;
-import io.muster.rpc.v1.OperationInfo;
-import io.muster.rpc.v1.PrepareProgress;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +60,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     private final DecisionLoop loop;
     private final SessionContext sessions;
     private final ControllerWatchers watchers;
-    private final PreparingReplicas preparing = new PreparingReplicas();
+    private final UnservedTime unservedTime = new UnservedTime();
     private final ReportedPositions positions = new ReportedPositions();
     private final FailingPrepares failingPrepares = new FailingPrepares();
     private volatile Leadership leadership = Leadership.NONE;
@@ -70,6 +68,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
             id -> image().broker(id).map(Broker::endpoint);
     private volatile Supplier<ControllerNotice.Builder> voters = ControllerNotice::newBuilder;
     private volatile long epoch;
+    private volatile ObservedStatus observed;
 
     /**
      * @param onFailure hears that the log cannot go on; the process must end
@@ -95,6 +94,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 signs,
                 environment.wakeLiveness(),
                 environment.wakeLoop());
+        this.observed = ObservedStatus.none(liveness);
         this.strictReads = new StrictReads(appends, environment.wakeLiveness());
         this.loop = new DecisionLoop(
                 settings.loop(),
@@ -120,7 +120,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 this,
                 new ReportBudget(),
                 failingPrepares,
-                preparing,
+                this::observed,
                 positions);
         this.watchers = new ControllerWatchers(
                 () -> voters.get().setControllerEpoch(epoch).build(), liveness.fins());
@@ -223,9 +223,21 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         return sessions.clusterId();
     }
 
-    /** The replicas of a partition that are being prepared and report their progress. */
-    public List<PrepareProgress> preparing(MetadataImage image, PartitionState partition) {
-        return preparing.of(image, partition, environment.nanoClock().getAsLong());
+    /** The brokers' reports in the current term. */
+    public ObservedStatus observed() {
+        return observed;
+    }
+
+    /** A committed image together with what the brokers report now. */
+    public Observation observe(MetadataImage image) {
+        return observed.observe(
+                image,
+                environment.nanoClock().getAsLong(),
+                environment.wallClock().getAsLong());
+    }
+
+    public UnservedTime unservedTime() {
+        return unservedTime;
     }
 
     /** The positions that the replicas of a replicated partition have reported, the best first. */
@@ -244,22 +256,21 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                         .orElse(List.of()));
     }
 
-    /** An operation as it stands, with the progress of the replicas that it waits for. */
-    public OperationInfo describe(MetadataImage image, OperationRecord operation, long clockMs) {
-        OperationInfo info = OperationProgress.of(image, operation, clockMs);
-        return preparing.addTo(info, image, operation, environment.nanoClock().getAsLong());
-    }
-
     // ---- for those who have threads and clocks
 
     /** Does what the decision loop has to do now. On the loop's thread. */
     public void poll() {
         loop.poll(environment.nanoClock().getAsLong(), environment.wallClock().getAsLong());
+        observed.sample(
+                this::image,
+                unservedTime,
+                environment.nanoClock().getAsLong(),
+                environment.wallClock().getAsLong());
     }
 
     /** When {@link #poll} is due at the latest; {@link Long#MAX_VALUE} when nothing is. */
     public long nextPollNs() {
-        return loop.nextDeadlineNs(environment.nanoClock().getAsLong());
+        return Math.min(loop.nextDeadlineNs(environment.nanoClock().getAsLong()), observed.nextSampleNs());
     }
 
     /** Does what liveness has to do now. On the liveness thread. */
@@ -279,6 +290,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     @Override
     public void onApplied(Applied applied, long term) {
         liveness.onApplied(applied, term, environment.nanoClock().getAsLong());
+        observed.onApplied(applied);
         strictReads.onApplied();
         environment
                 .loop()
@@ -306,6 +318,8 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         long nowNs = environment.nanoClock().getAsLong();
         liveness.deactivate("This node was re-elected in epoch " + newEpoch + ".");
         liveness.activate(newEpoch, image, nowNs);
+        observed =
+                ObservedStatus.begin(liveness, () -> settings.now().liveness().leaseNs(), image, nowNs);
         strictReads.start(newEpoch, nowNs);
         epoch = newEpoch;
         environment.loop().execute(() -> loop.onLeading(newEpoch, image, nowNs));
@@ -316,6 +330,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     public void onNotLeading(String why) {
         epoch = 0;
         liveness.deactivate("This node does not lead the quorum: " + why);
+        observed = ObservedStatus.none(liveness);
         strictReads.stop();
         environment.loop().execute(() -> loop.onNotLeading(why));
     }

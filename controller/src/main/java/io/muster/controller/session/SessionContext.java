@@ -2,6 +2,7 @@ package io.muster.controller.session;
 
 import io.muster.controller.liveness.FailingPrepares;
 import io.muster.controller.liveness.SessionRegistry;
+import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.submit.Submitter;
 import java.util.function.Supplier;
 
@@ -18,7 +19,7 @@ public record SessionContext(
         ControllerStatus controller,
         ReportBudget reportBudget,
         FailingPrepares failingPrepares,
-        PreparingReplicas progress,
+        Supplier<ObservedStatus> observed,
         ReportedPositions positions) {
     SessionSettings settings() {
         return inForce.get();

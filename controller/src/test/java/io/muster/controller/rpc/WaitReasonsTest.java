@@ -15,7 +15,7 @@ class WaitReasonsTest {
     private final Decider decider = Decider.cluster(2);
 
     private PartitionInfo only() {
-        return View.partition(decider.image(), decider.partition("r", 0));
+        return View.assignment(decider.image(), decider.partition("r", 0)).build();
     }
 
     private void create(StateKind state) {

@@ -46,6 +46,7 @@ class ArchitectureTest {
         "io.muster.controller.decide..",
         "io.muster.controller.confirm..",
         "io.muster.controller.liveness..",
+        "io.muster.controller.observed..",
         "io.muster.controller.duties..",
         "io.muster.controller.loop..",
         "io.muster.controller.session..",

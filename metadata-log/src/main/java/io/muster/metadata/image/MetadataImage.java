@@ -296,7 +296,7 @@ public final class MetadataImage {
     }
 
     /** In order of name. Visits one slot of each run of a resource. */
-    private Set<Resource> resourcesAt(RoaringBitmap slots) {
+    public Set<Resource> resourcesAt(RoaringBitmap slots) {
         Set<Resource> found = new TreeSet<>(Comparator.comparing(Resource::name));
         var next = slots.getIntIterator();
         while (next.hasNext()) {

@@ -80,8 +80,13 @@ public final class PartitionSets {
     }
 
     /** See {@link PartitionState#isUnderReplicated}. */
-    public PrimitiveIterator.OfInt underReplicated() {
-        return new BrokerWork.SlotIterator(underReplicated.getIntIterator());
+    public RoaringBitmap copyOfUnderReplicated() {
+        return underReplicated.clone();
+    }
+
+    /** See {@link #leaderless}. */
+    public RoaringBitmap copyOfLeaderless() {
+        return leaderless.clone();
     }
 
     /** See {@link PartitionState#isBelowMinReady}. */
@@ -125,21 +130,12 @@ public final class PartitionSets {
     }
 
     /** How many of the slots are of a resource. */
-    static int count(RoaringBitmap slots, Resource resource) {
+    public static int count(RoaringBitmap slots, Resource resource) {
         long count = 0;
         for (SlotRuns.Range range : resource.slots().ranges(resource.partitions())) {
             count += slots.rangeCardinality(range.from(), range.to());
         }
         return (int) count;
-    }
-
-    /** Partitions of a resource with a replica that is not ready. */
-    public PrimitiveIterator.OfInt notReadyIn(Resource resource) {
-        RoaringBitmap slots = new RoaringBitmap();
-        for (SlotRuns.Range range : resource.slots().ranges(resource.partitions())) {
-            slots.add((long) range.from(), range.to());
-        }
-        return new BrokerWork.SlotIterator(RoaringBitmap.and(slots, notReady).getIntIterator());
     }
 
     /** Partitions of a resource without a leader. */

@@ -200,9 +200,9 @@ public sealed class PartitionState {
         return isIn(ready | eligibleMask(), broker);
     }
 
-    /** True if it is replicated and led, and has fewer ready replicas than wanted. */
+    /** True if the log lists fewer ready replicas than wanted. The observed status may find further partitions under-replicated. */
     public boolean isUnderReplicated() {
-        return resource.isReplicated() && leader != NONE && readyCount() < resource.replicationFactor();
+        return readyCount() < resource.replicationFactor();
     }
 
     /** True if it is replicated and led, and has too few ready replicas to acknowledge a write. */

@@ -108,7 +108,11 @@ final class AdminReads {
     }
 
     BrokerInfo info(MetadataImage image, Broker broker, Set<Integer> voters) {
-        return View.broker(image, broker, controller.liveness().view(broker.id(), nanoClock.getAsLong()), voters);
+        return View.broker(
+                controller.observe(image),
+                broker,
+                controller.liveness().view(broker.id(), nanoClock.getAsLong()),
+                voters);
     }
 
     Set<Integer> voters() {

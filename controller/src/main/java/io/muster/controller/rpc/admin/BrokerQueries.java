@@ -48,7 +48,7 @@ final class BrokerQueries {
             Broker broker = KnownBrokers.named(image, request.getId());
             return DescribeBrokerReply.newBuilder()
                     .setBroker(reads.info(image, broker, reads.voters()))
-                    .addAllPartitions(View.partitionsOf(image, broker.id()))
+                    .addAllPartitions(View.partitionsOf(controller.observe(image), broker.id()))
                     .build();
         });
     }

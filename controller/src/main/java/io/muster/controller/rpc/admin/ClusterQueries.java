@@ -81,7 +81,7 @@ final class ClusterQueries {
             ListOperationsReply.Builder list = ListOperationsReply.newBuilder().setOffset(image.nextOffset());
             for (OperationRecord operation : image.operations().all()) {
                 if (!request.hasId() || request.getId() == operation.getOperationId()) {
-                    list.addOperations(controller.describe(image, operation, clockMs));
+                    list.addOperations(View.operation(controller.observe(image), operation, clockMs));
                 }
             }
             if (request.hasId() && list.getOperationsCount() == 0) {

@@ -1,5 +1,6 @@
 package io.muster.controller.rpc.admin;
 
+import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta.BrokerChange;
 import io.muster.metadata.image.MetadataImage;
@@ -8,7 +9,6 @@ import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
 import io.muster.rpc.v1.PartitionTrouble.Kind;
 import io.muster.rpc.v1.TimelineSample;
-import java.util.stream.StreamSupport;
 
 /** Collects peaks and events between two samples of the timeline, so that a short outage is not missed. Thread-safe. */
 public final class ClusterSampler implements LogListener {
@@ -50,12 +50,14 @@ public final class ClusterSampler implements LogListener {
     }
 
     /** Returns the current interval and starts the next. Without a leader the image may be stale, so nothing is counted in it. */
-    public synchronized TimelineSample take(MetadataImage image, boolean hasLeader) {
+    public synchronized TimelineSample take(ControllerRuntime controller, boolean hasLeader) {
+        int unserved = controller.unservedTime().takePeak();
         if (hasLeader) {
-            addPeaks(image);
-            interval.setBrokersUp((int) StreamSupport.stream(image.brokers().spliterator(), false)
-                    .filter(Broker::isUnfenced)
-                    .count());
+            addPeaks(controller.image());
+            interval.setUnserved(Math.max(interval.getUnserved(), unserved));
+        }
+        if (controller.isActive()) {
+            interval.setBrokersUp(controller.observe(controller.image()).brokersUp());
         }
         TimelineSample sample = interval.build();
         interval.clear();

@@ -3,6 +3,7 @@ package io.muster.controller.rpc.admin;
 import io.grpc.stub.StreamObserver;
 import io.muster.controller.decide.resource.ResourceChecks;
 import io.muster.controller.forecast.Hindsight;
+import io.muster.controller.observed.Observation;
 import io.muster.controller.rpc.Replies;
 import io.muster.controller.rpc.View;
 import io.muster.controller.rpc.history.HistoryHandler;
@@ -43,9 +44,10 @@ final class HistoryQueries {
             Resource resource = ResourceChecks.resource(image, request.getResource());
             View.checkPartition(resource, request.getPartition());
             PartitionState state = image.partitionAt(resource.slotOf(request.getPartition()));
+            Observation observation = controller.observe(image);
             DescribePartitionReply.Builder described = DescribePartitionReply.newBuilder()
-                    .setPartition(View.partition(image, state))
-                    .addAllPreparing(controller.preparing(image, state))
+                    .setPartition(View.partition(observation, state))
+                    .addAllPreparing(observation.preparing(state))
                     .addAllPositions(controller.positions(image, state))
                     .setOwnership(resource.ownership())
                     .setStateKind(resource.stateKind())

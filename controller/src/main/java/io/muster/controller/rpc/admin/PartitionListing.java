@@ -2,6 +2,7 @@ package io.muster.controller.rpc.admin;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.muster.controller.observed.Observation;
 import io.muster.controller.rpc.ErrorMapper;
 import io.muster.controller.rpc.Replies;
 import io.muster.controller.rpc.RpcLimits;
@@ -14,12 +15,14 @@ import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.ListPartitionsReply;
 import io.muster.rpc.v1.ListPartitionsRequest;
 import io.muster.rpc.v1.PartitionInfo;
+import io.muster.rpc.v1.PartitionStatus;
 import java.util.Iterator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A listing of partitions, sent piece by piece as fast as its reader takes it, all from one image. */
 final class PartitionListing {
+    private final Observation observation;
     private final MetadataImage image;
     private final ListPartitionsRequest request;
     private final StreamObserver<ListPartitionsReply> reply;
@@ -33,11 +36,12 @@ final class PartitionListing {
 
     /** @param slowReaders where it waits while its reader can take no more */
     PartitionListing(
-            MetadataImage image,
+            Observation observation,
             ListPartitionsRequest request,
             StreamObserver<ListPartitionsReply> reply,
             SlowReaders slowReaders) {
-        this.image = image;
+        this.observation = observation;
+        this.image = observation.image();
         this.request = request;
         this.reply = reply;
         this.slowReaders = slowReaders;
@@ -77,7 +81,7 @@ final class PartitionListing {
     }
 
     private PartitionInfo show(PartitionState state) {
-        PartitionInfo info = View.partition(image, state);
+        PartitionInfo info = View.partition(observation, state);
         return request.getWithEndpoints()
                 ? image.broker(state.leader())
                         .map(leader -> info.toBuilder()
@@ -119,14 +123,19 @@ final class PartitionListing {
                 continue;
             }
             PartitionState state = image.partitionAt(current.slotOf(partition++));
-            boolean onBroker = !request.hasBroker() || state.hasReplica(request.getBroker());
-            boolean leaderless = !request.getLeaderless() || state.leader() == PartitionState.NONE;
-            boolean parked = !request.getParked() || image.isParked(state.slot());
-            boolean underReplicated = !request.getUnderReplicated() || state.isUnderReplicated();
-            if (onBroker && leaderless && parked && underReplicated && matches++ >= skip) {
+            if (isWanted(state) && matches++ >= skip) {
                 return state;
             }
         }
         return null;
+    }
+
+    private boolean isWanted(PartitionState state) {
+        return (!request.hasBroker() || state.hasReplica(request.getBroker()))
+                && (!request.getLeaderless() || state.leader() == PartitionState.NONE)
+                && (!request.getParked() || image.isParked(state.slot()))
+                && (!request.getUnderReplicated() || observation.isUnderReplicated(state))
+                && (!request.getUnserved() || observation.service(state) == PartitionStatus.Service.UNSERVED)
+                && (!request.getFailing() || observation.sets().hasFault(state.slot()));
     }
 }

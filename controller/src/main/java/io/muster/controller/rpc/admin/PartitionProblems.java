@@ -1,28 +1,29 @@
 package io.muster.controller.rpc.admin;
 
+import io.muster.controller.observed.Observation;
+import io.muster.controller.observed.ServiceHistory;
 import io.muster.controller.rpc.View;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Suspect;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.PartitionInfo;
+import io.muster.rpc.v1.PartitionTrouble;
 import io.muster.rpc.v1.PartitionTrouble.Kind;
 import java.util.Iterator;
 import java.util.List;
 import java.util.PrimitiveIterator;
-import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** Finds the partitions that need attention, at a cost that does not depend on the number of all. Stateless. */
 final class PartitionProblems {
-    static final List<Kind> KINDS = List.of(
-            Kind.LEADERLESS, Kind.PARKED, Kind.UNSETTLED, Kind.NOT_READY, Kind.UNDER_REPLICATED, Kind.BELOW_MIN_READY);
-
-    /** Sent only if a partition has them: the status page of an earlier version does not know them. */
-    static final Set<Kind> OF_REPLICATED = Set.of(Kind.UNDER_REPLICATED, Kind.BELOW_MIN_READY);
+    static final List<Kind> KINDS =
+            List.of(Kind.LEADERLESS, Kind.PARKED, Kind.UNSETTLED, Kind.NOT_READY, Kind.BELOW_MIN_READY);
 
     private static final int EXAMPLES = 3;
     /** A paused resource may have a million partitions without a leader, and none of them is an example. */
@@ -35,7 +36,6 @@ final class PartitionProblems {
             case LEADERLESS -> leaderless(image);
             case PARKED -> image.parkedCount();
             case UNSETTLED -> image.sets().unsettledCount();
-            case UNDER_REPLICATED -> image.sets().underReplicatedCount();
             case BELOW_MIN_READY -> image.sets().belowMinReadyCount();
             default -> image.sets().notReadyCount();
         };
@@ -55,7 +55,8 @@ final class PartitionProblems {
         return Math.max(0, count);
     }
 
-    static List<PartitionInfo> examples(MetadataImage image, Kind kind) {
+    static List<PartitionInfo> examples(Observation observation, Kind kind) {
+        MetadataImage image = observation.image();
         Stream<PartitionState> found =
                 switch (kind) {
                     case LEADERLESS ->
@@ -63,11 +64,29 @@ final class PartitionProblems {
                                 .filter(state -> image.mayBeLed(state) && !state.isHandingOver());
                     case PARKED -> at(image, image.sets().leaderless()).filter(state -> image.isParked(state.slot()));
                     case UNSETTLED -> at(image, image.sets().unsettled());
-                    case UNDER_REPLICATED -> at(image, image.sets().underReplicated());
                     case BELOW_MIN_READY -> at(image, image.sets().belowMinReady());
                     default -> at(image, image.sets().notReady());
                 };
-        return found.limit(EXAMPLES).map(state -> View.partition(image, state)).toList();
+        return found.limit(EXAMPLES)
+                .map(state -> View.partition(observation, state))
+                .toList();
+    }
+
+    /** The examples are those with a failing or stuck replica first, because they show the cause. */
+    static PartitionTrouble describe(Observation observation, ServiceHistory.Trouble trouble) {
+        IntPredicate hasFault = observation.sets()::hasFault;
+        return PartitionTrouble.newBuilder()
+                .setKind(trouble.kind())
+                .setCount(trouble.slots().getCardinality())
+                .setSinceMs(trouble.sinceMs())
+                .addAllExamples(IntStream.concat(
+                                trouble.slots().stream().limit(SEARCHED).filter(hasFault), trouble.slots().stream())
+                        .distinct()
+                        .limit(EXAMPLES)
+                        .mapToObj(slot ->
+                                View.partition(observation, observation.image().partitionAt(slot)))
+                        .toList())
+                .build();
     }
 
     private static Stream<PartitionState> at(MetadataImage image, PrimitiveIterator.OfInt slots) {

@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.resource.ResourceChecks;
 import io.muster.controller.explain.PartitionExplanation;
+import io.muster.controller.observed.Observation;
 import io.muster.controller.rpc.RpcLimits;
 import io.muster.controller.rpc.View;
 import io.muster.controller.runtime.ControllerRuntime;
@@ -37,6 +38,7 @@ final class ResourceQueries {
         reads.read(request.getStrict(), reply, image -> {
             ListResourcesReply.Builder list = ListResourcesReply.newBuilder().setOffset(image.nextOffset());
 
+            Observation observation = controller.observe(image);
             Iterable<Resource> wanted = request.getName().isEmpty()
                     ? image.resources()
                     : image.resource(request.getName()).stream().toList();
@@ -44,7 +46,7 @@ final class ResourceQueries {
                     .filter(resource -> resource.name().contains(request.getNameContains()))
                     .skip(Integer.toUnsignedLong(request.getSkip()))
                     .limit(request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE)
-                    .forEach(resource -> list.addResources(View.resource(image, resource)));
+                    .forEach(resource -> list.addResources(View.resource(observation, resource)));
             return list.build();
         });
     }
@@ -53,10 +55,11 @@ final class ResourceQueries {
         reads.read(request.getStrict(), reply, image -> {
             Resource resource = ResourceChecks.resource(image, request.getName());
             AdminReads.checkSize("Resource " + resource.name(), resource.partitions());
+            Observation observation = controller.observe(image);
             DescribeResourceReply.Builder described =
-                    DescribeResourceReply.newBuilder().setResource(View.resource(image, resource));
+                    DescribeResourceReply.newBuilder().setResource(View.resource(observation, resource));
             for (int p = 0; p < resource.partitions(); p++) {
-                described.addPartitions(View.partition(image, image.partitionAt(resource.slotOf(p))));
+                described.addPartitions(View.partition(observation, image.partitionAt(resource.slotOf(p))));
             }
             return described.build();
         });
@@ -72,7 +75,7 @@ final class ResourceQueries {
             if (!request.getResource().isEmpty()) {
                 ResourceChecks.resource(image, request.getResource());
             }
-            PartitionListing listing = new PartitionListing(image, request, reply, slowReaders);
+            PartitionListing listing = new PartitionListing(controller.observe(image), request, reply, slowReaders);
             begun.complete(listing);
             listing.run();
         });
@@ -89,7 +92,9 @@ final class ResourceQueries {
                     AdminReads.clockMs(image),
                     controller.settings().duties().movesInFlightMax(),
                     controller.failingReplicas());
-            ExplainPartitionReply.Builder explained = explanation.reply().setPartition(View.partition(image, state));
+            Observation observation = controller.observe(image);
+            ExplainPartitionReply.Builder explained =
+                    explanation.reply().setPartition(View.partition(observation, state));
             if (request.hasBroker()) {
                 KnownBrokers.named(image, request.getBroker());
             }

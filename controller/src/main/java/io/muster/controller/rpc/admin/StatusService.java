@@ -1,198 +1,29 @@
 package io.muster.controller.rpc.admin;
 
 import io.grpc.stub.StreamObserver;
-import io.muster.controller.decide.operation.OperationProgress;
-import io.muster.controller.liveness.BrokerLiveness;
-import io.muster.controller.liveness.LivenessSettings;
-import io.muster.controller.rpc.View;
-import io.muster.controller.rpc.history.RecentChanges;
-import io.muster.controller.runtime.ControllerRuntime;
-import io.muster.log.v1.OperationRecord;
-import io.muster.log.v1.StateKind;
-import io.muster.metadata.image.Applied;
-import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Operations;
-import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.image.resource.Resource;
-import io.muster.metadata.log.LogListener;
-import io.muster.metadata.log.ReplicationStatus;
-import io.muster.metadata.log.ReplicationStatus.VoterStatus;
-import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.DescribeStatusRequest;
-import io.muster.rpc.v1.PartitionTrouble;
-import io.muster.rpc.v1.PartitionTrouble.Kind;
 import io.muster.rpc.v1.ReadHistoryReply;
 import io.muster.rpc.v1.ReadHistoryRequest;
-import io.muster.rpc.v1.ResourceSpread;
 import io.muster.rpc.v1.StatusServiceGrpc;
-import java.util.Arrays;
-import java.util.EnumMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
-/**
- * The cluster at a glance. It listens to the log on every voter, so a new controller knows the recent past and since when something is
- * wrong. Thread-safe.
- */
-public final class StatusService extends StatusServiceGrpc.StatusServiceImplBase implements LogListener {
-    private static final int RESOURCES_SHOWN = 20;
-
-    private final ControllerRuntime controller;
-    private final LongSupplier nanoClock;
+/** Serves the {@link StatusSummary}. Thread-safe. */
+public final class StatusService extends StatusServiceGrpc.StatusServiceImplBase {
+    private final StatusSummary summary;
     private final AdminReads reads;
-    private final BrokerWeights weights = new BrokerWeights();
-    private final Map<Kind, Long> sinceMs = new EnumMap<>(Kind.class);
-    private RecentChanges changes = new RecentChanges();
-    private volatile long controllerSinceMs;
 
-    /** @param nanoClock the clock that the controller was given */
-    public StatusService(ControllerRuntime controller, LongSupplier nanoClock, AdminService admin) {
-        this.controller = controller;
-        this.nanoClock = nanoClock;
+    public StatusService(StatusSummary summary, AdminService admin) {
+        this.summary = summary;
         this.reads = admin.reads();
     }
 
     @Override
-    public synchronized void onApplied(Applied applied, long term) {
-        changes.add(applied);
-        for (Kind kind : PartitionProblems.KINDS) {
-            if (PartitionProblems.count(applied.after(), kind) == 0) {
-                sinceMs.remove(kind);
-            } else {
-                sinceMs.putIfAbsent(kind, applied.after().timestampMs());
-            }
-        }
-    }
-
-    @Override
-    public synchronized void onImageReplaced(MetadataImage image) {
-        changes = new RecentChanges();
-        sinceMs.clear();
-    }
-
-    @Override
-    public void onLeading(long epoch, MetadataImage image) {
-        controllerSinceMs = System.currentTimeMillis();
-    }
-
-    @Override
     public void readRecentHistory(ReadHistoryRequest request, StreamObserver<ReadHistoryReply> reply) {
-        reads.read(false, reply, image -> {
-            synchronized (this) {
-                return changes.read(request, image.nextOffset());
-            }
-        });
+        reads.read(false, reply, image -> summary.recentHistory(request, image));
     }
 
     @Override
     public void describeStatus(DescribeStatusRequest request, StreamObserver<ClusterStatus> reply) {
-        reads.read(false, reply, image -> {
-            LivenessSettings liveness = controller.settings().liveness();
-            ClusterStatus.Builder status = ClusterStatus.newBuilder()
-                    .setNowMs(System.currentTimeMillis())
-                    .setControllerSinceMs(controllerSinceMs)
-                    .setFencingHold(controller.liveness().failures().hold())
-                    .putAllWeights(weights.of(image, nanoClock.getAsLong()))
-                    .setLeaseMs(liveness.leaseMs())
-                    .setSessionTimeoutMs(TimeUnit.NANOSECONDS.toMillis(liveness.sessionTimeoutNs()));
-            addNodes(image, status);
-            addResources(image, status);
-            addMoves(image, status);
-            addTroubles(image, status);
-            return status.build();
-        });
-    }
-
-    private void addNodes(MetadataImage image, ClusterStatus.Builder status) {
-        ReplicationStatus replication = controller.log().replication();
-        status.setQuorum(View.quorum(image, replication));
-        Set<Integer> voters = new HashSet<>();
-        for (VoterStatus voter : replication.voters()) {
-            voters.add(voter.nodeId());
-            if (!voter.isRunning()) {
-                status.addSilentVoters(voter.nodeId());
-            }
-        }
-        for (Broker broker : image.brokers()) {
-            BrokerLiveness life = controller.liveness().view(broker.id(), nanoClock.getAsLong());
-            status.addBrokers(View.broker(image, broker, life, voters).toBuilder()
-                    .clearTags()
-                    .clearEndpoints()
-                    .clearOrderedTraits()
-                    .clearIncarnation()
-                    .clearDirectoryId());
-        }
-    }
-
-    private static void addResources(MetadataImage image, ClusterStatus.Builder status) {
-        status.setPartitions((int) image.partitionCount()).setResourceCount(image.resourceCount());
-        image.resourceIndex().paused().stream()
-                .filter(resource -> resource.stateKind() == StateKind.STATE_DURABLE)
-                .limit(RESOURCES_SHOWN)
-                .forEach(resource -> status.addPausedDurableResources(resource.name()));
-        int[] brokers =
-                status.getBrokersList().stream().mapToInt(BrokerInfo::getId).toArray();
-        for (Resource resource : image.resourceIndex().largest(RESOURCES_SHOWN)) {
-            ResourceSpread.Builder spread = status.addResourcesBuilder()
-                    .setName(resource.name())
-                    .setPartitions(resource.partitions())
-                    .setPaused(resource.isPaused());
-            for (int replicas : replicasByBroker(image, resource, brokers)) {
-                spread.addReplicas(replicas);
-            }
-        }
-    }
-
-    /** @param brokers all broker ids, ascending */
-    private static int[] replicasByBroker(MetadataImage image, Resource resource, int[] brokers) {
-        int[] replicas = new int[brokers.length];
-        if (resource.partitions() > brokers.length) {
-            Arrays.setAll(replicas, i -> image.work(brokers[i]).replicasIn(resource));
-            return replicas;
-        }
-        for (int partition = 0; partition < resource.partitions(); partition++) {
-            for (int broker : image.partitionAt(resource.slotOf(partition)).replicas()) {
-                int index = Arrays.binarySearch(brokers, broker);
-                if (index >= 0) {
-                    replicas[index]++;
-                }
-            }
-        }
-        return replicas;
-    }
-
-    private static void addMoves(MetadataImage image, ClusterStatus.Builder status) {
-        long clockMs = AdminReads.clockMs(image);
-        status.setBalancePausedMs(Math.max(0, image.balancePausedUntilMs() - clockMs));
-        for (OperationRecord operation : image.operations().all()) {
-            if (Operations.isOpen(operation)) {
-                status.addOperations(OperationProgress.of(image, operation, clockMs));
-            }
-        }
-    }
-
-    private void addTroubles(MetadataImage image, ClusterStatus.Builder status) {
-        Map<Kind, Long> since;
-        synchronized (this) { // briefly: the log's thread waits for this lock
-            changes.describe(status);
-            since = Map.copyOf(sinceMs);
-        }
-
-        for (Kind kind : PartitionProblems.KINDS) {
-            int count = PartitionProblems.count(image, kind);
-            if (count == 0 && PartitionProblems.OF_REPLICATED.contains(kind)) {
-                continue;
-            }
-            PartitionTrouble.Builder trouble =
-                    status.addTroublesBuilder().setKind(kind).setCount(count);
-            if (trouble.getCount() > 0) {
-                trouble.setSinceMs(since.getOrDefault(kind, image.timestampMs()))
-                        .addAllExamples(PartitionProblems.examples(image, kind));
-            }
-        }
+        reads.read(false, reply, summary::describe);
     }
 }

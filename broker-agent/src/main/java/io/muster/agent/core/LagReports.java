@@ -1,0 +1,35 @@
+package io.muster.agent.core;
+
+import io.muster.rpc.v1.StatusUpdate;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+
+/** Reports the lag of followers outside the ready set, which only their leader's tracker knows. Not thread-safe. */
+final class LagReports {
+    private static final int MAX_PER_HEARTBEAT = 1_000;
+
+    /** The leaders that have such a follower. */
+    private final Set<LocalReplica> leaders = new LinkedHashSet<>();
+
+    void update(LocalReplica replica) {
+        if (replica.replication() == null) {
+            return;
+        }
+        ReadySetHandle readySet = ReplicatedReplicas.readySetOf(replica);
+        if (readySet != null && !readySet.isFull()) {
+            leaders.add(replica);
+        } else {
+            leaders.remove(replica);
+        }
+    }
+
+    void fill(StatusUpdate.Builder update) {
+        leaders.stream()
+                .map(ReplicatedReplicas::readySetOf)
+                .filter(Objects::nonNull)
+                .flatMap(readySet -> readySet.lags().stream())
+                .limit(MAX_PER_HEARTBEAT)
+                .forEach(update::addLags);
+    }
+}

@@ -1,0 +1,138 @@
+package io.muster.client.status;
+
+import static io.muster.client.status.Findings.finding;
+import static io.muster.rpc.v1.Finding.Severity.CRITICAL;
+import static io.muster.rpc.v1.Finding.Severity.WARNING;
+
+import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.BrokerStatus;
+import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.Finding;
+import io.muster.rpc.v1.PartitionInfo;
+import io.muster.rpc.v1.PartitionTrouble;
+import io.muster.rpc.v1.RefusedBroker;
+import io.muster.rpc.v1.ReplicaStatus;
+import io.muster.rpc.v1.ReplicaStatus.State;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The findings that follow from the observed status. A controller of an earlier release yields none. Pure. */
+final class ObservedFindings {
+    /** A controller failover may cause a single lapse. */
+    private static final int LAPSES_MIN = 3;
+
+    private ObservedFindings() {}
+
+    static List<Finding> of(ClusterStatus cluster) {
+        return Stream.concat(
+                        cluster.getObservedTroublesList().stream().map(ObservedFindings::partitions), brokers(cluster))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static Optional<Finding> partitions(PartitionTrouble trouble) {
+        String these = Findings.partitionsHave(trouble);
+        PartitionInfo first = trouble.getExamplesList().stream().findFirst().orElse(PartitionInfo.getDefaultInstance());
+        Predicate<ReplicaStatus> isOwner =
+                replica -> replica.getBrokerId() == first.getLeader() || replica.getBrokerId() == first.getReleasing();
+        return switch (trouble.getKind()) {
+            case NOT_SERVING ->
+                Optional.of(finding(
+                        CRITICAL,
+                        these + "an owner that is not serving." + example(first, isOwner),
+                        "muster partitions list --unserved",
+                        "MusterPartitionsUnserved"));
+            case NOT_REPORTED ->
+                Optional.of(finding(
+                        WARNING,
+                        these + "a leader that has not reported whether it is serving.",
+                        "muster partitions describe " + name(first),
+                        "MusterPartitionsUnserved"));
+            case FAILING ->
+                Optional.of(finding(
+                        WARNING,
+                        these + "a failing replica." + example(first, replica -> replica.getState() == State.FAILING),
+                        "muster partitions list --failing",
+                        "MusterCallbacksFail"));
+            case STUCK ->
+                Optional.of(finding(
+                        WARNING,
+                        these + "a stuck replica." + example(first, replica -> replica.getState() == State.STUCK),
+                        "muster partitions list --failing",
+                        "MusterCallbacksHung"));
+            default -> Optional.empty();
+        };
+    }
+
+    private static String example(PartitionInfo partition, Predicate<ReplicaStatus> isCause) {
+        return partition.getObserved().getReplicasList().stream()
+                .filter(isCause)
+                .findFirst()
+                .map(replica -> " " + name(partition) + " is "
+                        + replica.getState().name().toLowerCase(Locale.ROOT) + " on broker " + replica.getBrokerId()
+                        + (replica.getError().isEmpty() ? "." : ": " + replica.getError()))
+                .orElse("");
+    }
+
+    private static String name(PartitionInfo partition) {
+        return partition.getResource() + "/" + partition.getPartition();
+    }
+
+    private static Stream<Optional<Finding>> brokers(ClusterStatus cluster) {
+        return Stream.of(
+                warn(
+                        cluster,
+                        BrokerStatus::getSilent,
+                        "stopped sending heartbeats to the controller.",
+                        "MusterBrokersFenced"),
+                warn(
+                        cluster,
+                        broker -> broker.getVitals().getRecentLapses() >= LAPSES_MIN,
+                        "lost the lease at least " + LAPSES_MIN
+                                + " times in five minutes, and stopped serving each time.",
+                        "MusterLeasesLapse"),
+                warn(
+                        cluster,
+                        broker -> broker.getVitals().getRecentOverlaps() > 0,
+                        "detected a partition with two owners in the last 24 hours.",
+                        "MusterOwnershipOverlap"),
+                warn(
+                        cluster,
+                        broker -> Findings.isAlmostFull(
+                                broker.getVitals().getDataFreeBytes(),
+                                broker.getVitals().getDataTotalBytes()),
+                        "reported less than 10 % free space in the data directory.",
+                        "MusterDiskFull"),
+                refused(cluster.getRefusedBrokersList()));
+    }
+
+    private static Optional<Finding> warn(
+            ClusterStatus cluster, Predicate<BrokerStatus> isAffected, String problem, String runbook) {
+        List<Integer> ids = cluster.getBrokersList().stream()
+                .filter(broker -> isAffected.test(broker.getObserved()))
+                .map(BrokerInfo::getId)
+                .toList();
+        return ids.stream()
+                .findFirst()
+                .map(first -> finding(
+                        WARNING,
+                        Findings.named("Broker", ids) + " " + problem,
+                        "muster brokers describe " + first,
+                        runbook));
+    }
+
+    private static Optional<Finding> refused(List<RefusedBroker> refused) {
+        String brokers = Findings.named(
+                "broker", refused.stream().map(RefusedBroker::getId).toList());
+        return refused.stream()
+                .findFirst()
+                .map(first -> finding(
+                        WARNING,
+                        "The controller rejected the registration of " + brokers + ". " + first.getReason(),
+                        "muster brokers list",
+                        "MusterBrokersRefused"));
+    }
+}

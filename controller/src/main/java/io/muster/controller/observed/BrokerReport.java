@@ -1,0 +1,66 @@
+package io.muster.controller.observed;
+
+import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.BrokerVitals;
+import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.StatusUpdate;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that one broker has reported in one session. Immutable.
+ *
+ * @param reportsStatus false for a release without status reports
+ * @param heardNs the arrival of its last heartbeat
+ * @param offset the conditions describe every assignment below this offset; 0 until the first report is complete
+ * @param leaseLostNs since when it has had no usable lease; empty while it has one
+ */
+public record BrokerReport(
+        long brokerEpoch,
+        boolean reportsStatus,
+        long heardNs,
+        long offset,
+        OptionalLong leaseLostNs,
+        @Nullable BrokerVitals vitals,
+        BrokerConditions conditions,
+        ReplicaProgress progress) {
+    /** A broker's image may still have this many partitions, and a hundredth as many resources, that the controller has deleted. */
+    private static final int DELETED_PARTITIONS_MAX = 4_000_000;
+
+    /** The report of a session before its first heartbeat. */
+    public static BrokerReport empty(long brokerEpoch, boolean reportsStatus, long nowNs) {
+        return new BrokerReport(
+                brokerEpoch,
+                reportsStatus,
+                nowNs,
+                0,
+                OptionalLong.empty(),
+                null,
+                BrokerConditions.NONE,
+                ReplicaProgress.NONE);
+    }
+
+    /** This report with the changes of the next heartbeat. */
+    public BrokerReport with(Heartbeat heartbeat, long nowNs) {
+        StatusUpdate update = heartbeat.getStatus();
+        OptionalLong lostNs = update.hasWithoutLeaseMs()
+                ? OptionalLong.of(nowNs - TimeUnit.MILLISECONDS.toNanos(update.getWithoutLeaseMs()))
+                : OptionalLong.empty();
+        return new BrokerReport(
+                brokerEpoch,
+                reportsStatus,
+                nowNs,
+                update.getOffset() > 0 ? update.getOffset() : offset,
+                heartbeat.hasStatus() ? lostNs : leaseLostNs,
+                update.hasVitals() ? update.getVitals() : vitals,
+                conditions.with(update.getReplicasList(), nowNs),
+                progress.with(heartbeat, nowNs));
+    }
+
+    /** False if it lists far more than the cluster has; the session must end, so that the controller's memory stays bounded. */
+    public boolean fits(MetadataImage image) {
+        return conditions.size() <= image.partitionCount() + DELETED_PARTITIONS_MAX
+                && conditions.byResource().size() <= image.resourceCount() + DELETED_PARTITIONS_MAX / 100;
+    }
+}

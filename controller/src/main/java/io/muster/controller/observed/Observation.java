@@ -1,0 +1,215 @@
+package io.muster.controller.observed;
+
+import io.muster.controller.placement.Evidence;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.BrokerStatus;
+import io.muster.rpc.v1.PartitionStatus;
+import io.muster.rpc.v1.PartitionStatus.Service;
+import io.muster.rpc.v1.PrepareProgress;
+import io.muster.rpc.v1.ReplicaStatus;
+import io.muster.rpc.v1.ReplicaStatus.State;
+import java.util.Arrays;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * The committed image together with the brokers' reports. It defines <em>served</em>, <em>under-replicated</em> and <em>up</em> for every
+ * reply, metric and check. It is cheap to create, and reads each broker's report once, on first use. Thread-safe.
+ */
+public final class Observation implements Evidence {
+    private final MetadataImage image;
+    private final ObservedStatus source;
+    private final long nowNs;
+    private final long nowMs;
+    private final Map<Integer, ObservedBroker> brokers = new ConcurrentHashMap<>();
+    private @Nullable ServiceSets sets;
+
+    Observation(MetadataImage image, ObservedStatus source, long nowNs, long nowMs) {
+        this.image = image;
+        this.source = source;
+        this.nowNs = nowNs;
+        this.nowMs = nowMs;
+    }
+
+    public MetadataImage image() {
+        return image;
+    }
+
+    /** The wall-clock time of the observation. */
+    public long nowMs() {
+        return nowMs;
+    }
+
+    ObservedBroker broker(int id) {
+        ObservedBroker known = brokers.get(id);
+        return known != null ? known : brokers.computeIfAbsent(id, unused -> source.broker(image, id, nowNs));
+    }
+
+    @Override
+    public boolean isResponding(int id) {
+        return broker(id).isHeard() && broker(id).hasSession();
+    }
+
+    @Override
+    public boolean confirmsCopy(PartitionState partition, int id) {
+        BrokerReport report = broker(id).report();
+        return isResponding(id)
+                && (!report.reportsStatus() || partition.resource().id() < report.offset())
+                && !broker(id).deniesCopy(partition);
+    }
+
+    public boolean isUp(Broker broker) {
+        return broker.isUnfenced() && broker(broker.id()).isHeard();
+    }
+
+    public int brokersUp() {
+        return (int) StreamSupport.stream(image.brokers().spliterator(), false)
+                .filter(this::isUp)
+                .count();
+    }
+
+    public Service service(PartitionState partition) {
+        if (partition.resource().isPaused() || isBeingDeleted(partition)) {
+            return Service.PAUSED;
+        }
+        if (partition.leader() == PartitionState.NONE) {
+            return Service.UNSERVED;
+        }
+        return switch (broker(partition.leader()).state(partition)) {
+            case SERVING -> Service.SERVED;
+            case UNKNOWN -> Service.UNKNOWN;
+            default -> Service.UNSERVED;
+        };
+    }
+
+    private boolean isBeingDeleted(PartitionState partition) {
+        return image.resource(partition.resource().id())
+                .map(Resource::isShrinking)
+                .orElse(true);
+    }
+
+    /** Unlike {@link #confirmsCopy}, this trusts the log until a broker has had time to report, so a controller failover raises no alarm. */
+    public boolean isUnderReplicated(PartitionState partition) {
+        int copies = 0;
+        for (int i = 0; i < partition.replicaCount(); i++) {
+            ObservedBroker broker = broker(partition.replica(i));
+            if (partition.isReady(broker.id())
+                    && !broker.isFenced()
+                    && !broker.isSilent()
+                    && !broker.deniesCopy(partition)) {
+                copies++;
+            }
+        }
+        return copies < partition.resource().replicationFactor();
+    }
+
+    /** The partitions that need attention. The cost depends on their number, not on the size of the cluster. */
+    public synchronized ServiceSets sets() {
+        if (sets == null) {
+            sets = new ServiceSets(this, source.grants());
+        }
+        return sets;
+    }
+
+    public BrokerStatus status(Broker registered) {
+        ObservedBroker broker = broker(registered.id());
+        BrokerStatus.Builder status = BrokerStatus.newBuilder()
+                .setUp(isUp(registered))
+                .setSilent(broker.isSilent() && !broker.isFenced())
+                .setFailingReplicas(slots(broker, State.FAILING).getCardinality())
+                .setStuckReplicas(slots(broker, State.STUCK).getCardinality());
+        Optional.ofNullable(broker.report().vitals()).ifPresent(status::setVitals);
+        return status.build();
+    }
+
+    /** The slots that the broker reports in this state and that the image still assigns to it. */
+    RoaringBitmap slots(ObservedBroker broker, State state) {
+        RoaringBitmap slots = broker.conditions().slots(image, state::equals);
+        if (!slots.isEmpty()) {
+            RoaringBitmap assigned = new RoaringBitmap();
+            image.work(broker.id()).addSlotsTo(assigned);
+            slots.and(assigned);
+        }
+        return slots;
+    }
+
+    public PartitionStatus status(PartitionState partition) {
+        PartitionStatus.Builder status = PartitionStatus.newBuilder()
+                .setService(service(partition))
+                .setUnderReplicated(isUnderReplicated(partition));
+        for (int id : partition.replicas()) {
+            status.addReplicas(status(partition, broker(id)));
+        }
+        if (partition.isHandingOver() && !partition.hasReplica(partition.releasing())) {
+            status.addReplicas(status(partition, broker(partition.releasing())));
+        }
+        return status.build();
+    }
+
+    private ReplicaStatus status(PartitionState partition, ObservedBroker broker) {
+        ReplicaStatus.Builder status =
+                ReplicaStatus.newBuilder().setBrokerId(broker.id()).setState(broker.state(partition));
+        ReplicaConditions.Detail detail =
+                broker.conditions().of(partition.resource().id()).detail(partition.partition());
+        if (detail != null) {
+            status.setSinceMs(wallMs(detail.sinceNs())).setError(detail.error());
+        } else if (broker.isSilent() && !broker.isFenced()) {
+            status.setSinceMs(wallMs(broker.report().heardNs()))
+                    .setError("the controller receives no heartbeats from the broker");
+        } else if (status.getState() == State.SUSPENDED) {
+            broker.report().leaseLostNs().ifPresent(lostNs -> status.setSinceMs(wallMs(lostNs)));
+        }
+        if (status.getState() == State.SUSPENDED && status.getError().isEmpty()) {
+            status.setError("the broker has no valid lease");
+        }
+        if (status.getState() == State.PREPARING || status.getState() == State.STUCK) {
+            broker.progress()
+                    .prepare(partition, broker.id())
+                    .ifPresent(each -> status.setPreparedPercent((int) (100 * share(each))));
+            broker(partition.leader()).progress().lag(partition, broker.id()).ifPresent(status::setLag);
+        }
+        return status.build();
+    }
+
+    private long wallMs(long timeNs) {
+        return nowMs - (nowNs - timeNs) / 1_000_000;
+    }
+
+    /** The replicas of a partition that are being prepared and report their progress, by broker id. */
+    public List<PrepareProgress> preparing(PartitionState partition) {
+        return Arrays.stream(partition.replicas())
+                .sorted()
+                .boxed()
+                .flatMap(id -> broker(id).progress().prepare(partition, id).stream())
+                .toList();
+    }
+
+    /** The completed shares, from 0 to 1, of the replicas of the wanted partitions that report their progress. */
+    public DoubleSummaryStatistics preparedShares(Predicate<PartitionState> wanted) {
+        DoubleSummaryStatistics shares = new DoubleSummaryStatistics();
+        for (Broker broker : image.brokers()) {
+            ReplicaProgress progress = broker(broker.id()).progress();
+            for (ReplicaProgress.Key key : progress.prepares().keySet()) {
+                image.partition(key.resourceId(), key.partition())
+                        .filter(wanted)
+                        .flatMap(partition -> progress.prepare(partition, broker.id()))
+                        .ifPresent(each -> shares.accept(share(each)));
+            }
+        }
+        return shares;
+    }
+
+    private static double share(PrepareProgress progress) {
+        return (double) progress.getDone() / progress.getTotal();
+    }
+}

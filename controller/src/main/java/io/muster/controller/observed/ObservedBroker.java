@@ -1,0 +1,63 @@
+package io.muster.controller.observed;
+
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.ReplicaStatus.State;
+
+/**
+ * One broker at one instant.
+ *
+ * @param report its last report to this controller, which is outdated unless it {@code isHeard}
+ * @param isHeard it has sent a heartbeat within the lease duration
+ * @param isSilent it has sent none for that long; a new controller finds a broker neither heard nor silent
+ * @param mayHaveLease by the controller's clock; false proves that it has none
+ */
+record ObservedBroker(
+        int id,
+        BrokerReport report,
+        boolean isFenced,
+        boolean isHeard,
+        boolean isSilent,
+        boolean hasSession,
+        boolean mayHaveLease) {
+    /** True if replicas without a condition are steady, as of the report's offset. */
+    boolean hasFullReport() {
+        return isHeard && report.offset() > 0;
+    }
+
+    boolean lacksLease() {
+        return !mayHaveLease || isSilent || (isHeard && report.leaseLostNs().isPresent());
+    }
+
+    BrokerConditions conditions() {
+        return isHeard ? report.conditions() : BrokerConditions.NONE;
+    }
+
+    ReplicaProgress progress() {
+        return isHeard ? report.progress() : ReplicaProgress.NONE;
+    }
+
+    State state(PartitionState partition) {
+        State reported = conditions().of(partition.resource().id()).state(partition.partition());
+        if (reported != null) {
+            return reported;
+        }
+        boolean isLeader = partition.leader() == id;
+        if (isLeader && lacksLease() && !partition.resource().servesWithoutQuorum()) {
+            return State.SUSPENDED;
+        }
+        if (!hasFullReport()) {
+            return State.UNKNOWN;
+        }
+        if (isLeader) {
+            return partition.leaderEpoch() < report.offset() ? State.SERVING : State.STARTING;
+        }
+        if (partition.releasing() == id) {
+            return State.RELEASING;
+        }
+        return partition.isReady(id) && partition.resource().id() < report.offset() ? State.STANDBY : State.PREPARING;
+    }
+
+    boolean deniesCopy(PartitionState partition) {
+        return conditions().of(partition.resource().id()).lacksCopy(partition.partition());
+    }
+}

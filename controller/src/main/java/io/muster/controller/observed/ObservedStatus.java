@@ -1,0 +1,151 @@
+package io.muster.controller.observed;
+
+import io.muster.controller.liveness.BrokerLiveness;
+import io.muster.controller.liveness.Liveness;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.RefusedBroker;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reports that brokers have sent in one term of this controller. A new term starts empty, and each session fills it again. RPC threads
+ * publish immutable reports, so a heartbeat never waits for a reader. Thread-safe.
+ */
+public final class ObservedStatus {
+    private static final long SAMPLE_INTERVAL_NS = 1_000_000_000L;
+
+    private final Liveness liveness;
+    private final LongSupplier leaseNs;
+    private final long startNs;
+    /** Null while this voter is a follower. */
+    private final @Nullable RecentGrants grants;
+
+    private final Map<Integer, BrokerReport> reports = new ConcurrentHashMap<>();
+    /** By broker: how long it had been without a lease when this term began; 0 once that is counted. */
+    private final Map<Integer, Long> outagesNs = new ConcurrentHashMap<>();
+
+    private final RefusedBrokers refused = new RefusedBrokers();
+    private final ServiceHistory history = new ServiceHistory();
+    private volatile long sampledNs;
+
+    private ObservedStatus(Liveness liveness, LongSupplier leaseNs, @Nullable RecentGrants grants, long nowNs) {
+        this.liveness = liveness;
+        this.leaseNs = leaseNs;
+        this.grants = grants;
+        this.startNs = nowNs;
+        this.sampledNs = nowNs;
+    }
+
+    /** For a follower, which hears no broker and finds none silent. */
+    public static ObservedStatus none(Liveness liveness) {
+        return new ObservedStatus(liveness, () -> 0, null, 0);
+    }
+
+    /** For a term that begins with {@code image}. */
+    public static ObservedStatus begin(Liveness liveness, LongSupplier leaseNs, MetadataImage image, long nowNs) {
+        return new ObservedStatus(liveness, leaseNs, new RecentGrants(image.nextOffset()), nowNs);
+    }
+
+    /** A heartbeat of the broker's current session has arrived. */
+    public void publish(int broker, BrokerReport report) {
+        reports.put(broker, report);
+        report.leaseLostNs().ifPresent(lostNs -> outagesNs.putIfAbsent(broker, Math.max(0, startNs - lostNs)));
+    }
+
+    public RefusedBrokers refusals() {
+        return refused;
+    }
+
+    public List<RefusedBroker> refusedBrokers(long nowNs) {
+        return refused.current(nowNs);
+    }
+
+    public void onApplied(Applied applied) {
+        if (grants != null) {
+            grants.add(applied);
+        }
+        for (ImageDelta.BrokerChange change : applied.delta().brokers()) {
+            Broker before = change.before();
+            if (before != null && change.after() == null) {
+                reports.remove(before.id());
+                outagesNs.remove(before.id());
+            }
+        }
+    }
+
+    public Observation observe(MetadataImage image, long nowNs, long nowMs) {
+        return new Observation(image, this, nowNs, nowMs);
+    }
+
+    public List<ServiceHistory.Trouble> troubles(Observation observation) {
+        return history.troubles(observation.sets(), observation.nowMs());
+    }
+
+    /** Takes a sample if one is due. For the decision loop's thread. */
+    public void sample(Supplier<MetadataImage> image, UnservedTime unserved, long nowNs, long nowMs) {
+        if (grants == null || nowNs - nextSampleNs() < 0) {
+            return;
+        }
+        long elapsedNs = nowNs - sampledNs;
+        sampledNs = nowNs;
+        grants.prune(() -> observe(image.get(), nowNs, nowMs));
+        Observation observation = observe(image.get(), nowNs, nowMs);
+        history.add(observation.sets(), nowMs);
+        // After a pause this voter may be deposed without knowing it, and the state during the pause is unknown.
+        unserved.add(observation.sets().unserved.getCardinality(), Math.min(elapsedNs, 2 * SAMPLE_INTERVAL_NS));
+        outagesNs.forEach((broker, outageNs) -> {
+            if (outageNs > 0) {
+                unserved.add(leasedPartitions(observation.image(), broker), outageNs);
+                outagesNs.put(broker, 0L);
+            }
+        });
+    }
+
+    /** The partitions that the broker has led since before this term, and that need a lease. */
+    private int leasedPartitions(MetadataImage image, int broker) {
+        return (int) image.work(broker)
+                .replicaSlots()
+                .mapToObj(image::partitionAt)
+                .filter(partition ->
+                        partition.leader() == broker && !partition.resource().servesWithoutQuorum())
+                .filter(partition -> grants != null && grants.isOfEarlierTerm(partition))
+                .count();
+    }
+
+    /** {@link Long#MAX_VALUE} on a follower. */
+    public long nextSampleNs() {
+        return grants == null ? Long.MAX_VALUE : sampledNs + SAMPLE_INTERVAL_NS;
+    }
+
+    @Nullable
+    RecentGrants grants() {
+        return grants;
+    }
+
+    ObservedBroker broker(MetadataImage image, int id, long nowNs) {
+        Broker registered = image.broker(id).orElse(null);
+        BrokerReport report = reports.get(id);
+        boolean hasReported =
+                grants != null && report != null && registered != null && report.brokerEpoch() == registered.epoch();
+        if (report == null || !hasReported) {
+            report = BrokerReport.empty(-1, true, startNs);
+        }
+        boolean isSilent = grants != null && nowNs - report.heardNs() > leaseNs.getAsLong();
+        BrokerLiveness life = liveness.view(id, nowNs);
+        return new ObservedBroker(
+                id,
+                report,
+                registered == null || registered.isFenced() || registered.isFencing(),
+                hasReported && !isSilent,
+                isSilent,
+                life.hasSession(),
+                grants == null || life.leaseLeftMs() > 0);
+    }
+}

@@ -1,0 +1,28 @@
+package io.muster.controller.placement;
+
+import io.muster.metadata.image.PartitionState;
+
+/** What brokers currently confirm, as opposed to what the log lists. Decisions about data rest on it. */
+public interface Evidence {
+    /** Believes the log; for forecasts, whose brokers are hypothetical. */
+    Evidence ASSUMED = new Evidence() {
+        @Override
+        public boolean isResponding(int broker) {
+            return true;
+        }
+
+        @Override
+        public boolean confirmsCopy(PartitionState partition, int broker) {
+            return true;
+        }
+    };
+
+    /** True if the broker has a session with this controller, and has sent a heartbeat within the lease duration. It may be fenced. */
+    boolean isResponding(int broker);
+
+    /**
+     * True if the broker is responding and reports that its application has the data of this replica. For a broker of a release without
+     * status reports, responding is enough. Whether the replica is ready and the broker unfenced is for the caller's image to say.
+     */
+    boolean confirmsCopy(PartitionState partition, int broker);
+}

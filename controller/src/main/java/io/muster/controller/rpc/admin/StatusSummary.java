@@ -1,0 +1,208 @@
+package io.muster.controller.rpc.admin;
+
+import io.muster.controller.decide.operation.OperationProgress;
+import io.muster.controller.liveness.BrokerLiveness;
+import io.muster.controller.liveness.LivenessSettings;
+import io.muster.controller.observed.Observation;
+import io.muster.controller.observed.ServiceHistory;
+import io.muster.controller.rpc.View;
+import io.muster.controller.rpc.history.RecentChanges;
+import io.muster.controller.runtime.ControllerRuntime;
+import io.muster.log.v1.OperationRecord;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.Operations;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.log.LogListener;
+import io.muster.metadata.log.ReplicationStatus;
+import io.muster.metadata.log.ReplicationStatus.VoterStatus;
+import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.PartitionTrouble;
+import io.muster.rpc.v1.PartitionTrouble.Kind;
+import io.muster.rpc.v1.ReadHistoryReply;
+import io.muster.rpc.v1.ReadHistoryRequest;
+import io.muster.rpc.v1.ResourceSpread;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The cluster at a glance. It listens to the log on every voter, so a new controller knows the recent past and since when something is
+ * wrong. Thread-safe.
+ */
+public final class StatusSummary implements LogListener {
+    private static final int RESOURCES_SHOWN = 20;
+
+    private final ControllerRuntime controller;
+    private final LongSupplier nanoClock;
+    private final BrokerWeights weights = new BrokerWeights();
+    private final Map<Kind, Long> sinceMs = new EnumMap<>(Kind.class);
+    private RecentChanges changes = new RecentChanges();
+    private volatile long controllerSinceMs;
+
+    /** @param nanoClock the clock that the controller was given */
+    public StatusSummary(ControllerRuntime controller, LongSupplier nanoClock) {
+        this.controller = controller;
+        this.nanoClock = nanoClock;
+    }
+
+    @Override
+    public synchronized void onApplied(Applied applied, long term) {
+        changes.add(applied);
+        for (Kind kind : PartitionProblems.KINDS) {
+            if (PartitionProblems.count(applied.after(), kind) == 0) {
+                sinceMs.remove(kind);
+            } else {
+                sinceMs.putIfAbsent(kind, applied.after().timestampMs());
+            }
+        }
+    }
+
+    @Override
+    public synchronized void onImageReplaced(MetadataImage image) {
+        changes = new RecentChanges();
+        sinceMs.clear();
+    }
+
+    @Override
+    public void onLeading(long epoch, MetadataImage image) {
+        controllerSinceMs = controller.observe(image).nowMs();
+    }
+
+    synchronized ReadHistoryReply recentHistory(ReadHistoryRequest request, MetadataImage image) {
+        return changes.read(request, image.nextOffset());
+    }
+
+    /** The reply to {@code DescribeStatus}. */
+    public ClusterStatus describe(MetadataImage image) {
+        Observation observation = controller.observe(image);
+        LivenessSettings liveness = controller.settings().liveness();
+        ClusterStatus.Builder status = ClusterStatus.newBuilder()
+                .setNowMs(observation.nowMs())
+                .setObserved(observation.sets().counts())
+                .addAllRefusedBrokers(controller.observed().refusedBrokers(nanoClock.getAsLong()))
+                .setControllerSinceMs(controllerSinceMs)
+                .setFencingHold(controller.liveness().failures().hold())
+                .putAllWeights(weights.of(image, nanoClock.getAsLong()))
+                .setLeaseMs(liveness.leaseMs())
+                .setSessionTimeoutMs(TimeUnit.NANOSECONDS.toMillis(liveness.sessionTimeoutNs()));
+        addNodes(observation, status);
+        addResources(observation, status);
+        addMoves(image, status);
+        addTroubles(observation, status);
+        addObservedTroubles(observation, status);
+        return status.build();
+    }
+
+    private void addNodes(Observation observation, ClusterStatus.Builder status) {
+        MetadataImage image = observation.image();
+        ReplicationStatus replication = controller.log().replication();
+        status.setQuorum(View.quorum(image, replication));
+        Set<Integer> voters = new HashSet<>();
+        for (VoterStatus voter : replication.voters()) {
+            voters.add(voter.nodeId());
+            if (!voter.isRunning()) {
+                status.addSilentVoters(voter.nodeId());
+            }
+        }
+        for (Broker broker : image.brokers()) {
+            BrokerLiveness life = controller.liveness().view(broker.id(), nanoClock.getAsLong());
+            status.addBrokers(View.broker(observation, broker, life, voters).toBuilder()
+                    .clearTags()
+                    .clearEndpoints()
+                    .clearOrderedTraits()
+                    .clearIncarnation()
+                    .clearDirectoryId());
+        }
+    }
+
+    private static void addResources(Observation observation, ClusterStatus.Builder status) {
+        MetadataImage image = observation.image();
+        status.setPartitions((int) image.partitionCount()).setResourceCount(image.resourceCount());
+        image.resourceIndex().paused().stream()
+                .filter(resource -> resource.stateKind() == StateKind.STATE_DURABLE)
+                .limit(RESOURCES_SHOWN)
+                .forEach(resource -> status.addPausedDurableResources(resource.name()));
+        int[] brokers =
+                status.getBrokersList().stream().mapToInt(BrokerInfo::getId).toArray();
+        for (Resource resource : image.resourceIndex().largest(RESOURCES_SHOWN)) {
+            ResourceSpread.Builder spread = status.addResourcesBuilder()
+                    .setName(resource.name())
+                    .setPartitions(resource.partitions())
+                    .setPaused(resource.isPaused())
+                    .setObserved(observation.sets().counts(resource));
+            for (int replicas : replicasByBroker(image, resource, brokers)) {
+                spread.addReplicas(replicas);
+            }
+        }
+    }
+
+    /** @param brokers all broker ids, ascending */
+    private static int[] replicasByBroker(MetadataImage image, Resource resource, int[] brokers) {
+        int[] replicas = new int[brokers.length];
+        if (resource.partitions() > brokers.length) {
+            Arrays.setAll(replicas, i -> image.work(brokers[i]).replicasIn(resource));
+            return replicas;
+        }
+        for (int partition = 0; partition < resource.partitions(); partition++) {
+            for (int broker : image.partitionAt(resource.slotOf(partition)).replicas()) {
+                int index = Arrays.binarySearch(brokers, broker);
+                if (index >= 0) {
+                    replicas[index]++;
+                }
+            }
+        }
+        return replicas;
+    }
+
+    private static void addMoves(MetadataImage image, ClusterStatus.Builder status) {
+        long clockMs = AdminReads.clockMs(image);
+        status.setBalancePausedMs(Math.max(0, image.balancePausedUntilMs() - clockMs));
+        for (OperationRecord operation : image.operations().all()) {
+            if (Operations.isOpen(operation)) {
+                status.addOperations(OperationProgress.of(image, operation, clockMs));
+            }
+        }
+    }
+
+    private void addTroubles(Observation observation, ClusterStatus.Builder status) {
+        MetadataImage image = observation.image();
+        Map<Kind, Long> since;
+        synchronized (this) { // briefly: the log's thread waits for this lock
+            changes.describe(status);
+            since = Map.copyOf(sinceMs);
+        }
+
+        for (Kind kind : PartitionProblems.KINDS) {
+            int count = PartitionProblems.count(image, kind);
+            if (count == 0 && kind == Kind.BELOW_MIN_READY) {
+                continue; // the status page of release 67b1080a does not know this kind
+            }
+            PartitionTrouble.Builder trouble =
+                    status.addTroublesBuilder().setKind(kind).setCount(count);
+            if (trouble.getCount() > 0) {
+                trouble.setSinceMs(since.getOrDefault(kind, image.timestampMs()))
+                        .addAllExamples(PartitionProblems.examples(observation, kind));
+            }
+        }
+    }
+
+    private void addObservedTroubles(Observation observation, ClusterStatus.Builder status) {
+        for (ServiceHistory.Trouble trouble : controller.observed().troubles(observation)) {
+            if (trouble.kind() != Kind.UNDER_REPLICATED) {
+                status.addObservedTroubles(PartitionProblems.describe(observation, trouble));
+            } else if (observation.image().resourcesAt(trouble.slots()).stream()
+                    .anyMatch(resource -> resource.stateKind() == StateKind.STATE_DURABLE)) {
+                // A missing stateless standby risks no data; NOT_READY reports it if it lasts.
+                status.addTroubles(PartitionProblems.describe(observation, trouble));
+            }
+        }
+    }
+}
