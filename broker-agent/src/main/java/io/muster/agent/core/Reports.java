@@ -66,7 +66,8 @@ final class Reports {
                 || released.hasUnsent()
                 || failing.hasUnsent()
                 || led.hasUnsent()
-                || replication.hasUnsent();
+                || replication.hasUnsent()
+                || status.hasBacklog();
     }
 
     void repeatAll() {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class StatusReports {
     private static final long STUCK_AFTER_NS = 10_000_000_000L;
     private static final long SECOND_NS = 1_000_000_000L;
-    /** Each group of an update may carry an error message. */
-    private static final int GROUPS_MAX = 500;
+    /** No further group is added to an update beyond this; each may carry an error message. */
+    private static final int GROUP_BYTES_MAX = 1 << 16;
 
     private static final class Entry {
         private LocalReplica replica;
@@ -47,6 +47,7 @@ final class StatusReports {
     private final Set<Entry> unsent = new LinkedHashSet<>();
     private final LagReports lags = new LagReports();
     private long nextScanNs = Long.MIN_VALUE;
+    private boolean hasBacklog;
 
     /** The replica has taken a step. */
     void update(LocalReplica replica, Standing standing, long nowNs) {
@@ -120,17 +121,26 @@ final class StatusReports {
             lags.fill(update);
         }
         Map<Group, ReplicaUpdate.Builder> groups = new LinkedHashMap<>();
-        for (int i = 0; i < Reports.MAX_PER_HEARTBEAT && groups.size() < GROUPS_MAX && !unsent.isEmpty(); i++) {
+        int bytes = 0;
+        for (int i = 0; i < Reports.MAX_PER_HEARTBEAT && bytes < GROUP_BYTES_MAX && !unsent.isEmpty(); i++) {
             Entry entry = unsent.iterator().next();
             Partition partition = entry.replica.partition();
             Group group = new Group(partition.resourceId(), entry.condition, (nowNs - entry.sinceNs) / SECOND_NS);
-            groups.computeIfAbsent(group, StatusReports::encode).addPartitions(partition.number());
+            ReplicaUpdate.Builder same =
+                    groups.computeIfAbsent(group, StatusReports::encode).addPartitions(partition.number());
+            bytes += same.getPartitionsCount() == 1 ? same.build().getSerializedSize() : 0;
             entry.isKnown = entry.condition != null;
             unsent.remove(entry);
             forgetIfSteady(entry);
         }
         groups.values().forEach(update::addReplicas);
-        return unsent.isEmpty();
+        hasBacklog = !unsent.isEmpty();
+        return !hasBacklog;
+    }
+
+    /** True if the last update was full. Other changes wait for the next regular heartbeat. */
+    boolean hasBacklog() {
+        return hasBacklog;
     }
 
     private static ReplicaUpdate.Builder encode(Group group) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.muster.client.transport.ErrorStatus;
+import io.muster.controller.Rig;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.rpc.RpcLimits;
 import io.muster.error.ErrorCode;
@@ -14,11 +15,15 @@ import io.muster.rpc.v1.ListPartitionsRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class PartitionListingTest {
     private static final int PARTITIONS = 10 * RpcLimits.PARTITIONS_PER_PIECE + 1;
+
+    @AutoClose
+    private final Rig rig = new Rig();
 
     private final Decider decider = Decider.cluster(1);
     private final SlowReaders slowReaders = new SlowReaders(2);
@@ -30,7 +35,8 @@ class PartitionListingTest {
 
     private Reader begin(MetadataImage image) {
         Reader reader = new Reader();
-        reader.listing = new PartitionListing(image, ListPartitionsRequest.getDefaultInstance(), reader, slowReaders);
+        reader.listing = new PartitionListing(
+                rig.controller.observe(image), ListPartitionsRequest.getDefaultInstance(), reader, slowReaders);
         reader.take(1);
         return reader;
     }
@@ -168,7 +174,7 @@ class PartitionListingTest {
     private List<Integer> page(int skip, int limit) {
         Reader reader = new Reader();
         reader.listing = new PartitionListing(
-                decider.image(),
+                rig.controller.observe(decider.image()),
                 ListPartitionsRequest.newBuilder().setSkip(skip).setLimit(limit).build(),
                 reader,
                 slowReaders);

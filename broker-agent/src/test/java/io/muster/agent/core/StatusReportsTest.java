@@ -1,0 +1,203 @@
+package io.muster.agent.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.agent.Follower;
+import io.muster.agent.RetryLater;
+import io.muster.config.BrokerKeys;
+import io.muster.config.Settings;
+import io.muster.log.v1.BrokerState;
+import io.muster.log.v1.FailurePolicy;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.BrokerVitals;
+import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.ReplicaStatus.State;
+import io.muster.rpc.v1.ReplicaUpdate;
+import io.muster.rpc.v1.SessionUp;
+import io.muster.rpc.v1.StatusUpdate;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class StatusReportsTest {
+    private static final int ME = AgentRig.ME;
+
+    private AgentRig rig = new AgentRig();
+
+    /** The conditions by partition number that the heartbeats of the current session add up to. */
+    private Map<Integer, ReplicaUpdate> reported() {
+        rig.passWithLease(1_600);
+        Map<Integer, ReplicaUpdate> conditions = new TreeMap<>();
+        for (SessionUp message : rig.sent) {
+            if (message.hasRegister()) {
+                conditions.clear();
+            }
+            for (ReplicaUpdate update : message.getHeartbeat().getStatus().getReplicasList()) {
+                update.getPartitionsList().forEach(number -> conditions.put(number, update));
+            }
+        }
+        conditions.values().removeIf(update -> !update.hasState());
+        return conditions;
+    }
+
+    private void assertReported(State state, String error) {
+        assertThat(reported().values())
+                .singleElement()
+                .extracting(ReplicaUpdate::getState, ReplicaUpdate::getError)
+                .containsExactly(state, error);
+    }
+
+    private BrokerVitals vitals() {
+        rig.passWithLease(600);
+        return rig.heartbeats().stream()
+                .map(Heartbeat::getStatus)
+                .filter(StatusUpdate::hasVitals)
+                .reduce((first, last) -> last)
+                .orElseThrow()
+                .getVitals();
+    }
+
+    private void create(int partitions) {
+        rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, partitions, ME, ME));
+    }
+
+    private void revoke() {
+        rig.apply(rig.log.change(
+                "orders", edit -> edit.leader(PartitionState.NONE).releasing(ME)));
+    }
+
+    @Test
+    void steadyReplicasAddNothingToAHeartbeat() {
+        rig.leading(2_000, ME);
+        assertThat(reported()).isEmpty();
+        assertThat(rig.heartbeat().getStatus())
+                .isEqualTo(StatusUpdate.newBuilder()
+                        .setOffset(rig.log.image().nextOffset())
+                        .build());
+    }
+
+    @Test
+    void aReplicaIsReportedUntilItServesAndWhileItReleases() {
+        create(1);
+        assertReported(State.PREPARING, "");
+        assertThat(reported().values()).allMatch(ReplicaUpdate::getLacksCopy);
+        rig.returnAll();
+        assertReported(State.STARTING, "");
+        assertThat(reported().values()).noneMatch(ReplicaUpdate::getLacksCopy);
+        rig.returns(rig.call(), new RetryLater(Duration.ofSeconds(1), "no database"));
+        assertReported(State.STARTING, "RetryLater: no database");
+        rig.returnAll();
+        assertThat(reported()).isEmpty();
+        revoke();
+        assertReported(State.RELEASING, "");
+        rig.returnAll();
+        assertThat(reported()).isEmpty();
+    }
+
+    @Test
+    void aFailureStaysReportedDuringTheRetryAndInANewSession() {
+        create(1);
+        rig.returnAll();
+        rig.returns(rig.call(), new IllegalStateException("no\ndatabase"));
+        assertReported(State.FAILING, "java.lang.IllegalStateException: no database");
+        assertThat(rig.callKinds()).containsExactly(CallbackKind.LEAD);
+
+        rig.core.disconnected(rig.stream, "reset", rig.nowNs);
+        rig.renewAfterReconnect();
+        assertReported(State.FAILING, "java.lang.IllegalStateException: no database");
+        assertThat(reported().values()).allMatch(update -> update.getAgeSeconds() >= 1);
+
+        rig.apply(rig.log.delete("orders"));
+        rig.returnAll();
+        rig.returnAll();
+        assertThat(reported()).isEmpty();
+    }
+
+    @Test
+    void aPrepareIsStuckOnlyWhileItRunsWithoutProgress() {
+        create(1);
+        PreparationHandle preparation = Objects.requireNonNull(rig.call().preparation());
+        rig.passWithLease(11_000);
+        assertReported(State.PREPARING, "");
+        preparation.start();
+        rig.passWithLease(11_000);
+        assertReported(State.STUCK, "prepare has not returned");
+        preparation.reportProgress(1, 2);
+        assertReported(State.PREPARING, "");
+    }
+
+    @Test
+    void aGuardedActionThatOutlastsItsOwnershipIsStuck() throws Exception {
+        rig.leading(1, ME).owned().guard(() -> {
+            revoke();
+            rig.returnAll();
+            rig.passWithLease(10_000);
+            assertReported(State.STUCK, "a guarded action has not returned");
+            return 0;
+        });
+    }
+
+    @Test
+    void theOffsetAdvancesOnlyWithTheLastPartOfALargeUpdate() {
+        create(600);
+        List.copyOf(rig.calls).forEach(call -> rig.returns(call, new IOException(call.id() + "x".repeat(280))));
+        rig.sent.clear();
+        assertThat(reported()).hasSize(600);
+        assertThat(rig.heartbeats().stream().map(Heartbeat::getStatus).filter(update -> update.getReplicasCount() > 0))
+                .extracting(StatusUpdate::getOffset)
+                .containsExactly(0L, 0L, rig.log.image().nextOffset());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 100, 10_000})
+    void aLapseCountsOnceForFiveMinutes(long graceMs) {
+        rig = new AgentRig(Settings.DEFAULTS.with(BrokerKeys.LEASE_GRACE_MS, graceMs)).leading(3, ME);
+        rig.pass(2_500);
+        rig.renewAfterReconnect();
+        assertThat(rig.heartbeat().getStatus().getWithoutLeaseMs()).isPositive();
+        assertThat(vitals().getRecentLapses()).isEqualTo(1);
+        assertThat(rig.heartbeat().getStatus().hasWithoutLeaseMs()).isFalse();
+        rig.passWithLease(300_000);
+        assertThat(vitals().getRecentLapses()).isZero();
+    }
+
+    @Test
+    void overlapsAndFreeSpaceAreReported() {
+        rig.leading(3, ME, 2).apply(rig.log.change("orders", edit -> edit.leader(2)));
+        rig.core.dataSpace(5, 100);
+        assertThat(vitals())
+                .isEqualTo(BrokerVitals.newBuilder()
+                        .setRecentOverlaps(3)
+                        .setDataFreeBytes(5)
+                        .setDataTotalBytes(100)
+                        .build());
+    }
+
+    @Test
+    void aLeaderReportsTheLagOfAFollowerOutsideTheReadySet() {
+        rig.active().apply(rig.log.register(2, "other"));
+        rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
+        rig.log.failures =
+                FailurePolicy.newBuilder().setReplicated(true).setMinReady(1).build();
+        rig.apply(rig.log.create("log", StateKind.STATE_DURABLE, 1, ME, ME, 2));
+        Applied evicted = rig.log.change("log", edit -> edit.ready(2, false));
+        rig.apply(evicted);
+        while (!rig.calls.isEmpty()) {
+            rig.returnAll();
+        }
+        Follower follower = new Follower(2, rig.log.epoch(2), rig.owned().epoch(), evicted.offset());
+        rig.owned().readySet().track(100, 100, Duration.ofSeconds(5)).replicated(follower, 30);
+        rig.passWithLease(1_600);
+        assertThat(rig.heartbeats().stream().flatMap(heartbeat -> heartbeat.getStatus().getLagsList().stream()))
+                .isNotEmpty()
+                .allMatch(lag -> lag.getBrokerId() == 2 && lag.getLag() == 70);
+    }
+}

@@ -1,0 +1,301 @@
+package io.muster.controller.rpc.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.client.status.Findings;
+import io.muster.controller.Rig;
+import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.observed.Observation;
+import io.muster.controller.rpc.View;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.BrokerVitals;
+import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.Finding;
+import io.muster.rpc.v1.Finding.Severity;
+import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.PartitionRefs;
+import io.muster.rpc.v1.PartitionStatus;
+import io.muster.rpc.v1.PartitionStatus.Service;
+import io.muster.rpc.v1.Register;
+import io.muster.rpc.v1.ReplicaStatus;
+import io.muster.rpc.v1.ReplicaStatus.State;
+import io.muster.rpc.v1.ReplicaUpdate;
+import io.muster.rpc.v1.ServiceCounts;
+import io.muster.rpc.v1.StatusReport;
+import io.muster.rpc.v1.StatusUpdate;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** From heartbeats to the health verdict. Three brokers each have a replica of six durable partitions, and lead two. */
+class ObservedStatusTest {
+    @AutoClose
+    private final Rig rig = new Rig().lead();
+
+    private final StatusSummary summary = new StatusSummary(rig.controller, () -> rig.nowNs);
+    private final Map<Integer, Rig.Client> brokers = new TreeMap<>();
+    private final Map<Integer, Consumer<Heartbeat.Builder>> edits = new HashMap<>();
+    private long resourceId;
+
+    @BeforeEach
+    void start() {
+        connectAll();
+        rig.ask(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("orders")
+                .setPartitions(6)
+                .setReplicas(3)
+                .setStateKind(StateKind.STATE_DURABLE)
+                .build()));
+        resourceId = rig.log.image().resource("orders").orElseThrow().id();
+        PartitionRefs all = PartitionRefs.newBuilder()
+                .setResourceId(resourceId)
+                .addAllPartitions(List.of(0, 1, 2, 3, 4, 5))
+                .build();
+        brokers.values().forEach(broker -> broker.beat(Heartbeat.newBuilder().addBecameReady(all)));
+        pass(5_000);
+        assertThat(health().getFindingsList()).isEmpty();
+        assertThat(counts()).isEqualTo(ServiceCounts.newBuilder().setServed(6).build());
+    }
+
+    private void connectAll() {
+        List.of(1, 2, 3).forEach(id -> connect(id, true));
+        pass(500);
+    }
+
+    private void connect(int id, boolean reportsStatus) {
+        Rig.Client client = rig.new Client(id);
+        client.send(Register.newBuilder().setReportsStatus(reportsStatus));
+        rig.settle();
+        brokers.put(id, client);
+    }
+
+    private void pass(long ms) {
+        for (long left = ms; left > 0; left -= 250) {
+            brokers.forEach((id, client) -> {
+                Heartbeat.Builder heartbeat = Heartbeat.newBuilder().setWantsUnfenced(true);
+                heartbeat.getStatusBuilder().setOffset(rig.log.image().nextOffset());
+                edits.getOrDefault(id, unchanged -> {}).accept(heartbeat);
+                client.beat(heartbeat);
+            });
+            rig.pass(250);
+        }
+    }
+
+    private void send(int broker, StatusUpdate.Builder update) {
+        Objects.requireNonNull(brokers.get(broker)).beat(Heartbeat.newBuilder().setStatus(update));
+    }
+
+    private void report(int broker, ReplicaUpdate.Builder update) {
+        send(
+                broker,
+                StatusUpdate.newBuilder()
+                        .addReplicas(update.setResourceId(resourceId).addPartitions(0)));
+    }
+
+    private PartitionState first() {
+        return rig.log.image().partition(resourceId, 0).orElseThrow();
+    }
+
+    private Observation observe() {
+        return rig.controller.observe(rig.log.image());
+    }
+
+    /** Also checks that the counts agree with the definitions for single partitions, which the filters use. */
+    private ServiceCounts counts() {
+        Observation observation = observe();
+        ServiceCounts counts = observation.sets().counts();
+        List<PartitionStatus> all = IntStream.range(0, (int) observation.image().partitionCount())
+                .mapToObj(slot -> observation.status(observation.image().partitionAt(slot)))
+                .toList();
+        assertThat(all).filteredOn(each -> each.getService() == Service.SERVED).hasSize(counts.getServed());
+        assertThat(all)
+                .filteredOn(each -> each.getService() == Service.UNSERVED)
+                .hasSize(counts.getUnserved());
+        assertThat(all).filteredOn(PartitionStatus::getUnderReplicated).hasSize(counts.getUnderReplicated());
+        return counts;
+    }
+
+    private StatusReport health() {
+        return Findings.judge(StatusReport.newBuilder().setCluster(summary.describe(rig.log.image())), null, 0);
+    }
+
+    private List<String> runbooks() {
+        return health().getFindingsList().stream().map(Finding::getRunbook).toList();
+    }
+
+    private void failOver() {
+        rig.quorum.depose(1, "test");
+        rig.settle();
+        rig.lead();
+    }
+
+    @Test
+    void aFailingLeaderIsUnservedAndTheVerdictNamesItsException() {
+        double before = rig.controller.unservedTime().partitionSeconds();
+        report(
+                first().leader(),
+                ReplicaUpdate.newBuilder().setState(State.FAILING).setError("SQLException: down"));
+        pass(5_000);
+        assertThat(counts().getUnserved()).isEqualTo(1);
+        assertThat(health().getHealth()).isEqualTo(Severity.CRITICAL);
+        assertThat(health().getFindings(0).getSentence()).contains("orders/0 is failing", "SQLException: down");
+        assertThat(new ClusterSampler(0).take(rig.controller, true).getUnserved())
+                .isPositive();
+
+        report(first().leader(), ReplicaUpdate.newBuilder());
+        assertThat(runbooks()).isEmpty();
+        pass(2_000);
+        assertThat(rig.controller.unservedTime().partitionSeconds() - before).isEqualTo(5);
+    }
+
+    @Test
+    void aShortStartIsCountedButRaisesNoAlarm() {
+        report(first().leader(), ReplicaUpdate.newBuilder().setState(State.STARTING));
+        pass(2_500);
+        assertThat(counts().getUnserved()).isEqualTo(1);
+        assertThat(runbooks()).isEmpty();
+    }
+
+    @Test
+    void aGrantIsNotServedUntilItsLeaderHasReportedOnIt() {
+        edits.put(1, heartbeat -> heartbeat.getStatusBuilder().clearOffset());
+        rig.ask(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("jobs")
+                .setPartitions(3)
+                .setReplicas(1)
+                .build()));
+        pass(5_000);
+        assertThat(counts().getUnserved()).isEqualTo(1);
+        edits.clear();
+        pass(250);
+        assertThat(counts().getServed()).isEqualTo(9);
+    }
+
+    @Test
+    void silentBrokersAreNeitherUpNorCopiesWhileFencingIsHeld() {
+        brokers.clear();
+        pass(7_000);
+        assertThat(rig.brokerState(1).isUnfenced()).isTrue();
+        assertThat(observe().brokersUp()).isZero();
+        assertThat(observe().confirmsCopy(first(), 1)).isFalse();
+        assertThat(counts())
+                .isEqualTo(ServiceCounts.newBuilder()
+                        .setUnserved(6)
+                        .setUnderReplicated(6)
+                        .build());
+        assertThat(observe().status(first()).getReplicasList())
+                .extracting(ReplicaStatus::getState)
+                .containsExactlyInAnyOrder(State.SUSPENDED, State.UNKNOWN, State.UNKNOWN);
+    }
+
+    @Test
+    void aFencedDurableCopyIsUnderReplicatedInEveryReply() {
+        brokers.remove(3);
+        pass(5_000);
+        assertThat(counts())
+                .isEqualTo(ServiceCounts.newBuilder()
+                        .setServed(6)
+                        .setUnderReplicated(6)
+                        .build());
+        assertThat(View.resource(observe(), first().resource()).getUnderReplicated())
+                .isEqualTo(6);
+        assertThat(runbooks()).containsExactlyInAnyOrder("MusterBrokersFenced", "MusterUnderReplicated");
+    }
+
+    @Test
+    void aReadyReplicaThatItsBrokerDoesNotConfirmIsNoCopy() {
+        int standby = first().leader() % 3 + 1;
+        report(standby, ReplicaUpdate.newBuilder().setState(State.STUCK).setLacksCopy(true));
+        assertThat(observe().confirmsCopy(first(), standby)).isFalse();
+        assertThat(counts())
+                .isEqualTo(ServiceCounts.newBuilder()
+                        .setServed(6)
+                        .setUnderReplicated(1)
+                        .setStuck(1)
+                        .build());
+        assertThat(runbooks()).containsExactlyInAnyOrder("MusterCallbacksHung", "MusterUnderReplicated");
+    }
+
+    @Test
+    void aNewControllerKnowsNothingAndRaisesNoAlarmUntilTheBrokersReport() {
+        failOver();
+        assertThat(counts()).isEqualTo(ServiceCounts.newBuilder().setUnknown(6).build());
+        assertThat(observe().confirmsCopy(first(), 1)).isFalse();
+        assertThat(runbooks()).isEmpty();
+        connectAll();
+        assertThat(counts().getServed()).isEqualTo(6);
+    }
+
+    @Test
+    void anOutageWithoutAControllerIsCountedOnceAfterwards() {
+        double before = rig.controller.unservedTime().partitionSeconds();
+        failOver();
+        brokers.keySet()
+                .forEach(id ->
+                        edits.put(id, heartbeat -> heartbeat.getStatusBuilder().setWithoutLeaseMs(60_000)));
+        connectAll();
+        assertThat(counts().getUnserved()).isEqualTo(6);
+        edits.clear();
+        pass(3_000);
+        assertThat(rig.controller.unservedTime().partitionSeconds() - before).isEqualTo(6 * 60);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMissingReportIsUnknownAndAlarmsUnlessTheReleaseSendsNone(boolean reportsStatus) {
+        int leader = first().leader();
+        connect(leader, reportsStatus);
+        edits.put(leader, Heartbeat.Builder::clearStatus);
+        pass(5_000);
+        assertThat(counts().getUnknown()).isEqualTo(rig.log.image().work(leader).leaders());
+        assertThat(observe().confirmsCopy(first(), leader)).isEqualTo(!reportsStatus);
+        assertThat(health().getHealth()).isEqualTo(reportsStatus ? Severity.WARNING : Severity.HEALTHY);
+    }
+
+    @Test
+    void repeatedLapsesOverlapsAndAFullDataDiskAreFindings() {
+        BrokerVitals.Builder vitals = BrokerVitals.newBuilder()
+                .setRecentLapses(2)
+                .setDataFreeBytes(50)
+                .setDataTotalBytes(100);
+        send(2, StatusUpdate.newBuilder().setVitals(vitals));
+        assertThat(runbooks()).isEmpty();
+        send(
+                2,
+                StatusUpdate.newBuilder()
+                        .setVitals(
+                                vitals.setRecentLapses(3).setRecentOverlaps(1).setDataFreeBytes(5)));
+        pass(1_000);
+        assertThat(runbooks()).containsExactly("MusterLeasesLapse", "MusterOwnershipOverlap", "MusterDiskFull");
+    }
+
+    @Test
+    void aRejectedBrokerIsAFindingUntilItRegisters() {
+        rig.new Client(9).send(Register.newBuilder().setLogId(42));
+        assertThat(health().getFindings(0).getSentence()).contains("broker 9", "formatted again");
+        connect(9, true);
+        assertThat(runbooks()).doesNotContain("MusterBrokersRefused");
+    }
+
+    @Test
+    void reportsOfPartitionsThatDoNotExistAreIgnored() {
+        ReplicaUpdate.Builder update =
+                ReplicaUpdate.newBuilder().setState(State.FAILING).addAllPartitions(List.of(-1, 6, Integer.MAX_VALUE));
+        send(
+                1,
+                StatusUpdate.newBuilder()
+                        .addReplicas(update.setResourceId(resourceId))
+                        .addReplicas(update.setResourceId(999).addPartitions(0)));
+        assertThat(counts()).isEqualTo(ServiceCounts.newBuilder().setServed(6).build());
+    }
+}
