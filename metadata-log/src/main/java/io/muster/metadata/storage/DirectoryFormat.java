@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
@@ -50,6 +51,9 @@ final class DirectoryFormat {
             Files.readAttributes(path.resolve(MetaProperties.FILE), BasicFileAttributes.class);
             return true;
         } catch (NoSuchFileException e) {
+            if (Unreadable.firstNoDirectory(path) != null) { // JDK 25 reports ENOTDIR as a missing file
+                throw Unreadable.of(path, "read", new NotDirectoryException(path.toString()));
+            }
             Path link = Unreadable.brokenLink(path);
             if (link != null) {
                 throw new MusterException(

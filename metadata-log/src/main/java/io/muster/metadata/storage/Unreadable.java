@@ -7,7 +7,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +31,8 @@ final class Unreadable {
                     + "must be the same user that runs the node.";
         }
         String reason = reason(e);
-        if (reason.contains("Not a directory")) {
-            return path + " cannot be " + what + ": " + firstNoDirectory(path)
+        if (e instanceof NotDirectoryException || reason.contains("Not a directory")) {
+            return path + " cannot be " + what + ": " + Objects.requireNonNullElse(firstNoDirectory(path), path)
                     + " is not a directory. Correct log.dir in the configuration.";
         }
         if (reason.contains("symbolic links")) {
@@ -66,7 +68,8 @@ final class Unreadable {
         return "";
     }
 
-    private static Path firstNoDirectory(Path path) {
+    /** The first part of {@code path} that exists and is not a directory; null if there is none. */
+    static @Nullable Path firstNoDirectory(Path path) {
         Path way = path.toAbsolutePath().getRoot();
         for (Path name : path.toAbsolutePath()) {
             way = way == null ? name : way.resolve(name);
@@ -74,7 +77,7 @@ final class Unreadable {
                 return way;
             }
         }
-        return path;
+        return null;
     }
 
     /** The broken symbolic link in {@code path}; null if there is none. */
