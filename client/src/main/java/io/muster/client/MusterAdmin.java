@@ -214,11 +214,14 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
      * out} takes them, so a million partitions need little memory.
      *
      * @param out receives each piece as it arrives, on one thread; an exception cancels the call
-     * @return completes after the last piece; fails if the reply was interrupted
+     * @return completes after the last piece; fails if the reply was interrupted, or with FAILED_PRECONDITION if the controller's
+     *     version does not support a filter
      */
     public CompletionStage<@Nullable Void> listPartitions(
             ListPartitionsRequest request, Consumer<ListPartitionsReply> out) {
-        return calls.stream((stub, pieces) -> stub.listPartitions(request, pieces), out);
+        return calls.stream(
+                (stub, pieces) -> stub.listPartitions(request, pieces),
+                (ListPartitionsReply piece) -> out.accept(PartitionFilters.checkApplied(request, piece)));
     }
 
     /** One partition: its leader and replicas, its ownership mode, and its last changes. */

@@ -1,9 +1,9 @@
 package io.muster.client.restart;
 
 import io.muster.client.restart.RestartReport.End;
+import io.muster.client.status.BrokerHealth;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.OperationState;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.CanStopReply;
@@ -13,10 +13,12 @@ import io.muster.text.Lengths;
 import io.muster.text.OneLine;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,9 @@ final class BatchRestart {
     private final List<Integer> ids;
     /** The brokers as they were before the restart, in the order of the plan. */
     private final Map<Integer, BrokerInfo> before = new LinkedHashMap<>();
+
+    /** These partitions do not stop the restart, which may be the operator's attempt to repair them. */
+    private final Set<String> unservedBefore = new HashSet<>();
 
     private @Nullable StartOperationRequest requested;
     private @Nullable OperationInfo maintenance;
@@ -66,6 +71,9 @@ final class BatchRestart {
     void run() throws InterruptedException {
         cluster.allow(timeout);
         await(RestartStep.WAIT_TO_STOP, this::whatForbidsStop);
+        for (int id : ids) {
+            unservedBefore.addAll(cluster.replicas(id).unserved());
+        }
         cluster.allow(timeout);
         Duration repair = timeout.compareTo(REPAIR_MIN) > 0 ? timeout : REPAIR_MIN;
         requested = PatientCalls.maintenance(ids, timeout.multipliedBy(3).plus(repair));
@@ -82,6 +90,8 @@ final class BatchRestart {
         } catch (MusterException e) {
             // They return all the same. The next batch waits until the cluster answers.
         }
+        cluster.allow(timeout);
+        poll(RestartStep.TAKE_BACK, this::whoIsNotServing);
         listener.onProgress(RestartStep.DONE, ids, "");
     }
 
@@ -91,6 +101,10 @@ final class BatchRestart {
 
     private void await(RestartStep step, Look look) throws InterruptedException {
         listener.onProgress(step, ids, "");
+        poll(step, look);
+    }
+
+    private void poll(RestartStep step, Look look) throws InterruptedException {
         while (true) {
             long beganNs = System.nanoTime();
             String waitsFor = look.waitsFor();
@@ -122,7 +136,7 @@ final class BatchRestart {
     private String whatForbidsStop() throws InterruptedException {
         for (BrokerInfo broker : cluster.brokers(ids)) {
             before.put(broker.getId(), broker);
-            if (broker.getState() != BrokerState.UNFENCED) {
+            if (!BrokerHealth.isUp(broker)) {
                 return "broker " + broker.getId() + " is " + RestartPlan.stateOf(broker);
             }
         }
@@ -169,17 +183,30 @@ final class BatchRestart {
         for (BrokerInfo broker : cluster.brokers(ids)) {
             int id = broker.getId();
             if (!isNew(broker)) {
-                return broker.getState() == BrokerState.UNFENCED
+                return BrokerHealth.isUp(broker)
                         ? "broker " + id + " still runs its old process"
                         : "broker " + id + " has not restarted";
             }
-            if (broker.getState() != BrokerState.UNFENCED) {
+            if (!BrokerHealth.isUp(broker)) {
                 return "broker " + id + " is " + RestartPlan.stateOf(broker);
             }
             ReplicaCount replicas = cluster.replicas(id);
             if (replicas.unready() > 0) {
                 return "broker " + id + " is not ready for " + replicas.unready() + " of its partitions, such as "
                         + replicas.example();
+            }
+        }
+        return "";
+    }
+
+    private String whoIsNotServing() throws InterruptedException {
+        for (int id : ids) {
+            List<String> unserved = cluster.replicas(id).ledButUnserved().stream()
+                    .filter(name -> !unservedBefore.contains(name))
+                    .toList();
+            if (!unserved.isEmpty()) {
+                return "broker " + id + " does not serve " + unserved.size()
+                        + " of the partitions that it leads, such as " + unserved.get(0);
             }
         }
         return "";
@@ -252,7 +279,7 @@ final class BatchRestart {
                 findMaintenance(requested);
             }
             for (BrokerInfo broker : cluster.brokers(ids)) {
-                boolean works = broker.getState() == BrokerState.UNFENCED;
+                boolean works = BrokerHealth.isUp(broker);
                 if (!works) {
                     missing.add(broker.getId());
                 }

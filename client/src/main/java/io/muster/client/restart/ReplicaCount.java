@@ -2,10 +2,16 @@ package io.muster.client.restart;
 
 import io.muster.rpc.v1.ListPartitionsReply;
 import io.muster.rpc.v1.PartitionInfo;
+import io.muster.rpc.v1.PartitionStatus;
+import io.muster.rpc.v1.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Counts a broker's replicas that are not ready yet, and its leaderships that are still with others. Not thread-safe. */
+/** Counts a broker's replicas that are not ready yet, its unserved partitions, and its leaderships that are still with others. Not thread-safe. */
 final class ReplicaCount {
     private final int broker;
+    private final List<String> unserved = new ArrayList<>();
+    private final List<String> ledButUnserved = new ArrayList<>();
     private int unready;
     private int away;
     private String example = "";
@@ -19,20 +25,47 @@ final class ReplicaCount {
     }
 
     private void add(PartitionInfo partition) {
+        if (partition.getObserved().getService() == PartitionStatus.Service.UNSERVED) {
+            unserved.add(name(partition));
+            if (partition.getLeader() == broker) {
+                ledButUnserved.add(name(partition));
+            }
+        }
         boolean isMoving = partition.getAddingList().contains(broker)
                 || partition.getRemovingList().contains(broker);
         if (isMoving || !partition.getReplicasList().contains(broker)) {
             return;
         }
-        if (!partition.getReadyList().contains(broker)) {
+        if (!partition.getReadyList().contains(broker) || isPreparing(partition)) {
             unready++;
-            example = example.isEmpty() ? partition.getResource() + "/" + partition.getPartition() : example;
+            example = example.isEmpty() ? name(partition) : example;
         } else if (partition.getReplicas(0) == broker
                 && partition.getLeader() != broker
                 // balance leaves a suspect where it is
                 && partition.getReason().isEmpty()) {
             away++;
         }
+    }
+
+    /** The log can still list a replica as ready that the new process has not prepared. */
+    private boolean isPreparing(PartitionInfo partition) {
+        return partition.getObserved().getReplicasList().stream()
+                .anyMatch(replica ->
+                        replica.getBrokerId() == broker && replica.getState() == ReplicaStatus.State.PREPARING);
+    }
+
+    private static String name(PartitionInfo partition) {
+        return partition.getResource() + "/" + partition.getPartition();
+    }
+
+    /** The unserved partitions that have a replica on the broker. */
+    List<String> unserved() {
+        return unserved;
+    }
+
+    /** The unserved partitions that the broker leads. */
+    List<String> ledButUnserved() {
+        return ledButUnserved;
     }
 
     int unready() {

@@ -1,5 +1,6 @@
 package io.muster.client.restart;
 
+import io.muster.client.status.BrokerHealth;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerState;
@@ -112,7 +113,7 @@ public record RestartPlan(List<List<BrokerInfo>> batches, List<String> problems,
                     + ", so it is unavailable while a voter restarts: stop and start the voters manually.");
         }
         planned.stream()
-                .filter(broker -> broker.getState() != BrokerState.UNFENCED)
+                .filter(broker -> !BrokerHealth.isUp(broker))
                 .map(broker -> "Broker " + broker.getId() + " is " + stateOf(broker)
                         + ": start it or wait for it first, or exclude it with --skip " + broker.getId() + ".")
                 .forEach(problems::add);
@@ -125,10 +126,11 @@ public record RestartPlan(List<List<BrokerInfo>> batches, List<String> problems,
         return problems;
     }
 
-    /** The broker's state for display, with the reason in parentheses if it has one. */
+    /** The broker's state for display, with the reason in parentheses unless it is unfenced. */
     static String stateOf(BrokerInfo broker) {
         String reason = OneLine.of(broker.getReason()).replaceFirst("\\.$", "");
-        return broker.getState() + (reason.isEmpty() ? "" : " (" + reason + ")");
+        return BrokerHealth.state(broker)
+                + (reason.isEmpty() || broker.getState() == BrokerState.UNFENCED ? "" : " (" + reason + ")");
     }
 
     /** Leaderships that leave their broker before it restarts, and return to it afterwards. */

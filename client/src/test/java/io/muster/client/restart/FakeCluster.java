@@ -11,6 +11,7 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.OperationState;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.BrokerStatus;
 import io.muster.rpc.v1.CanStopReply;
 import io.muster.rpc.v1.CanStopRequest;
 import io.muster.rpc.v1.ChangeOperationRequest;
@@ -27,12 +28,14 @@ import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.OperationReply;
 import io.muster.rpc.v1.PartitionInfo;
+import io.muster.rpc.v1.PartitionStatus;
 import io.muster.rpc.v1.StartOperationRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +51,7 @@ final class FakeCluster implements AutoCloseable {
 
     private final Map<Integer, BrokerInfo> brokers = Collections.synchronizedMap(new TreeMap<>());
     final Set<Integer> unready = ConcurrentHashMap.newKeySet();
+    final Map<Integer, PartitionStatus> observed = new ConcurrentHashMap<>();
     volatile String objection = "";
     /** So many next reads fail, as in an election. */
     final AtomicInteger failures = new AtomicInteger();
@@ -79,6 +83,14 @@ final class FakeCluster implements AutoCloseable {
                         .setState(state)
                         .setIncarnation(incarnation)
                         .setLeaders(1)
+                        .build());
+    }
+
+    void silence(int id) {
+        brokers.computeIfPresent(
+                id,
+                (unused, broker) -> broker.toBuilder()
+                        .setObserved(BrokerStatus.newBuilder().setSilent(true))
                         .build());
     }
 
@@ -166,6 +178,7 @@ final class FakeCluster implements AutoCloseable {
                     .setPartition(id)
                     .setLeader(id)
                     .addReplicas(id);
+            Optional.ofNullable(observed.get(id)).ifPresent(partition::setObserved);
             if (!unready.contains(id)) {
                 partition.addReady(id);
             }

@@ -3,11 +3,14 @@ package io.muster.client.restart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.restart.RestartReport.End;
 import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.OperationInfo;
+import io.muster.rpc.v1.PartitionStatus;
+import io.muster.rpc.v1.ReplicaStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,6 +72,51 @@ class RollingRestartTest {
                         "begin 59 on [3]",
                         "restart 3",
                         "cancel 59");
+    }
+
+    private void reportUnserved(int id, ReplicaStatus.State state) {
+        cluster.observed.put(
+                id,
+                PartitionStatus.newBuilder()
+                        .setService(PartitionStatus.Service.UNSERVED)
+                        .addReplicas(ReplicaStatus.newBuilder().setBrokerId(id).setState(state))
+                        .build());
+    }
+
+    private void assertStopsAtTheFirstBroker(Runnable fault, String reason) {
+        Answers.await(admin.listBrokers()); // connects before the short timeout starts
+        RestartReport report = run(SHORT, (broker, limit) -> {
+            restart(broker);
+            fault.run();
+        });
+
+        assertThat(report.reason()).contains(reason);
+        assertThat(report.end()).isEqualTo(End.NOT_BACK);
+        assertThat(cluster.events).doesNotContain("restart 2");
+    }
+
+    @Test
+    void stopsAtABrokerThatLeadsButDoesNotServe() {
+        assertStopsAtTheFirstBroker(
+                () -> reportUnserved(1, ReplicaStatus.State.FAILING),
+                "broker 1 does not serve 1 of the partitions that it leads, such as orders/1");
+    }
+
+    @Test
+    void stopsAtAReplicaThatOnlyTheLogListsAsReady() {
+        assertStopsAtTheFirstBroker(() -> reportUnserved(1, ReplicaStatus.State.PREPARING), "broker 1 is not ready");
+    }
+
+    @Test
+    void stopsAtASilentBroker() {
+        assertStopsAtTheFirstBroker(() -> cluster.silence(1), "broker 1 is UNFENCED, silent");
+    }
+
+    @Test
+    void aPartitionThatWasAlreadyUnservedDoesNotStopIt() {
+        reportUnserved(1, ReplicaStatus.State.FAILING);
+
+        assertThat(run(LONG, (broker, limit) -> restart(broker)).end()).isEqualTo(End.DONE);
     }
 
     @Test
