@@ -83,7 +83,7 @@ groups:
           description: "Their partitions are not served until the brokers return or an operator fences them. The likely cause is the network between them and the controller."
           runbook: docs/runbooks/MusterFencingHeld.md
       - alert: MusterBrokersUnreachable
-        expr: muster_brokers_unreachable > 0 and on (instance) muster_controller_active == 1
+        expr: muster_brokers_unreachable > 0 and on (job, instance) muster_controller_active == 1
         for: 1m
         labels:
           severity: warning
@@ -92,14 +92,23 @@ groups:
           description: "They are running, but if one dies, failover takes the session timeout. 'muster brokers list' shows them."
           runbook: docs/runbooks/MusterBrokersUnreachable.md
       - alert: MusterBrokersFenced
-        expr: muster_brokers{state="fenced"} > 0 and on (instance) muster_controller_active == 1
+        expr: (muster_brokers{state="fenced"} > 0 or muster_brokers{state="unfenced"} - ignoring (state) muster_brokers_up > 0) and on (job, instance) muster_controller_active == 1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} brokers of {{ $labels.job }} are fenced"
-          description: "Fenced brokers cannot own partitions. They are down, unreachable, unhealthy, or fenced by an operator."
+          summary: "{{ $value }} brokers of {{ $labels.job }} are {{ or $labels.state `silent` }}"
+          description: "These brokers get no lease. They are down, unreachable, unhealthy, or fenced by an operator."
           runbook: docs/runbooks/MusterBrokersFenced.md
+      - alert: MusterBrokersRefused
+        # A rejected broker may exit, and the gauge then counts it for only a minute.
+        expr: max_over_time(muster_brokers_refused[5m]) > 0 and on (job, instance) muster_controller_active == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "The controller of {{ $labels.job }} rejected the registration of {{ $value }} brokers"
+          description: "They cannot join the cluster. Their logs have the reason."
+          runbook: docs/runbooks/MusterBrokersRefused.md
       - alert: MusterFencingsOften
         expr: sum by (job) (increase(muster_fencings_total[15m])) > 5
         labels:
@@ -137,8 +146,18 @@ groups:
 
   - name: muster-work
     rules:
+      - alert: MusterPartitionsUnserved
+        # If all of them are leaderless, only MusterPartitionsLeaderless fires.
+        expr: muster_partitions{state="unserved"} > ignoring (state) muster_partitions{state="leaderless"} and on (job, instance) muster_controller_active == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} partitions of {{ $labels.job }} are not served"
+          description: "Their leaders are failing, stuck or without a lease. 'muster partitions list --unserved' shows the errors."
+          runbook: docs/runbooks/MusterPartitionsUnserved.md
       - alert: MusterPartitionsLeaderless
-        expr: muster_partitions{state="leaderless"} > 0 and on (instance) muster_controller_active == 1
+        expr: muster_partitions{state="leaderless"} > 0 and on (job, instance) muster_controller_active == 1
         for: 1m
         labels:
           severity: critical
@@ -147,7 +166,7 @@ groups:
           description: "These partitions are not served."
           runbook: docs/runbooks/MusterPartitionsLeaderless.md
       - alert: MusterPartitionsParked
-        expr: muster_partitions{state="parked"} > 0 and on (instance) muster_controller_active == 1
+        expr: muster_partitions{state="parked"} > 0 and on (job, instance) muster_controller_active == 1
         labels:
           severity: critical
         annotations:
@@ -155,7 +174,7 @@ groups:
           description: "Several consecutive owners failed to lead them, or died while taking them over. An operator must release them."
           runbook: docs/runbooks/MusterPartitionsParked.md
       - alert: MusterPartitionsUnsettled
-        expr: muster_partitions{state="unsettled"} > 0 and on (instance) muster_controller_active == 1
+        expr: muster_partitions{state="unsettled"} > 0 and on (job, instance) muster_controller_active == 1
         for: 15m
         labels:
           severity: warning
@@ -164,7 +183,7 @@ groups:
           description: "The moves do not complete, because a replica does not become ready or no broker can host it."
           runbook: docs/runbooks/MusterPartitionsUnsettled.md
       - alert: MusterReplicasNotReady
-        expr: muster_partitions{state="not_ready"} > 0 and on (instance) muster_controller_active == 1
+        expr: muster_partitions{state="not_ready"} > 0 and on (job, instance) muster_controller_active == 1
         for: 30m
         labels:
           severity: warning
@@ -173,16 +192,16 @@ groups:
           description: "They have fewer standby replicas for a failover than configured."
           runbook: docs/runbooks/MusterReplicasNotReady.md
       - alert: MusterUnderReplicated
-        expr: muster_partitions{state="under_replicated"} > 0 and on (instance) muster_controller_active == 1
+        expr: muster_partitions{state="under_replicated"} > 0 and on (job, instance) muster_controller_active == 1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} replicated partitions of {{ $labels.job }} are under-replicated"
-          description: "A follower is down or lags, so acknowledged writes have fewer copies than configured."
+          summary: "{{ $value }} partitions of {{ $labels.job }} are under-replicated"
+          description: "A replica is down, lags or is not prepared, so they have fewer copies than configured."
           runbook: docs/runbooks/MusterUnderReplicated.md
       - alert: MusterBelowMinReady
-        expr: muster_partitions{state="below_min_ready"} > 0 and on (instance) muster_controller_active == 1
+        expr: muster_partitions{state="below_min_ready"} > 0 and on (job, instance) muster_controller_active == 1
         for: 1m
         labels:
           severity: critical

@@ -92,3 +92,63 @@ tests:
     promql_expr_test:
       - {expr: 'count by (job) (ALERTS{alertname="MusterNodeDown",alertstate="firing"})', eval_time: 6m, exp_samples: [{labels: '{job="a"}', value: 1}]}
       - {expr: 'count by (job) (ALERTS{alertname="MusterDiskFull",alertstate="firing"})', eval_time: 6m, exp_samples: [{labels: '{job="a"}', value: 1}]}
+  - name: partitions that have a leader and are not served
+    interval: 5s
+    input_series:
+      - {series: 'muster_controller_active{job="failing",instance="1"}', values: '1x40'}
+      - {series: 'muster_partitions{job="failing",instance="1",state="unserved"}', values: '12x40'}
+      - {series: 'muster_partitions{job="failing",instance="1",state="leaderless"}', values: '0x40'}
+      - {series: 'muster_controller_active{job="leaderless",instance="1"}', values: '1x40'}
+      - {series: 'muster_partitions{job="leaderless",instance="1",state="unserved"}', values: '3x40'}
+      - {series: 'muster_partitions{job="leaderless",instance="1",state="leaderless"}', values: '3x40'}
+      - {series: 'muster_controller_active{job="brief",instance="1"}', values: '1x40'}
+      - {series: 'muster_partitions{job="brief",instance="1",state="unserved"}', values: '0x20 5x20'}
+      - {series: 'muster_partitions{job="brief",instance="1",state="leaderless"}', values: '0x40'}
+      - {series: 'muster_controller_active{job="follower",instance="1"}', values: '0x40'}
+      - {series: 'muster_partitions{job="follower",instance="1",state="unserved"}', values: '12x40'}
+      - {series: 'muster_partitions{job="follower",instance="1",state="leaderless"}', values: '0x40'}
+    promql_expr_test:
+      - {expr: 'count by (job) (ALERTS{alertname="MusterPartitionsUnserved",alertstate="firing"})', eval_time: 2m, exp_samples: [{labels: '{job="failing"}', value: 1}]}
+  - name: silent and fenced brokers
+    interval: 5s
+    input_series:
+      - {series: 'muster_controller_active{job="silent",instance="1"}', values: '1x80'}
+      - {series: 'muster_brokers{job="silent",instance="1",state="fenced"}', values: '0x80'}
+      - {series: 'muster_brokers{job="silent",instance="1",state="unfenced"}', values: '6x80'}
+      - {series: 'muster_brokers_up{job="silent",instance="1"}', values: '2x80'}
+      - {series: 'muster_controller_active{job="fenced",instance="1"}', values: '1x80'}
+      - {series: 'muster_brokers{job="fenced",instance="1",state="fenced"}', values: '1x80'}
+      - {series: 'muster_brokers{job="fenced",instance="1",state="unfenced"}', values: '6x80'}
+      - {series: 'muster_brokers_up{job="fenced",instance="1"}', values: '6x80'}
+      - {series: 'muster_controller_active{job="healthy",instance="1"}', values: '1x80'}
+      - {series: 'muster_brokers{job="healthy",instance="1",state="fenced"}', values: '0x80'}
+      - {series: 'muster_brokers{job="healthy",instance="1",state="unfenced"}', values: '6x80'}
+      - {series: 'muster_brokers_up{job="healthy",instance="1"}', values: '6x80'}
+      - {series: 'muster_controller_active{job="follower",instance="1"}', values: '0x80'}
+      - {series: 'muster_brokers{job="follower",instance="1",state="fenced"}', values: '0x80'}
+      - {series: 'muster_brokers{job="follower",instance="1",state="unfenced"}', values: '6x80'}
+      - {series: 'muster_brokers_up{job="follower",instance="1"}', values: '0x80'}
+    promql_expr_test:
+      - {expr: 'count by (job) (ALERTS{alertname="MusterBrokersFenced",alertstate="firing"})', eval_time: 6m, exp_samples: [{labels: '{job="silent"}', value: 1}, {labels: '{job="fenced"}', value: 1}]}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: MusterBrokersFenced
+        exp_alerts:
+          - exp_labels: {job: silent, instance: '1', severity: warning}
+            exp_annotations:
+              summary: 4 brokers of silent are silent
+              description: These brokers get no lease. They are down, unreachable, unhealthy, or fenced by an operator.
+              runbook: docs/runbooks/MusterBrokersFenced.md
+          - exp_labels: {job: fenced, instance: '1', severity: warning, state: fenced}
+            exp_annotations:
+              summary: 1 brokers of fenced are fenced
+              description: These brokers get no lease. They are down, unreachable, unhealthy, or fenced by an operator.
+              runbook: docs/runbooks/MusterBrokersFenced.md
+  - name: a broker that is rejected once
+    interval: 5s
+    input_series:
+      - {series: 'muster_controller_active{job="a",instance="1"}', values: '1x100'}
+      - {series: 'muster_brokers_refused{job="a",instance="1"}', values: '1x12 0x88'}
+    promql_expr_test:
+      - {expr: 'count by (job) (ALERTS{alertname="MusterBrokersRefused",alertstate="firing"})', eval_time: 4m, exp_samples: [{labels: '{job="a"}', value: 1}]}
+      - {expr: 'count by (job) (ALERTS{alertname="MusterBrokersRefused",alertstate="firing"})', eval_time: 7m, exp_samples: []}

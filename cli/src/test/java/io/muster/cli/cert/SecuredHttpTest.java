@@ -108,6 +108,22 @@ class SecuredHttpTest {
                 `muster_agent_*` is on brokers, `muster_certificate_*` on nodes with TLS, and most of the rest on voters. Each histogram and summary also has a
                 gauge `_max`, for the last two minutes. A node also shows Micrometer's `jvm_*`, `process_*` and `system_*`, and a voter the `ratis_*` of Apache Ratis.
 
+                ## Availability
+
+                Only the active controller has the [observed status](observing.md#observed-status), so select its gauges with
+                `and on (job, instance) muster_controller_active == 1`. Sum the counter of unserved time over all voters. This query returns the served share of
+                partition time over 30 days, for an SLO:
+
+                ```promql
+                1 - sum by (job) (rate(muster_unserved_partition_seconds_total[30d]))
+                  / max by (job) (avg_over_time(muster_partitions{state="all"}[30d]))
+                ```
+
+                Paused and unknown partitions do not count as unserved. The counter does not advance without a controller, so track
+                [MusterNoController](runbooks/MusterNoController.md) too.
+
+                ## Reference
+
                 | name | type | labels | meaning |
                 |---|---|---|---|
                 """
