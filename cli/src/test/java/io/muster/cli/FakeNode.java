@@ -92,6 +92,7 @@ final class FakeNode implements AutoCloseable {
     final List<ReadHistoryRequest> asked = new CopyOnWriteArrayList<>();
     volatile int changes = 2;
     volatile int listed = 3;
+    final List<PartitionInfo> partitions = new CopyOnWriteArrayList<>();
     volatile boolean breaksOff;
     volatile boolean fallsSilent;
     final List<SettingInfo> settings = new CopyOnWriteArrayList<>();
@@ -255,6 +256,14 @@ final class FakeNode implements AutoCloseable {
         @Override
         public void listPartitions(ListPartitionsRequest request, StreamObserver<ListPartitionsReply> observer) {
             if (refuses(observer)) {
+                return;
+            }
+            if (!partitions.isEmpty()) {
+                answer(
+                        observer,
+                        ListPartitionsReply.newBuilder()
+                                .addAllPartitions(partitions)
+                                .build());
                 return;
             }
             for (int i = 0; i < listed; i++) {

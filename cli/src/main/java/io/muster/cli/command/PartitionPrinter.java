@@ -6,7 +6,6 @@ import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.PartitionPhase;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Locale;
 
 /** Prints partitions as a table. Stateless. */
 public final class PartitionPrinter {
@@ -26,12 +25,14 @@ public final class PartitionPrinter {
                 .text("REPLICAS", p -> nodes(p.getReplicasList()))
                 .text("READY", p -> nodes(p.getReadyList()))
                 .wide("LOAD", PartitionInfo::getLoad)
+                .text("SERVICE", ServicePrinter::service)
                 .text("PHASE", PartitionPrinter::phase)
+                .text("DETAIL", ServicePrinter::detail)
                 .named(p -> p.getResource() + "/" + p.getPartition());
     }
 
     public static String phase(PartitionInfo p) {
-        StringBuilder text = new StringBuilder(words(p.getPhase()));
+        StringBuilder text = new StringBuilder(Labels.words(p.getPhase()));
         if (p.getReleasing() >= 0) {
             text.append(", releasing ").append(p.getReleasing());
         }
@@ -65,11 +66,6 @@ public final class PartitionPrinter {
                     .append(p.getReason());
         }
         return text.toString();
-    }
-
-    /** "handing over" for HANDING_OVER. */
-    private static String words(PartitionPhase phase) {
-        return phase.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     /** What a partition without a leader waits for; empty if the rest of the line already says it. */

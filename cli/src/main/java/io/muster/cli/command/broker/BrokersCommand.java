@@ -14,7 +14,7 @@ import io.muster.cli.output.Times;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.locate.Reachability;
-import io.muster.log.v1.BrokerState;
+import io.muster.client.status.BrokerHealth;
 import io.muster.log.v1.OperationState;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.ChangeReply;
@@ -27,7 +27,9 @@ import io.muster.rpc.v1.ListBrokersReply;
 import io.muster.rpc.v1.ListBrokersRequest;
 import io.muster.rpc.v1.ListOperationsRequest;
 import io.muster.rpc.v1.OperationInfo;
+import io.muster.rpc.v1.RefusedBroker;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
+import io.muster.text.OneLine;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -64,11 +66,9 @@ import picocli.CommandLine.Parameters;
 public final class BrokersCommand extends GroupCommand {
     /** For example "UNFENCED", "draining (operation 59)" or "FENCED, cordoned". */
     public static String state(BrokerInfo broker, List<OperationInfo> operations) {
-        String prefix = broker.getState() == BrokerState.UNFENCED ? "" : broker.getState() + ", ";
+        String prefix = BrokerHealth.isUp(broker) ? "" : BrokerHealth.state(broker) + ", ";
         if (!broker.hasOperation()) {
-            return broker.getCordoned()
-                    ? prefix + "cordoned"
-                    : broker.getState().name();
+            return broker.getCordoned() ? prefix + "cordoned" : BrokerHealth.state(broker);
         }
         return operations.stream()
                         .filter(operation -> operation.getId() == broker.getOperation())
@@ -76,7 +76,7 @@ public final class BrokersCommand extends GroupCommand {
                         .map(operation -> prefix
                                 + activity(broker, operation)
                                 + (operation.getState() == OperationState.PAUSED ? ", paused" : ""))
-                        .orElse(broker.getState().name())
+                        .orElse(BrokerHealth.state(broker))
                 + " (operation " + broker.getOperation() + ")";
     }
 
@@ -130,7 +130,8 @@ public final class BrokersCommand extends GroupCommand {
                 "List all brokers with their state, how long they have been in it, and why. Fenced brokers are "
                         + "included.",
                 "LEASE is the time left on the newest lease that this controller granted. HEARD is the time since "
-                        + "its last heartbeat from the broker. Both are reset when another controller takes over."
+                        + "its last heartbeat from the broker. Both are reset when another controller takes over.",
+                "PROBLEMS counts failing and stuck replicas, lease lapses in the last 5 minutes, and ownership overlaps in the last 24 hours."
             })
     static final class ListAll extends ReadCommand<ListBrokersReply> implements Listing {
         private List<OperationInfo> operations = List.of();
@@ -157,6 +158,8 @@ public final class BrokersCommand extends GroupCommand {
                     .wide("RACK", BrokerInfo::getRack)
                     .wide("LISTENER", BrokerInfo::getEndpoint)
                     .wide("APPLICATION", broker -> Labels.show(new TreeMap<>(broker.getEndpointsMap())))
+                    .wide("DATA-FREE", BrokerReports::dataFree)
+                    .text("PROBLEMS", BrokerReports::problems)
                     .text("REASON", BrokerInfo::getReason)
                     .print(out, reply.getBrokersList());
             reply.getBrokersList().stream()
@@ -166,6 +169,10 @@ public final class BrokersCommand extends GroupCommand {
                         out.println();
                         out.println(problem);
                     });
+            for (RefusedBroker refused : reply.getRefusedBrokersList()) {
+                out.println();
+                out.println("Broker " + refused.getId() + " could not register: " + OneLine.of(refused.getReason()));
+            }
             if (!reply.getFencingHold().isEmpty()) {
                 out.println();
                 out.println(reply.getFencingHold());
@@ -193,6 +200,10 @@ public final class BrokersCommand extends GroupCommand {
             BrokerInfo broker = reply.getBroker();
             out.println("Broker " + broker.getId() + " is " + state(broker, operations) + ", leads "
                     + broker.getLeaders() + " partitions and holds " + broker.getReplicas() + " replicas.");
+            String problems = BrokerReports.problems(broker);
+            if (!problems.isEmpty()) {
+                out.println("It reports " + problems + "; see 'muster brokers describe " + id + "'.");
+            }
             reply.getReasonsList().forEach(out::println);
         }
     }
@@ -211,9 +222,9 @@ public final class BrokersCommand extends GroupCommand {
         @Override
         protected void print(DescribeBrokerReply reply, PrintWriter out) {
             BrokerInfo b = reply.getBroker();
-            new Facts()
+            Facts facts = new Facts()
                     .add("Id", b.getId())
-                    .add("State", b.getState())
+                    .add("State", BrokerHealth.state(b))
                     .add("Duty", b.getDuty())
                     .add("Cordoned", b.getCordoned() ? "yes" : "no")
                     .add("Operation", b.hasOperation() ? b.getOperation() : "")
@@ -238,8 +249,9 @@ public final class BrokersCommand extends GroupCommand {
                     .add("LeaseLeft", lease(b))
                     .add("Voter", b.getVoter())
                     .add("Version", b.getVersion())
-                    .add("Address", addressProblem(b))
-                    .print(out);
+                    .add("Address", addressProblem(b));
+            BrokerReports.addTo(facts, b);
+            facts.print(out);
             if (reply.getPartitionsCount() > 0) {
                 out.println();
                 PartitionPrinter.print(reply.getPartitionsList(), out);

@@ -8,6 +8,7 @@ import io.muster.cli.command.Listing;
 import io.muster.cli.command.PartitionName;
 import io.muster.cli.command.PartitionPrinter;
 import io.muster.cli.command.ReadCommand;
+import io.muster.cli.command.ServicePrinter;
 import io.muster.cli.command.StreamCommand;
 import io.muster.cli.output.Facts;
 import io.muster.cli.output.Table;
@@ -27,6 +28,7 @@ import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.PrepareProgress;
 import io.muster.rpc.v1.ReleasePartitionRequest;
 import io.muster.rpc.v1.ReplicaPosition;
+import io.muster.text.OneLine;
 import java.io.PrintWriter;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -68,8 +70,18 @@ public final class PartitionsCommand extends GroupCommand {
 
         @Option(
                 names = "--under-replicated",
-                description = "Only led partitions of replicated resources with fewer ready replicas than configured.")
+                description =
+                        "Only partitions with fewer copies than configured. A copy is a ready replica that a live broker confirms.")
         private boolean underReplicated;
+
+        @Option(
+                names = "--unserved",
+                description =
+                        "Only partitions that have no leader, or whose leader is not serving. Paused resources are excluded.")
+        private boolean unserved;
+
+        @Option(names = "--failing", description = "Only partitions with a failing or stuck replica.")
+        private boolean failing;
 
         private final Table<PartitionInfo> table = PartitionPrinter.empty();
 
@@ -79,6 +91,8 @@ public final class PartitionsCommand extends GroupCommand {
                     .setLeaderless(leaderless)
                     .setParked(parked)
                     .setUnderReplicated(underReplicated)
+                    .setUnserved(unserved)
+                    .setFailing(failing)
                     .setWithEndpoints(isJson()); // few programs need them, and the table has no room
             if (resource != null) {
                 request.setResource(resource);
@@ -102,7 +116,8 @@ public final class PartitionsCommand extends GroupCommand {
 
     @Command(
             name = "describe",
-            description = "Show one partition: its leader and replicas, its ownership mode, and " + "its last changes.")
+            description =
+                    "Show one partition: its leader, the state and last error of each replica, and its last changes.")
     static final class Describe extends ReadCommand<DescribePartitionReply> {
         private static final int CHANGES = 5;
 
@@ -126,6 +141,10 @@ public final class PartitionsCommand extends GroupCommand {
             PartitionInfo p = reply.getPartition();
             Facts facts = new Facts()
                     .add("Partition", p.getResource() + "/" + p.getPartition())
+                    .add(
+                            "Service",
+                            ServicePrinter.service(p)
+                                    + (p.getObserved().getUnderReplicated() ? ", under-replicated" : ""))
                     .add("Leader", leader(reply))
                     .add("LeaderEpoch", p.getLeaderEpoch())
                     .add("Phase", PartitionPrinter.phase(p))
@@ -154,6 +173,10 @@ public final class PartitionsCommand extends GroupCommand {
                             p.getMinReady() > 0 ? ResourcesCommand.State.replicated : Labels.show(reply.getStateKind()))
                     .print(out);
             out.println();
+            if (p.hasObserved()) {
+                ServicePrinter.printReplicas(p.getObserved(), out);
+                out.println();
+            }
             if (reply.getChangesCount() > 0) {
                 HistoryPrinter.heading(out);
                 reply.getChangesList().forEach(change -> HistoryPrinter.line(change, out));
@@ -214,6 +237,9 @@ public final class PartitionsCommand extends GroupCommand {
 
         @Override
         protected void print(ExplainPartitionReply reply, PrintWriter out) {
+            String detail = OneLine.of(ServicePrinter.detail(reply.getPartition()));
+            out.println("Service: " + ServicePrinter.service(reply.getPartition())
+                    + (detail.isEmpty() ? "." : " (" + detail + ")."));
             out.println(
                     reply.getLeaderReason().isEmpty()
                             ? "No leader: " + PartitionPrinter.phase(reply.getPartition()) + "."

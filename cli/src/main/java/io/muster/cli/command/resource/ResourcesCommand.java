@@ -20,11 +20,13 @@ import io.muster.rpc.v1.DescribeResourceRequest;
 import io.muster.rpc.v1.ListResourcesReply;
 import io.muster.rpc.v1.ListResourcesRequest;
 import io.muster.rpc.v1.ResourceInfo;
+import io.muster.rpc.v1.ServiceCounts;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToIntFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -90,6 +92,11 @@ public final class ResourcesCommand extends GroupCommand {
 
     private static String ownership(ResourceInfo resource) {
         return Labels.show(resource.getOwnership());
+    }
+
+    /** Empty if the controller is of an earlier release, where 0 would be a false claim. */
+    private static String observed(ResourceInfo resource, ToIntFunction<ServiceCounts> count) {
+        return resource.hasObserved() ? Integer.toString(count.applyAsInt(resource.getObserved())) : "";
     }
 
     public static String count(int n, String what) {
@@ -227,6 +234,10 @@ public final class ResourcesCommand extends GroupCommand {
                     .number("REPLICAS", ResourceInfo::getReplicas)
                     .number("LEADERLESS", ResourceInfo::getLeaderless)
                     .number("UNDER-REPLICATED", ResourceInfo::getUnderReplicated)
+                    .number("UNSERVED", r -> observed(r, ServiceCounts::getUnserved))
+                    .number("UNKNOWN", r -> observed(r, ServiceCounts::getUnknown))
+                    .wide("FAILING", r -> observed(r, ServiceCounts::getFailing))
+                    .wide("STUCK", r -> observed(r, ServiceCounts::getStuck))
                     .text("STATE", ResourcesCommand::state)
                     .text("OWNERSHIP", ResourcesCommand::ownership)
                     .text("PROOF-OF-DEATH", ResourcesCommand::proof)
@@ -268,6 +279,11 @@ public final class ResourcesCommand extends GroupCommand {
                     .add("ResourceId", r.getResourceId())
                     .add("Partitions", r.getPartitions())
                     .add("Replicas", r.getReplicas())
+                    .add("Served", observed(r, ServiceCounts::getServed))
+                    .add("Unserved", observed(r, ServiceCounts::getUnserved))
+                    .add("Unknown", observed(r, ServiceCounts::getUnknown))
+                    .add("Failing", observed(r, ServiceCounts::getFailing))
+                    .add("Stuck", observed(r, ServiceCounts::getStuck))
                     .add("Leaderless", r.getLeaderless())
                     .add("UnderReplicated", r.getUnderReplicated())
                     .add("State", state(r))

@@ -6,11 +6,12 @@ import io.muster.cli.command.resource.ResourcesCommand;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Screen;
 import io.muster.client.MusterAdmin;
+import io.muster.client.status.BrokerHealth;
 import io.muster.client.status.StatusWatch;
-import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.rpc.v1.Finding;
+import io.muster.rpc.v1.ServiceCounts;
 import io.muster.rpc.v1.StatusReport;
 import io.muster.text.OneLine;
 import java.io.PrintWriter;
@@ -62,16 +63,24 @@ public final class HealthCommand extends ReadCommand<StatusReport> {
         if (!report.getStale()) {
             ClusterStatus cluster = report.getCluster();
             DescribeQuorumReply quorum = cluster.getQuorum();
-            long up = cluster.getBrokersList().stream()
-                    .filter(broker -> broker.getState() == BrokerState.UNFENCED)
-                    .count();
+            long up =
+                    cluster.getBrokersList().stream().filter(BrokerHealth::isUp).count();
             out.print(": node " + quorum.getLeaderId() + " is the controller; "
                     + (quorum.getCurrentVotersCount() - cluster.getSilentVotersCount()) + " of "
                     + ResourcesCommand.count(quorum.getCurrentVotersCount(), "voter") + " up; tolerates "
                     + ResourcesCommand.count(quorum.getFailuresLeft(), "more failure") + "; " + up + " of "
                     + ResourcesCommand.count(cluster.getBrokersCount(), "broker") + " up; "
-                    + ResourcesCommand.count(cluster.getPartitions(), "partition"));
+                    + ResourcesCommand.count(cluster.getPartitions(), "partition") + service(cluster));
         }
         out.println();
+    }
+
+    private static String service(ClusterStatus cluster) {
+        if (!cluster.hasObserved()) {
+            return " (the controller's version does not report which are served)";
+        }
+        ServiceCounts counts = cluster.getObserved();
+        return (counts.getUnserved() == 0 ? "" : ", " + counts.getUnserved() + " unserved")
+                + (counts.getUnknown() == 0 ? "" : ", " + counts.getUnknown() + " unknown");
     }
 }

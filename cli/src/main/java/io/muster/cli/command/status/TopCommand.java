@@ -1,24 +1,27 @@
 package io.muster.cli.command.status;
 
+import io.muster.cli.command.Labels;
 import io.muster.cli.command.ReadCommand;
+import io.muster.cli.command.broker.BrokerReports;
 import io.muster.cli.command.broker.BrokersCommand;
 import io.muster.cli.command.operation.OperationTable;
 import io.muster.cli.output.Screen;
 import io.muster.cli.output.Table;
 import io.muster.cli.output.Times;
 import io.muster.client.MusterAdmin;
+import io.muster.client.status.BrokerHealth;
 import io.muster.client.status.StatusWatch;
 import io.muster.controller.decide.Causes;
-import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.HistoryChange;
+import io.muster.rpc.v1.PartitionTrouble;
+import io.muster.rpc.v1.ServiceCounts;
 import io.muster.rpc.v1.StatusReport;
 import io.muster.text.OneLine;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -49,6 +52,21 @@ public final class TopCommand extends ReadCommand<StatusReport> {
         return CompletableFuture.completedStage(status.next());
     }
 
+    private static void printPartitions(ClusterStatus cluster, PrintWriter out) {
+        if (cluster.hasObserved()) {
+            ServiceCounts counts = cluster.getObserved();
+            out.println("Service: " + counts.getServed() + " served, " + counts.getUnserved() + " unserved, "
+                    + counts.getUnknown() + " unknown; " + counts.getFailing() + " failing, " + counts.getStuck()
+                    + " stuck, " + counts.getUnderReplicated() + " under-replicated");
+        }
+        out.println("Partitions: "
+                + cluster.getTroublesList().stream()
+                        .filter(trouble ->
+                                !cluster.hasObserved() || trouble.getKind() != PartitionTrouble.Kind.UNDER_REPLICATED)
+                        .map(trouble -> trouble.getCount() + " " + Labels.words(trouble.getKind()))
+                        .collect(Collectors.joining(", ")));
+    }
+
     @Override
     protected void print(StatusReport report, PrintWriter out) {
         HealthCommand.printSummary(report, out);
@@ -59,14 +77,7 @@ public final class TopCommand extends ReadCommand<StatusReport> {
             return;
         }
         ClusterStatus cluster = report.getCluster();
-        out.println("Partitions: "
-                + cluster.getTroublesList().stream()
-                        .map(trouble -> trouble.getCount() + " "
-                                + trouble.getKind()
-                                        .name()
-                                        .toLowerCase(Locale.ROOT)
-                                        .replace('_', ' '))
-                        .collect(Collectors.joining(", ")));
+        printPartitions(cluster, out);
         if (cluster.getOperationsCount() > 0) {
             out.println();
             OperationTable.print(cluster.getOperationsList(), out);
@@ -89,10 +100,11 @@ public final class TopCommand extends ReadCommand<StatusReport> {
                 .number("HOLDS", BrokerInfo::getReplicas)
                 .text("RACK", BrokerInfo::getRack)
                 .text("VERSION", BrokerInfo::getVersion)
+                .text("PROBLEMS", BrokerReports::problems)
                 .print(
                         out,
                         cluster.getBrokersList().stream()
-                                .sorted(Comparator.comparing(broker -> broker.getState() == BrokerState.UNFENCED))
+                                .sorted(Comparator.comparing(BrokerHealth::isUp))
                                 .toList());
     }
 }

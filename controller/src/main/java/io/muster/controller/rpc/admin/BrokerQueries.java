@@ -34,6 +34,7 @@ final class BrokerQueries {
         reads.read(request.getStrict(), reply, image -> {
             ListBrokersReply.Builder list = ListBrokersReply.newBuilder()
                     .setOffset(image.nextOffset())
+                    .addAllRefusedBrokers(controller.observed().refusedBrokers(System.nanoTime()))
                     .setFencingHold(controller.liveness().failures().hold());
             Set<Integer> voters = reads.voters();
             image.brokers().forEach(broker -> list.addBrokers(reads.info(image, broker, voters)));
