@@ -124,6 +124,19 @@ final class Browser implements AutoCloseable {
                         .isEmpty());
     }
 
+    /** Inspects the status page on a phone and on a desktop; no card may clip its content. */
+    void inspectLayouts(String name) throws IOException {
+        for (boolean isPhone : List.of(true, false)) {
+            screen(isPhone ? 390 : 1440, isPhone ? 3000 : 1500, "light");
+            inspect(isPhone ? name + "-phone" : name);
+            assertThat(evaluate("[...document.querySelectorAll('.card, .body, #verdict, #verdict div')]"
+                            + ".filter(e => e.scrollHeight > e.clientHeight + 1 || e.scrollWidth > e.clientWidth + 1)"
+                            + ".map(e => e.closest('section').id).join()"))
+                    .as("clipped in %s", name)
+                    .isEmpty();
+        }
+    }
+
     @Override
     public void close() {
         driver.quit();

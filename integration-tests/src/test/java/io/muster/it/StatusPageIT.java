@@ -48,7 +48,7 @@ class StatusPageIT {
             browser.sees("#versions", "Versions agree", "Settings agree", "3 of 3 nodes");
             browser.sees("#limits", "of 6,000 ms");
             browser.sees("#load", "Even");
-            inspect(browser, "healthy");
+            browser.inspectLayouts("healthy");
 
             askAndAct(browser, cluster, third.id());
             browse(browser, cluster, page(own));
@@ -66,11 +66,11 @@ class StatusPageIT {
             third.pause();
             browser.sees("#verdict", "Quorum lost: 1 of 3 voters up", "node " + third.id());
             browser.sees("#nodes", "no leader is known");
-            inspect(browser, "no-quorum");
+            browser.inspectLayouts("no-quorum");
             browser.press("Runbook");
             browser.sees("#runbook h3", "MusterNoController");
             browser.sees("#runbook li code", "/readyz");
-            inspect(browser, "runbook");
+            browser.inspectLayouts("runbook");
             openAndCheckSize(browser, own, "#verdict", "Quorum lost: 1 of 3 voters up");
             third.resume();
             browser.sees("#verdict", "Needs attention");
@@ -85,7 +85,7 @@ class StatusPageIT {
 
             muster(cluster, "brokers drain 1 --detach");
             browser.sees("#brokers", "(by ");
-            inspect(browser, "draining");
+            browser.inspectLayouts("draining");
             browser.sees("#brokers", "1 cordoned");
             browser.press("History"); // balance can push the drain out of the overview's few rows
             browser.sees("#history", "Last minutes", "events of operation");
@@ -99,19 +99,6 @@ class StatusPageIT {
     private static void muster(ProcessCluster cluster, String command) {
         Distribution.Result result = Distribution.run((command + " --bootstrap " + cluster.bootstrap()).split(" "));
         assertThat(result.exitCode()).as(result.all()).isZero();
-    }
-
-    /** On a phone and on a desktop; no card may clip its content. */
-    private static void inspect(Browser browser, String name) throws IOException {
-        for (boolean isPhone : List.of(true, false)) {
-            browser.screen(isPhone ? 390 : 1440, isPhone ? 3000 : 1500, "light");
-            browser.inspect(isPhone ? name + "-phone" : name);
-            assertThat(browser.evaluate("[...document.querySelectorAll('.card, .body, #verdict, #verdict div')]"
-                            + ".filter(e => e.scrollHeight > e.clientHeight + 1 || e.scrollWidth > e.clientWidth + 1)"
-                            + ".map(e => e.closest('section').id).join()"))
-                    .as("clipped in %s", name)
-                    .isEmpty();
-        }
     }
 
     private static void browse(Browser browser, ProcessCluster cluster, String page) throws IOException {
@@ -132,7 +119,7 @@ class StatusPageIT {
         browser.sees("#partition-list", "orders/0", "orders/49");
         browser.press("Next");
         browser.sees("#partition-list tbody tr", "orders/50");
-        inspect(browser, "resource");
+        browser.inspectLayouts("resource");
         browser.open(page + "#/resources/orders?show=leaderless");
         browser.sees("#partition-list", "Nothing matches");
         browser.open(page + "#/resources/missing");
@@ -146,19 +133,19 @@ class StatusPageIT {
         browser.type("header input", "orders/3\n");
         browser.sees("#partition", "Led by broker");
         browser.sees("#history", "orders");
-        inspect(browser, "partition");
+        browser.inspectLayouts("partition");
         browser.type("header input", "nothing/3\n");
         browser.sees("#partition", "no resource");
 
         browser.type("header input", broker + "\n");
         browser.sees("#stop", "Yes", "200 replicas would move");
-        inspect(browser, "broker");
+        browser.inspectLayouts("broker");
         browser.press("Cordon…");
         browser.type("dialog input", "a guess\n");
         browser.sees("dialog", "The token is wrong");
         browser.type("dialog input", TOKEN + "\n");
         browser.sees("dialog", "Nothing has changed yet");
-        inspect(browser, "dry-run");
+        browser.inspectLayouts("dry-run");
         assertThat(cluster.broker(broker).getCordoned()).isFalse();
         browser.press("Apply");
         browser.sees("dialog", "Done");
@@ -172,7 +159,7 @@ class StatusPageIT {
                 .build()));
         browser.press("History");
         browser.sees("#history", "Last minutes", "<b>as text</b>");
-        inspect(browser, "history");
+        browser.inspectLayouts("history");
         browser.press("Overview");
         browser.sees("#brokers", "3 up");
     }
@@ -199,11 +186,11 @@ class StatusPageIT {
             links.forEach(lab::cut);
             browser.sees("#verdict", "Quorum lost: 1 of 3 voters up");
             browser.sees("#verdict", "may be cut off");
-            inspect(browser, "cut-minority");
+            browser.inspectLayouts("cut-minority");
             browser.press("node " + (alone % 3 + 1));
             browser.sees("#verdict", "Broker " + alone + " is fenced", "Voter " + alone + " cannot be reached");
             browser.sees("#limits", "unknown for 1 node");
-            inspect(browser, "cut-majority");
+            browser.inspectLayouts("cut-majority");
 
             links.forEach(lab::heal);
             browser.sees("#verdict", "Healthy");
@@ -230,24 +217,24 @@ class StatusPageIT {
 
             browser.open(page(cluster.node(1)) + "#/resources?page=200");
             browser.sees("#resources", "Resources (10,000)", "tenant-9998");
-            inspect(browser, "large-resources");
+            browser.inspectLayouts("large-resources");
             browser.type("#resources input[type=search]", "ord\n");
             browser.sees("#resources", "orders");
             browser.press("Brokers");
             browser.sees("#brokers", "Brokers (300)", "zone-2");
-            inspect(browser, "large-brokers");
+            browser.inspectLayouts("large-brokers");
             browser.press("Overview");
             Distribution.run(
                     "brokers", "drain", "1", "--detach", "--reason", "old disks", "--bootstrap", cluster.bootstrap());
             browser.sees("#moves", "drain broker 1", "Pause…");
-            inspect(browser, "large");
+            browser.inspectLayouts("large");
 
             others.silenceFrom(100);
             browser.sees("#fencing", "Held", "would fence 201 brokers", "would get another leader");
             assertThat(browser.evaluate("document.querySelectorAll('a.tile.out').length"))
                     .as("the silent brokers and the draining one")
                     .isEqualTo("202");
-            inspect(browser, "large-held");
+            browser.inspectLayouts("large-held");
             browser.press("Lift the hold…");
             browser.sees("dialog", "muster brokers lift-hold", "This page is read-only");
         }

@@ -2,6 +2,7 @@ package io.muster.node.status;
 
 import com.google.gson.stream.JsonWriter;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.BrokerStatus;
 import io.muster.rpc.v1.ResourceSpread;
 import io.muster.rpc.v1.StatusReport;
 import java.io.IOException;
@@ -29,6 +30,7 @@ final class EmbeddedReport {
             Map.entry("rack", (json, broker) -> json.value(broker.getRack())),
             Map.entry("version", (json, broker) -> json.value(broker.getVersion())),
             Map.entry("voter", (json, broker) -> json.value(broker.getVoter())),
+            Map.entry("observed", EmbeddedReport::writeObserved),
             Map.entry("cordoned", (json, broker) -> json.value(broker.getCordoned())),
             Map.entry(
                     "operation",
@@ -39,6 +41,21 @@ final class EmbeddedReport {
     }
 
     private EmbeddedReport() {}
+
+    /** The vitals are left to the status stream. */
+    private static void writeObserved(JsonWriter json, BrokerInfo broker) throws IOException {
+        if (!broker.hasObserved()) {
+            json.nullValue();
+            return;
+        }
+        BrokerStatus status = broker.getObserved();
+        json.beginObject();
+        json.name("up").value(status.getUp());
+        json.name("silent").value(status.getSilent());
+        json.name("failingReplicas").value(status.getFailingReplicas());
+        json.name("stuckReplicas").value(status.getStuckReplicas());
+        json.endObject();
+    }
 
     static String of(StatusReport report) {
         StatusReport.Builder rest = report.toBuilder();

@@ -7,11 +7,11 @@ import './charts.js';
 import {brokerPage, historyPage, partitionPage} from './details.js';
 import {charts, overview} from './overview.js';
 import {card, clock, count, firstPaint, joined, table} from './parts.js';
-import {resourcePage, resourcesPage} from './resources.js';
+import {partitionList, resourcePage, resourcesPage} from './resources.js';
 import {runbookPage} from './runbook.js';
 
 const HEALTH = {HEALTHY: ['good', 'Healthy'], WARNING: ['warn', 'Needs attention'], CRITICAL: ['bad', 'Critical']};
-const SECTIONS = {'': 'Overview', brokers: 'Brokers', resources: 'Resources', history: 'History', runbooks: 'Runbooks'};
+const SECTIONS = {'': 'Overview', brokers: 'Brokers', resources: 'Resources', partitions: 'Partitions', history: 'History', runbooks: 'Runbooks'};
 const isId = text => /^\d{1,9}$/.test(text);
 const pathOf = address => new URL(address).hash.split('?')[0].slice(2);
 
@@ -21,6 +21,7 @@ function view(report) {
   const [page, name, number = ''] = pathOf(location.href).split('/');
   if (page === 'runbooks') return runbookPage(name || 'README');
   if (!report?.cluster) return report && charts();
+  if (page === 'partitions' && !name) return partitionList('');
   switch (page) {
     case 'brokers': return isId(name) ? brokerPage(report, +name) : brokersPage(report.cluster);
     case 'partitions':
@@ -37,6 +38,9 @@ const elsewhere = () => otherPages.size === 0 ? 'Try the page of another node.'
 const nodes = report => card('nodes', 'Nodes', 'full', table(['Id', 'Listener', 'Roles', 'Status'], report.nodes.map(node =>
     [node.id < 0 ? '?' : node.id, node.listener, node.roles.join(', '), node.failure || node.problems.join('; ') || 'ready'])));
 
+const unknownService = ({observed}) => !observed ? 'The controller\'s version does not report which are served.'
+  : observed.unknown ? `The status of ${count(observed.unknown, 'partition')} is unknown.` : '';
+
 function verdict(report) {
   if (live.isLost) {
     return ['bad', 'Not connected', html`<p>The node that serves this page does not respond. Retrying…</p><p>${elsewhere()}</p>`];
@@ -46,12 +50,26 @@ function verdict(report) {
   if (report.health === 'HEALTHY' && report.nodes.length === 0) return ['', 'Checking…', html`<p>The controller reports no problem. Querying the nodes…</p>`];
   const mayBeCutOff = report.stale && report.nodes.some(node => node.failure);
   return [...HEALTH[report.health], report.findings.length === 0
-    ? html`<p>No problems. ${count(report.cluster.brokers.length, 'broker')}, ${count(report.cluster.partitions, 'partition')}.</p>`
+    ? html`<p>No problems. ${count(report.cluster.brokers.length, 'broker')}, ${count(report.cluster.partitions, 'partition')}. ${unknownService(report.cluster)}</p>`
     : [report.findings.map(finding), mayBeCutOff ? html`<p><b>Node ${live.node} may be cut off from a working majority, so check the others first.</b> ${elsewhere()}</p>` : '']];
 }
 
-const finding = ({sentence, command, runbook}) =>
-  html`<p>${sentence} <code>${command}</code> ${runbook && html`<a href="#/runbooks/${runbook}" aria-label="Runbook ${runbook}">Runbook</a>`}</p>`;
+/** A link to the view that shows the same as a command, if there is one. */
+function viewOf(command) {
+  const [, noun, verb, argument = ''] = command.split(' ');
+  switch (`${noun} ${verb}`) {
+    case 'partitions list': return html`<a href="#/partitions?show=${argument.slice(2).replace(/-(.)/g, (_, letter) => letter.toUpperCase())}">Show partitions</a>`;
+    case 'partitions describe': return html`<a href="#/partitions/${argument}">Show partition</a>`;
+    case 'brokers list': return html`<a href="#/brokers">Show brokers</a>`;
+    case 'brokers describe': return html`<a href="#/brokers/${argument}">Show broker</a>`;
+    case 'resources list': return html`<a href="#/resources">Show resources</a>`;
+    default: return '';
+  }
+}
+
+const finding = ({sentence, command, runbook}) => html`
+  <p>${sentence} ${viewOf(command)} <code>${command}</code>
+    ${runbook && html`<a href="#/runbooks/${runbook}" aria-label="Runbook ${runbook}">Runbook</a>`}</p>`;
 
 function jump(event) {
   event.preventDefault();

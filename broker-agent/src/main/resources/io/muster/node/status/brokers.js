@@ -2,6 +2,7 @@
 // The table of brokers; those with a problem come first.
 import {html} from './lit-html.js';
 import {ask} from './cluster.js';
+import {brokerProblems} from './observed.js';
 import {PAGE_ROWS, age, badge, brokerLink, brokerState, card, choices, field, number, pageRequest, paged, table, tags} from './parts.js';
 
 /** @typedef {Record<string, any>} Message A message of status.proto, as JSON. */
@@ -11,11 +12,12 @@ const TONES = ['bad', 'warn', 'good'];
 const HEADINGS = ['Id', 'State', 'For', 'Address', 'Rack', 'Leads', 'Replicas', 'Version', 'Reason'];
 
 /** @param {Message} cluster */
-const sorted = cluster => cluster.brokers.map(broker => ({broker, ...brokerState(broker)})).sort((a, b) => TONES.indexOf(a.tone) - TONES.indexOf(b.tone));
+const sorted = cluster => cluster.brokers.map(broker => ({broker, problems: brokerProblems(broker), ...brokerState(broker)}))
+  .sort((a, b) => TONES.indexOf(a.tone) - TONES.indexOf(b.tone) || b.problems.length - a.problems.length);
 
 /** @param {Message} entry a broker with its state */
-const row = ({broker, tone, word, sinceMs, why, by}) => [
-  brokerLink(broker.id), badge(tone, word + (broker.operation ? ` (operation ${broker.operation})` : '')), age(sinceMs),
+const row = ({broker, problems, tone, word, sinceMs, why, by}) => [
+  brokerLink(broker.id), [badge(tone, word + (broker.operation ? ` (operation ${broker.operation})` : '')), problems], age(sinceMs),
   html`<span class="name">${broker.endpoint}</span>`, broker.rack || '–', number(broker.leaders), number(broker.replicas), broker.version || 'unknown',
   why || by ? html`${why} <span class="quiet">${by && `(by ${by})`}</span>` : ''];
 
@@ -29,6 +31,10 @@ export function brokersCard(cluster) {
 }
 
 /** @param {Message} cluster */
+const refused = ({refusedBrokers}) => refusedBrokers.length === 0 ? ''
+  : card('refused', 'Registrations rejected in the last minute', 'full', table(['Id', 'Reason'], refusedBrokers.map(({id, reason}) => [id, reason])));
+
+/** @param {Message} cluster */
 export function brokersPage(cluster) {
   // The status stream omits tags, to stay small.
   const tagsOf = new Map(ask('ListBrokers', {}).reply?.brokers.map(broker => [broker.id, tags(broker.tags)]));
@@ -36,6 +42,6 @@ export function brokersPage(cluster) {
   const {skip} = pageRequest();
   const page = sorted(cluster).filter(({word, broker: {id, endpoint, rack}}) => [id, word, endpoint, rack, tagsOf.get(id)].join(' ').includes(wanted))
     .slice(skip, skip + PAGE_ROWS + 1);
-  return card('brokers', `Brokers (${cluster.brokers.length})`, 'full',
-    paged([...HEADINGS, 'Tags'], page.map(entry => [...row(entry), tagsOf.get(entry.broker.id) ?? 'unknown'])), field('find', 'Filter', 'search'));
+  return [refused(cluster), card('brokers', `Brokers (${cluster.brokers.length})`, 'full',
+    paged([...HEADINGS, 'Tags'], page.map(entry => [...row(entry), tagsOf.get(entry.broker.id) ?? 'unknown'])), field('find', 'Filter', 'search'))];
 }

@@ -3,6 +3,7 @@ import {html} from './lit-html.js';
 import {ask} from './cluster.js';
 import {action} from './actions.js';
 import {changes} from './history.js';
+import {brokerProblems, brokerVitals, replicaTable, service} from './observed.js';
 import {age, answered, badge, brokerLink, brokerState, card, choices, count, facts, field, forecast, joined, list, number, partitionLink,
   replicas, resourceLink, table, tags, words} from './parts.js';
 
@@ -30,9 +31,10 @@ export function brokerPage({cluster, nodes}, id) {
   return [
     card('broker', `Broker ${id}`, '', html`
       <p>${badge(tone, word)} for ${age(sinceMs)}. ${why} ${by && `(by ${by})`}</p>
-      <p>It leads ${count(broker.leaders, 'partition')} and holds ${count(broker.replicas, 'replica')}.</p>
+      <p>It leads ${count(broker.leaders, 'partition')} and holds <a href="#/partitions?broker=${id}">${count(broker.replicas, 'replica')}</a>.
+        ${brokerProblems(broker)}</p>
       ${facts({Address: broker.endpoint, Rack: broker.rack || 'none', Tags: explanation.reply ? tags(explanation.reply.broker.tags) : 'unknown',
-        Version: broker.version || 'unknown', Voter: broker.voter ? 'yes' : 'no'})}
+        Version: broker.version || 'unknown', Voter: broker.voter ? 'yes' : 'no', ...brokerVitals(broker)})}
       ${answered(explanation, reply => list([...reply.reasons, ...node?.problems ?? []]))}`,
     html`<span>${action(cordon, `muster brokers ${cordon.toLowerCase()} ${id}`, 'SetBrokerCordon', {id, cordoned: !broker.cordoned})}
       ${action('Drain', `muster brokers drain ${id}`, 'Drain', drain, {operation: drain})}</span>`),
@@ -50,14 +52,16 @@ export function partitionPage(resource, partition) {
   return [
     card('partition', `Partition ${resource}/${partition}`, '', answered(explanation, ({partition: p, leaderReason, movement}) => html`
       <p class="big">${p.leader < 0 ? 'No leader' : html`Led by broker ${brokerLink(p.leader)}`}</p>
-      <p>${badge(p.leader < 0 ? 'bad' : 'good', words(p.phase))} leader epoch ${p.leaderEpoch}</p>
+      <p>${service(p)}</p>
+      <p>Assignment: ${words(p.phase)}, leader epoch ${p.leaderEpoch}</p>
       <p>Resource: ${resourceLink(resource)}</p>
       <p>Replicas: ${replicas(p)}</p>
       ${p.minReady ? html`<p>A write needs ${p.minReady} ready. ${p.leader >= 0 && p.ready.length < p.minReady ? badge('bad', 'Writes are refused') : ''}</p>` : ''}
       ${p.leader < 0 ? html`<p>Waits for: ${words(p.waitsFor)} ${joined(p.waitsForBrokers.map(brokerLink))}</p>` : ''}
       ${list([p.reason, leaderReason, movement].filter(Boolean))}`),
     isParked ? action('Release', `muster partitions release ${resource}/${partition}`, 'ReleasePartition', {resource, partition}) : ''),
-    card('elsewhere', 'Placement', 'wide', answered(explanation, reply => table(['Broker', 'Replica', 'Reason'],
+    card('replicas', 'Replicas', 'wide', answered(explanation, reply => replicaTable(reply.partition))),
+    card('elsewhere', 'Placement', 'full', answered(explanation, reply => table(['Broker', 'Replica', 'Reason'],
       [...reply.brokers].sort((a, b) => b.holds - a.holds).map(({id, holds, reason}) => [brokerLink(id), holds ? 'yes' : 'no', reason])))),
     lastChanges({resource, partition})];
 }

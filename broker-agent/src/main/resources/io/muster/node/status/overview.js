@@ -8,11 +8,19 @@ import {age, badge, brokerLink, card, choices, choose, clock, count, duration, j
   looksDead, number, partitionLink, table, words} from './parts.js';
 
 const CHANGES_SHOWN = 12;
-const TROUBLES = {
-  LEADERLESS: ['No leader', 'bad'], PARKED: ['Parked', 'bad'], UNSETTLED: ['Unsettled (moving)', 'warn'], NOT_READY: ['Replica not ready', 'warn'],
-  UNDER_REPLICATED: ['Under-replicated', 'warn'], BELOW_MIN_READY: ['Below minimum', 'bad']};
-// Sent only while they occur, and shown first.
-const LEADING = ['BELOW_MIN_READY', 'UNDER_REPLICATED'];
+// The rows of the partitions card. The count is the field `counted` of ServiceCounts, or else that of the PartitionTrouble of this kind.
+// `show` is the filter of the partition list. A rare row is hidden while its count is 0.
+const TROUBLES = [
+  {name: 'Unserved', tone: 'bad', kind: 'NOT_SERVING', counted: 'unserved', show: 'unserved'},
+  {name: 'Unknown', tone: 'warn', kind: 'NOT_REPORTED', counted: 'unknown', isRare: true},
+  {name: 'Failing', tone: 'bad', kind: 'FAILING', counted: 'failing', show: 'failing', isRare: true},
+  {name: 'Stuck', tone: 'bad', kind: 'STUCK', counted: 'stuck', show: 'failing', isRare: true},
+  {name: 'Below minimum', tone: 'bad', kind: 'BELOW_MIN_READY', show: 'underReplicated', isRare: true},
+  {name: 'Under-replicated', tone: 'warn', kind: 'UNDER_REPLICATED', counted: 'underReplicated', show: 'underReplicated', isRare: true},
+  {name: 'No leader', tone: 'bad', kind: 'LEADERLESS', show: 'leaderless'},
+  {name: 'Parked', tone: 'bad', kind: 'PARKED', show: 'parked'},
+  {name: 'Unsettled (moving)', tone: 'warn', kind: 'UNSETTLED'},
+  {name: 'Replica not ready', tone: 'warn', kind: 'NOT_READY'}];
 
 const column = (...cards) => html`<div class="column">${cards}</div>`;
 
@@ -38,16 +46,14 @@ function controller({quorum, silentVoters, controllerSinceMs}) {
 const ledByTheSilent = cluster => cluster.brokers.filter(looksDead).reduce((sum, broker) => sum + broker.leaders, 0);
 
 function partitions(cluster) {
-  const row = trouble => {
-    const [name, tone] = TROUBLES[trouble.kind];
-    return [html`<span class="line">${name}</span>`, ...(trouble.count
-      ? [badge(tone, number(trouble.count)), age(trouble.sinceMs), trouble.examples.slice(0, 1).map(partitionLink)]
-      : [badge('', 0), '', ''])];
-  };
-  const rows = cluster.troubles.filter(trouble => !LEADING.includes(trouble.kind)).map(row);
-  const unserved = ledByTheSilent(cluster);
-  rows.splice(1, 0, ['Leader unresponsive', badge(unserved ? 'bad' : '', number(unserved)), '', '']);
-  rows.unshift(...LEADING.flatMap(kind => cluster.troubles.filter(trouble => trouble.kind === kind)).map(row));
+  const troubles = [...cluster.troubles, ...cluster.observedTroubles];
+  const rows = TROUBLES.flatMap(({name, tone, kind, counted, show, isRare}) => {
+    const trouble = troubles.find(other => other.kind === kind);
+    const total = cluster.observed?.[counted] ?? trouble?.count;
+    const label = html`<span class="line">${total && show ? html`<a href="#/partitions?show=${show}">${name}</a>` : name}</span>`;
+    if (!total) return isRare ? [] : [[label, badge('', total ?? 'unknown'), '', '']];
+    return [[label, badge(tone, number(total)), trouble ? age(trouble.sinceMs) : '', trouble?.examples.slice(0, 1).map(partitionLink)]];
+  });
   return card('partitions', 'Partitions', '', table(['State', 'Count', 'For', 'Example'], rows),
     html`<a href="#/resources">${number(cluster.partitions)} in ${count(cluster.resourceCount, 'resource')}</a>`);
 }

@@ -65,15 +65,17 @@ export function brokerState(broker) {
   const change = cluster.brokerChanges[broker.id];
   const sinceMs = broker.stateSinceMs;
   if (broker.state !== 'UNFENCED') return {tone: 'bad', word: words(broker.state), by: change?.cause.actor, why: broker.reason, sinceMs};
-  if (looksDead(broker)) {
+  if (broker.observed?.silent ?? looksDead(broker)) {
     const silentMs = +broker.lastContactMs < 0 ? cluster.controllerSinceMs : cluster.nowMs - broker.lastContactMs;
     return {tone: 'bad', word: 'silent', why: 'It sends no heartbeats.', sinceMs: silentMs};
   }
+  if (broker.observed?.up === false) return {tone: 'warn', word: 'unknown', why: 'This controller has no heartbeat from it yet.', sinceMs: cluster.controllerSinceMs};
   if (operation) return {tone: 'warn', word: ACTIVITIES[operation.kind] ?? words(operation.kind), by: operation.actor, why: operation.reason, sinceMs: operation.startedMs};
   if (broker.cordoned) return {tone: 'warn', word: 'cordoned', by: change?.cause.actor, why: change?.cause.sentence, sinceMs: change?.timestampMs ?? sinceMs};
   return {tone: 'good', word: 'up', sinceMs};
 }
 
+/** Its session has timed out, so only a hold keeps it from being fenced. */
 export function looksDead(broker) {
   const cluster = live.report.cluster;
   const silenceMs = +broker.lastContactMs < 0 ? cluster.nowMs - cluster.controllerSinceMs : +broker.lastContactMs;

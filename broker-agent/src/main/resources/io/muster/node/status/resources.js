@@ -1,24 +1,31 @@
 // @ts-check
-// The list of resources, and one resource with its partitions. The controller filters and pages both.
+// The list of resources, one resource, and lists of partitions. The controller filters and pages the lists.
 import {html} from './lit-html.js';
 import {ask} from './cluster.js';
+import {replicaProblems, service} from './observed.js';
 import {answered, badge, brokerLink, card, choices, choose, duration, facts, field, number, pageRequest, paged, partitionLink, replicas,
   resourceLink, tags, words} from './parts.js';
 
 /** @typedef {Record<string, any>} Message A message of admin.proto, as JSON. */
 
-const FILTERS = {'': 'All', leaderless: 'No leader', parked: 'Parked', underReplicated: 'Under-replicated'};
+const FILTERS = {'': 'All', unserved: 'Unserved', failing: 'Failing or stuck', leaderless: 'No leader', parked: 'Parked', underReplicated: 'Under-replicated'};
 
 /** @param {string} name an enum constant, such as STATE_DURABLE */
 const mode = name => words(name.replace(/^(STATE|OWNERSHIP|PROOF_OF_DEATH|PROOF)_/, ''));
 
 /** @param {Message} resource */
 function health(resource) {
-  if (resource.paused) return badge('warn', 'paused');
-  if (resource.plannedPartitions !== undefined) return badge('warn', resource.plannedPartitions ? 'resizing' : 'deleting');
-  const problems = [['bad', resource.leaderless, 'without a leader'], ['bad', resource.belowMinReady, 'below minimum'],
-    ['warn', resource.underReplicated, 'under-replicated']].filter(([, partitions]) => partitions);
-  return problems.length ? problems.map(([tone, partitions, text]) => badge(tone, `${number(partitions)} ${text}`)) : badge('good', 'healthy');
+  if (resource.plannedPartitions === 0) return badge('warn', 'deleting');
+  const {unserved, unknown, failing, stuck} = resource.observed ?? {};
+  const problem = (tone, partitions, text, show) =>
+    partitions && html`<a class="badge ${tone}" href="#/resources/${encodeURIComponent(resource.name)}?show=${show}">${number(partitions)} ${text}</a>`;
+  const badges = [
+    resource.paused && badge('warn', 'paused'), resource.plannedPartitions && badge('warn', 'resizing'),
+    problem('bad', unserved, 'unserved', 'unserved'), !resource.paused && problem('bad', resource.leaderless, 'without a leader', 'leaderless'),
+    problem('bad', failing, 'failing', 'failing'), problem('bad', stuck, 'stuck', 'failing'),
+    problem('bad', resource.belowMinReady, 'below minimum', 'underReplicated'),
+    problem('warn', resource.underReplicated, 'under-replicated', 'underReplicated'), problem('warn', unknown, 'unknown', '')].filter(Boolean);
+  return badges.length ? badges : resource.observed ? badge('good', 'healthy') : badge('', 'assigned');
 }
 
 /** @param {Message} cluster */
@@ -51,14 +58,17 @@ function policy({failures = {}, ...resource}) {
     ...resource.apartFrom && {'Apart from': resourceLink(resource.apartFrom)}});
 }
 
-/** @param {string} resource */
-function partitions(resource) {
+/** @param {Message} partition */
+const detail = partition => [replicaProblems(partition), partition.phase === 'PARKED' ? partition.reason : ''];
+
+/** @param {string} resource empty for all resources */
+export function partitionList(resource) {
   const {broker, show = ''} = Object.fromEntries(choices());
   const result = ask('ListPartitions', {resource, broker, ...show && Object.hasOwn(FILTERS, show) ? {[show]: true} : {}, ...pageRequest()});
   return card('partition-list', 'Partitions', 'full', answered(result, reply =>
-    paged(['Partition', 'Phase', 'Leader', 'Replicas', 'Leader epoch', 'Load'], reply.partitions.map(p => [
-      partitionLink(p), badge({STEADY: 'good', LEADERLESS: 'bad', PARKED: 'bad'}[p.phase] ?? 'warn', words(p.phase) + (p.pinned ? ', pinned' : '')),
-      p.leader < 0 ? 'none' : brokerLink(p.leader), replicas(p), p.leaderEpoch, p.load]))), html`
+    paged(['Partition', 'Service', 'Assignment', 'Leader', 'Replicas', 'Leader epoch', 'Load', 'Detail'], reply.partitions.map(p => [
+      partitionLink(p), service(p), words(p.phase) + (p.pinned ? ', pinned' : ''),
+      p.leader < 0 ? 'none' : brokerLink(p.leader), replicas(p), p.leaderEpoch, p.load, detail(p)]))), html`
     <span class="fields">${field('broker', 'Broker', 'number')}
       <label>Show <select @change=${event => choose('show', event.target.value)}>
         ${Object.entries(FILTERS).map(([key, label]) => html`<option value=${key} .selected=${key === show}>${label}</option>`)}
@@ -73,5 +83,5 @@ export function resourcePage(name) {
   return [
     card('resource', `Resource ${name}`, 'full', policy(resource), html`<a href="#/history?resource=${encodeURIComponent(name)}">Its history</a>`),
     card('properties', 'Properties', 'full', Object.keys(resource.properties).length ? facts(resource.properties) : html`<p class="quiet">None.</p>`),
-    partitions(name)];
+    partitionList(name)];
 }

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.muster.client.MusterAdmin;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.BrokerStatus;
 import io.muster.rpc.v1.ResourceSpread;
 import io.muster.rpc.v1.StatusReport;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,10 @@ class EmbeddedReportTest {
                         .setRack("a")
                         .setVersion("1.2")
                         .setVoter(true)
+                        .setObserved(BrokerStatus.newBuilder()
+                                .setSilent(true)
+                                .setFailingReplicas(5)
+                                .setStuckReplicas(6))
                         .setOperation(59))
                 .addBrokers(BrokerInfo.newBuilder().setId(7).setCordoned(true))
                 .addResources(ResourceSpread.newBuilder()
@@ -40,7 +45,7 @@ class EmbeddedReportTest {
 
         assertThat(embedded.get("replicas")).hasToString("[[3,0]]");
         assertThat(embedded.getAsJsonObject("brokers").asMap())
-                .containsKeys("id", "operation")
+                .containsKeys("id", "operation", "observed")
                 .allSatisfy((name, column) -> {
                     JsonArray expected = new JsonArray();
                     brokers.forEach(
