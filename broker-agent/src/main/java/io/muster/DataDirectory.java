@@ -15,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -23,6 +24,8 @@ import java.util.regex.Pattern;
  * The directory in which an application keeps the data of its partitions, for {@link Muster.Builder#data}. Muster keeps the file
  * {@code muster-data.properties} in it, with an id that changes whenever the data may have lost writes. A broker that returns with a different
  * id leaves all ready sets, and is not elected until it has caught up. Use one instance per start of a member. Thread-safe.
+ *
+ * <p>The file also names the metadata log that the data belongs to. The broker cannot join voters that were formatted again.
  *
  * <p>An older copy of the directory has the same id. Exclude the file from backups, or delete it when you restore one.
  */
@@ -37,10 +40,13 @@ public final class DataDirectory {
 
     /** The {@code log.dir} whose metadata describes the stored partitions. */
     private static final String OWNER = "log.dir.id";
+    /** The metadata log that the data belongs to. */
+    private static final String LOG_ID = "log.id";
 
     private final Path dir;
     private final boolean isForced;
     private List<Partition> stored = List.of();
+    private boolean isDeclared;
 
     /** Empty before the member has started, and after a loss. */
     private String id = "";
@@ -64,9 +70,12 @@ public final class DataDirectory {
      * Declares the partitions stored in the directory. Muster calls {@link io.muster.agent.Workload#drop} for the orphans among them, which
      * were moved or deleted while this broker was down. It only logs those that the metadata may not know about: after a restore, or if the
      * directory was used with another {@code log.dir}. It also keeps those of a resource that has a partition without a leader.
+     *
+     * <p>The list must be complete. A ready replica of a durable partition that is not in it must catch up before it leads.
      */
     public synchronized DataDirectory stored(Collection<Partition> partitions) {
         stored = List.copyOf(partitions);
+        isDeclared = true;
         return this;
     }
 
@@ -78,7 +87,7 @@ public final class DataDirectory {
      */
     public synchronized void reportLoss() {
         id = "";
-        write("", read().getProperty(OWNER, ""), false);
+        write(read(), "", false);
     }
 
     /**
@@ -88,7 +97,7 @@ public final class DataDirectory {
      */
     public synchronized void markClean() {
         if (!id.isEmpty()) {
-            write(id, read().getProperty(OWNER, ""), true);
+            write(read(), id, true);
         }
     }
 
@@ -108,7 +117,12 @@ public final class DataDirectory {
         }
         String lastOwner = found.getProperty(OWNER, "");
         String owner = lastOwner.isEmpty() || stored.isEmpty() ? logDirId : lastOwner;
-        write(next, owner, isForced);
+        found.setProperty(OWNER, owner);
+        if (isDeclared && stored.isEmpty()) {
+            found.remove(LOG_ID);
+        }
+        OptionalLong logId = logId(found);
+        write(found, next, isForced);
         id = next;
         if (!owner.equals(logDirId)) {
             LOG.warn(
@@ -116,9 +130,27 @@ public final class DataDirectory {
                     dir,
                     OWNER,
                     FILE);
-            return new LocalData(id, List.of());
         }
-        return new LocalData(id, stored);
+        return new LocalData(id, stored, isDeclared, owner.equals(logDirId), logId, this::storeLogId);
+    }
+
+    private OptionalLong logId(Properties found) {
+        String text = found.getProperty(LOG_ID);
+        try {
+            return text == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(text));
+        } catch (NumberFormatException e) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    LOG_ID + " in " + dir.resolve(FILE)
+                            + " is not a number. Copy the line from another broker, or delete it if the data belongs to this cluster.",
+                    e);
+        }
+    }
+
+    private synchronized void storeLogId(long logId) {
+        Properties found = read();
+        found.setProperty(LOG_ID, Long.toString(logId));
+        write(found, id, Boolean.parseBoolean(found.getProperty(CLEAN)));
     }
 
     Path path() {
@@ -144,9 +176,11 @@ public final class DataDirectory {
         }
     }
 
-    private void write(String dataId, String owner, boolean isClean) {
+    /** Keeps the owner and the log id of {@code found}. */
+    private void write(Properties found, String dataId, boolean isClean) {
         String text = "# Written by Muster. The id changes whenever this directory may have lost writes.\n" + ID + "="
-                + dataId + "\n" + CLEAN + "=" + isClean + "\n" + OWNER + "=" + owner + "\n";
+                + dataId + "\n" + CLEAN + "=" + isClean + "\n" + OWNER + "=" + found.getProperty(OWNER, "") + "\n"
+                + (found.containsKey(LOG_ID) ? LOG_ID + "=" + found.getProperty(LOG_ID) + "\n" : "");
         try {
             DurableFiles.write(dir.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Partition;
+import io.muster.agent.core.LocalData;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -74,14 +75,35 @@ class DataDirectoryTest {
 
     @Test
     void partitionsOfAnotherLogDirAreNeverOfferedAsOrphans() {
-        assertThat(DataDirectory.forced(dir).stored(STORED).begin("first").stored())
-                .isEqualTo(STORED);
+        assertThat(DataDirectory.forced(dir).stored(STORED).begin("first").dropsOrphans())
+                .isTrue();
 
-        assertThat(DataDirectory.forced(dir).stored(STORED).begin("second").stored())
-                .isEmpty();
+        assertThat(DataDirectory.forced(dir).stored(STORED).begin("second").dropsOrphans())
+                .isFalse();
         DataDirectory.forced(dir).reportLoss();
-        assertThat(DataDirectory.forced(dir).stored(STORED).begin("second").stored())
+        assertThat(DataDirectory.forced(dir).stored(STORED).begin("second").dropsOrphans())
+                .isFalse();
+    }
+
+    @Test
+    void aFileWithoutALogIdGetsOneAndKeepsItUntilTheDirectoryIsDeclaredEmpty() throws IOException {
+        Files.writeString(file(), "id=old\nclean=true\nlog.dir.id=log-dir\n");
+        LocalData first = DataDirectory.forced(dir).stored(STORED).begin("log-dir");
+        assertThat(first.logId()).isEmpty();
+        first.storeLogId().accept(42);
+        assertThat(start(DataDirectory.forced(dir))).isEqualTo("old");
+
+        DataDirectory.forced(dir).reportLoss();
+        assertThat(DataDirectory.forced(dir).stored(STORED).begin("other").logId())
+                .hasValue(42);
+        assertThat(DataDirectory.forced(dir).stored(List.of()).begin("other").logId())
                 .isEmpty();
+    }
+
+    @Test
+    void aMalformedLogIdIsRejected() throws IOException {
+        Files.writeString(file(), "id=old\nclean=true\nlog.id=4x\n");
+        assertThatThrownBy(() -> start(DataDirectory.forced(dir))).hasMessageContainingAll("log.id", "not a number");
     }
 
     @ParameterizedTest

@@ -61,8 +61,8 @@ public interface Workload {
     default void replicasChanged(ReplicaView view) throws Exception {}
 
     /**
-     * For a replicated resource: the end of this replica's log, for an unclean election. Called right after {@link #replicasChanged} when no
-     * ready replica can lead.
+     * For a replicated resource: the end of this replica's log, for an election by position. Called right after {@link #replicasChanged} when no
+     * ready replica can lead, and after a restore or a recovery of the quorum.
      *
      * @return null (the default) if unknown; replicas with a position are preferred
      * @throws Exception is logged, and counts as null

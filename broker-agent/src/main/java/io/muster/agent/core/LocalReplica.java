@@ -66,9 +66,20 @@ final class LocalReplica {
 
     /** Null unless the resource is replicated. */
     private @Nullable Replication replication;
+    /** Null unless the resource is durable. */
+    private @Nullable LocalCopy copy;
 
     LocalReplica(Partition partition) {
         this.partition = partition;
+    }
+
+    void attach(LocalCopy data) {
+        copy = data;
+        if (data.isLeftOpen()) {
+            data.leftOpen(false);
+            phase = ReplicaPhase.STANDBY;
+            built = true;
+        }
     }
 
     // ---- the image
@@ -97,6 +108,16 @@ final class LocalReplica {
         releasingEpoch = state.releasing() == me ? state.leaderEpoch() : NONE;
         strikes = assignment.strikes();
         leadAt(state.leader() == me ? state.leaderEpoch() : NONE);
+        if (copy != null) {
+            copy.follow(state, unconfirmed, me);
+        }
+        notePrepared();
+    }
+
+    private void notePrepared() {
+        if (copy != null && built && phase != ReplicaPhase.DROPPING) {
+            copy.prepared();
+        }
     }
 
     /** A replicated partition catches up with its leader at any time instead. */
@@ -129,6 +150,9 @@ final class LocalReplica {
 
     /** The image has no such replica any more. */
     void unassign() {
+        if (copy != null) {
+            copy.unassign();
+        }
         stale |= copiesInPrepare();
         assigned = false;
         inReadySet = false;
@@ -147,6 +171,9 @@ final class LocalReplica {
                 ownership == null && !isTelling() && (phase == ReplicaPhase.STANDBY || phase == ReplicaPhase.NOT_READY);
         if (assigned || !unconfirmed || !built || !isIdle) {
             return false;
+        }
+        if (copy != null) {
+            copy.leftOpen(replication != null && phase == ReplicaPhase.STANDBY);
         }
         phase = ReplicaPhase.NOT_READY;
         built = false;
@@ -275,10 +302,19 @@ final class LocalReplica {
     /**
      * A {@code prepare} may overwrite the only good copy, so it waits while the image is unconfirmed. It also waits for an unfencing after
      * which it would have to be repeated, unless the application may need it to become ready or healthy.
+     *
+     * <p>That of a replicated partition only opens the data, which is needed to report its position. But while the image relies on missing
+     * data, no {@code prepare} may create an empty copy: after a crash, the application would declare it as stored.
      */
     private boolean mayPrepare(Standing standing) {
         boolean wouldBeRepeated = copiesInPrepare() && !inReadySet && standing.awaitsUnfencing();
-        return standing.registered() && !standing.leaving() && !unconfirmed && !wouldBeRepeated;
+        boolean onlyOpens = replication != null && copy != null && copy.mayHaveData();
+        boolean hidesLoss = copy != null && copy.awaitsCorrection();
+        return standing.registered()
+                && !standing.leaving()
+                && (!unconfirmed || onlyOpens)
+                && !hidesLoss
+                && !wouldBeRepeated;
     }
 
     private boolean owesView(Standing standing) {
@@ -331,7 +367,12 @@ final class LocalReplica {
             }
             case LEAD -> phase = ReplicaPhase.STARTING;
             case RELEASE -> phase = ReplicaPhase.RELEASING;
-            case DROP -> phase = ReplicaPhase.DROPPING;
+            case DROP -> {
+                phase = ReplicaPhase.DROPPING;
+                if (copy != null) {
+                    copy.dropped();
+                }
+            }
             case REPLICAS_CHANGED -> Objects.requireNonNull(replication).begin(Objects.requireNonNull(call.view()));
         }
     }
@@ -355,6 +396,7 @@ final class LocalReplica {
                 boolean cancelled = preparation.isCancelled();
                 phase = done && !cancelled ? ReplicaPhase.STANDBY : ReplicaPhase.NOT_READY;
                 built |= done || (cancelled && preparation.hasStarted());
+                notePrepared();
                 yield CallbackKind.PREPARE;
             }
             case STARTING -> {
@@ -398,6 +440,19 @@ final class LocalReplica {
     @Nullable
     Replication replication() {
         return replication;
+    }
+
+    @Nullable
+    LocalCopy copy() {
+        return copy;
+    }
+
+    boolean isDurable() {
+        return durable;
+    }
+
+    boolean isUnconfirmed() {
+        return unconfirmed;
     }
 
     /** When the ownership was closed. */

@@ -2,11 +2,14 @@ package io.muster.agent.core;
 
 import io.muster.agent.Partition;
 import io.muster.agent.RetryLater;
+import io.muster.log.v1.StateKind;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.CopyUpdate;
+import io.muster.rpc.v1.Registered;
 import io.muster.rpc.v1.StatusUpdate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,8 +45,8 @@ final class LocalReplicas {
     private final int me;
     private final OwnershipHandle.Host host;
     private Duration releaseTime;
-    /** Of the last whole image. */
-    private long generation;
+    /** The next offset of the image that the replicas have followed. */
+    private long followedOffset;
     /** A controller has fewer batches than an earlier one had committed, and no whole image has arrived since. */
     private boolean logWentBack;
 
@@ -72,10 +75,7 @@ final class LocalReplicas {
     private final PrepareAdmission prepareAdmission = new PrepareAdmission();
     private final ReplicatedReplicas replicated;
 
-    /** The partitions that the application had at the start, until an image with this process shows which are orphans. */
-    private List<Partition> stored;
-
-    private Set<Long> leaderlessResources = Set.of();
+    private final CopyInventory inventory;
     private Standing standing;
     private long nextCallbackId = 1;
     /** The broker leaves, and its calls of {@code prepare} were cancelled. */
@@ -86,12 +86,11 @@ final class LocalReplicas {
     /**
      * @param host what ownerships need from the agent
      * @param releaseTime how long the cluster waits for {@code release} while the lease holds
-     * @param stored the partitions that the application has data of
      */
     LocalReplicas(
             OwnershipHandle.Host host,
             ReplicatedReplicas replicated,
-            List<Partition> stored,
+            LocalData data,
             Duration releaseTime,
             Standing standing,
             AgentOutputs outputs,
@@ -99,7 +98,7 @@ final class LocalReplicas {
         this.me = host.nodeId();
         this.host = host;
         this.replicated = replicated;
-        this.stored = stored;
+        this.inventory = new CopyInventory(me, data);
         this.releaseTime = releaseTime;
         this.standing = standing;
         this.outputs = outputs;
@@ -142,37 +141,15 @@ final class LocalReplicas {
             brokerWasAway();
         }
         if (now.registered()) {
-            adoptStored();
+            inventory.adoptStored(replicas, host.image().nextOffset());
         }
         standing = now;
         convergeAll(List.copyOf(replicas.values()), nowNs);
     }
 
-    /** Orphans of these resources are left alone until the next start, because one may be the best copy of a partition. */
-    void keepOrphansOf(Set<Long> resourceIds) {
-        leaderlessResources = resourceIds;
-    }
-
-    /** A stored partition that the image does not assign here is dropped, unless the image is of a later generation or older than it. */
-    private void adoptStored() {
-        long nextOffset = host.image().nextOffset();
-        int kept = 0;
-        for (Partition partition : stored) {
-            if (leaderlessResources.contains(partition.resourceId()) && !replicas.containsKey(partition)) {
-                kept++;
-                continue;
-            }
-            replicas.computeIfAbsent(partition, LocalReplica::new)
-                    .foundStored(partition.resourceId() < nextOffset
-                            && Generation.of(partition.resourceId()) == Generation.of(nextOffset));
-        }
-        if (kept > 0) {
-            LOG.warn(
-                    "Broker {}: orphaned partitions are kept until the next start, because their resources have partitions without a leader: {}",
-                    me,
-                    kept);
-        }
-        stored = List.of();
+    /** A session begins. */
+    void registered(Registered answer, long nowNs) {
+        convergeAll(inventory.registered(answer), nowNs);
     }
 
     /**
@@ -199,12 +176,16 @@ final class LocalReplicas {
 
     /** Compares every replica with {@code image}. */
     void reconcile(MetadataImage image, Standing now, long nowNs) {
-        if (logWentBack || Generation.of(image.nextOffset()) != generation) {
+        boolean isNewGeneration = Generation.of(image.nextOffset()) != Generation.of(followedOffset);
+        if (isNewGeneration) {
+            inventory.logLost(replicas.values(), followedOffset);
+        }
+        if (logWentBack || isNewGeneration) {
             replicas.values().forEach(LocalReplica::distrustImage);
         }
         logWentBack = false;
         brokerWasAway(); // the batches in between may have removed a replica and added it again
-        generation = Generation.of(image.nextOffset());
+        followedOffset = image.nextOffset();
         Set<LocalReplica> missing = new LinkedHashSet<>(replicas.values());
         List<LocalReplica> touched = followAll(assignments.all(image), nowNs);
         touched.forEach(missing::remove);
@@ -221,6 +202,7 @@ final class LocalReplicas {
         while (due.size() > MAX_DUE_STEPS) {
             takeSteps(nowNs);
         }
+        followedOffset = applied.after().nextOffset();
         List<Assignment> changes = assignments.changes(applied);
         replicated
                 .withChangedBrokers(applied)
@@ -242,6 +224,9 @@ final class LocalReplicas {
             }
             if (state != null && overlaps.check(replica.ownership(), state)) {
                 reports.vitals().overlapped(nowNs);
+            }
+            if (state != null && state.resource().stateKind() == StateKind.STATE_DURABLE) {
+                inventory.attach(replica);
             }
             replica.follow(assignment, me);
             replicated.follow(replica, state);
@@ -446,6 +431,7 @@ final class LocalReplicas {
         }
         replicated.schedule(replica);
         reports.update(replica, standing, nowNs);
+        inventory.update(replica);
         retries.update(replica);
         prepareAdmission.update(replica);
         if (replica.isGone()) {
@@ -543,6 +529,15 @@ final class LocalReplicas {
             update.setOffset(host.image().nextOffset());
         }
         return update;
+    }
+
+    /** The changes to the copy reports since the last heartbeat. */
+    CopyUpdate copyUpdate() {
+        return inventory.takeUpdate(due.isEmpty() && standing.registered() ? followedOffset : 0);
+    }
+
+    CopyInventory inventory() {
+        return inventory;
     }
 
     Reports reports() {

@@ -120,6 +120,7 @@ final class Session {
         if (image.nextOffset() > 0) {
             register.setLogId(image.logId());
         }
+        settings.data().logId().ifPresent(register::setLogId);
         outputs.send(stream, SessionUp.newBuilder().setRegister(register).build());
     }
 

@@ -194,11 +194,14 @@ final class AgentRig implements AgentOutputs, AgentListener {
 
     long controllersLogId;
 
+    boolean controllerReadsCopies = true;
+
     void registered(long epoch) {
         down(SessionDown.newBuilder()
                 .setRegistered(Registered.newBuilder()
                         .setBrokerEpoch(epoch)
                         .setLogId(controllersLogId)
+                        .setReadsCopyReports(controllerReadsCopies)
                         .setControllerEpoch(1)
                         .setHeartbeatIntervalMs(500)
                         .addAllLeaderlessResources(leaderlessResources)

@@ -1,0 +1,180 @@
+package io.muster.agent.core;
+
+import io.muster.agent.Partition;
+import io.muster.logging.SafeLogger;
+import io.muster.metadata.image.Generation;
+import io.muster.rpc.v1.CopyReport;
+import io.muster.rpc.v1.CopyReport.Presence;
+import io.muster.rpc.v1.CopyUpdate;
+import io.muster.rpc.v1.Registered;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Compares the application's data with the image, and reports the copies that the metadata may be wrong about, each once per change and
+ * session. Not thread-safe.
+ */
+final class CopyInventory {
+    private static final SafeLogger LOG = SafeLogger.of(CopyInventory.class);
+    private static final int REPORTS_PER_HEARTBEAT = 5_000;
+
+    private final int me;
+    private final LocalData data;
+    /** Data that is kept although the image has no replica here. */
+    private final Map<Partition, LocalCopy> unlisted = new HashMap<>();
+
+    private final Set<LocalReplica> awaitingCorrection = new LinkedHashSet<>();
+    private final Map<Partition, CopyReport> reports = new LinkedHashMap<>();
+    private final Set<Partition> unsent = new LinkedHashSet<>();
+    private Registered session = Registered.getDefaultInstance();
+    private boolean isAdopted;
+    private boolean isExhaustive;
+
+    CopyInventory(int me, LocalData data) {
+        this.me = me;
+        this.data = data;
+        this.isExhaustive = data.isDeclared();
+    }
+
+    /** A session begins. Returns the replicas that stop waiting, because a controller of an earlier release corrects nothing. */
+    List<LocalReplica> registered(Registered answer) {
+        session = answer;
+        unsent.addAll(reports.keySet());
+        List<LocalReplica> released = answer.getReadsCopyReports() ? List.of() : List.copyOf(awaitingCorrection);
+        released.forEach(replica -> Objects.requireNonNull(replica.copy()).stopAwaitingCorrection());
+        return released;
+    }
+
+    /** Gives a durable replica its copy, unless it has one. */
+    LocalCopy attach(LocalReplica replica) {
+        LocalCopy copy = replica.copy();
+        if (copy == null) {
+            LocalCopy kept = unlisted.remove(replica.partition());
+            copy = kept != null ? kept : new LocalCopy(isExhaustive ? Presence.ABSENT : Presence.UNDECLARED);
+            replica.attach(copy);
+        }
+        return copy;
+    }
+
+    /**
+     * Compares the declared partitions with the first image that shows this process, and adds the orphans to {@code replicas}. An orphan is
+     * dropped, unless it may be the best copy of a partition, or the image is of a later generation or older than it.
+     */
+    void adoptStored(Map<Partition, LocalReplica> replicas, long nextOffset) {
+        if (isAdopted) {
+            return;
+        }
+        isAdopted = true;
+        Set<Long> leaderless = Set.copyOf(session.getLeaderlessResourcesList());
+        for (Partition partition : data.stored()) {
+            if (!replicas.containsKey(partition)
+                    && (!data.dropsOrphans() || leaderless.contains(partition.resourceId()))) {
+                LocalCopy copy = new LocalCopy(Presence.STORED);
+                unlisted.put(partition, copy);
+                report(partition, copy.report(partition));
+            } else {
+                LocalReplica replica = replicas.computeIfAbsent(partition, LocalReplica::new);
+                replica.foundStored(data.dropsOrphans()
+                        && partition.resourceId() < nextOffset
+                        && Generation.of(partition.resourceId()) == Generation.of(nextOffset));
+                if (replica.isDurable()) {
+                    attach(replica).declared();
+                }
+            }
+        }
+        if (!unlisted.isEmpty() && data.dropsOrphans()) {
+            LOG.warn(
+                    "Broker {}: orphaned partitions are kept until the next start, because their resources have partitions without a leader: {}",
+                    me,
+                    unlisted.size());
+        }
+        if (session.getReadsCopyReports()) {
+            findMissing(replicas.values());
+        }
+    }
+
+    private void findMissing(Collection<LocalReplica> replicas) {
+        for (LocalReplica replica : replicas) {
+            LocalCopy copy = replica.copy();
+            if (copy != null && copy.checkMissing()) {
+                awaitingCorrection.add(replica);
+            }
+        }
+        if (!awaitingCorrection.isEmpty()) {
+            LOG.warn(
+                    "Broker {}: ready replicas that are not declared as stored must catch up before they lead: {}, such as {}",
+                    me,
+                    awaitingCorrection.size(),
+                    awaitingCorrection.iterator().next().partition());
+        }
+    }
+
+    /** The quorum was restored or recovered; the replicas have followed the lost log up to {@code offset}. */
+    void logLost(Collection<LocalReplica> replicas, long offset) {
+        if (isAdopted) {
+            isExhaustive = true;
+            replicas.stream().map(LocalReplica::copy).filter(Objects::nonNull).forEach(copy -> copy.logLost(offset));
+        }
+    }
+
+    /** The replica has taken a step. */
+    void update(LocalReplica replica) {
+        LocalCopy copy = replica.copy();
+        if (copy == null || !isAdopted) {
+            return;
+        }
+        if (!copy.awaitsCorrection()) {
+            awaitingCorrection.remove(replica);
+        }
+        boolean isUnlisted = copy.isStored() && !replica.isAssigned() && (replica.isGone() || replica.isUnconfirmed());
+        if (isUnlisted && replica.isGone()) {
+            unlisted.put(replica.partition(), copy);
+        }
+        if (isUnlisted || copy.isInQuestion()) {
+            report(replica.partition(), copy.report(replica.partition()));
+        } else if (reports.remove(replica.partition()) != null) {
+            unsent.add(replica.partition());
+        }
+    }
+
+    private void report(Partition partition, CopyReport report) {
+        if (!report.equals(reports.put(partition, report))) {
+            unsent.add(partition);
+        }
+    }
+
+    /** True while the broker must stay fenced, because it could be elected for a partition whose data it lacks. */
+    boolean awaitsCorrection() {
+        return !awaitingCorrection.isEmpty();
+    }
+
+    boolean hasUnsent() {
+        return !unsent.isEmpty();
+    }
+
+    /** @param offset of the image that all replicas have followed; 0 if some have not */
+    CopyUpdate takeUpdate(long offset) {
+        CopyUpdate.Builder update = CopyUpdate.newBuilder().setExhaustive(isExhaustive);
+        Iterator<Partition> next = unsent.iterator();
+        while (next.hasNext() && update.getReportsCount() < REPORTS_PER_HEARTBEAT) {
+            Partition partition = next.next();
+            next.remove();
+            CopyReport report = reports.get(partition);
+            update.addReports(
+                    report != null
+                            ? report
+                            : CopyReport.newBuilder()
+                                    .setResourceId(partition.resourceId())
+                                    .setPartition(partition.number())
+                                    .build());
+        }
+        return update.setOffset(unsent.isEmpty() ? offset : 0).build();
+    }
+}

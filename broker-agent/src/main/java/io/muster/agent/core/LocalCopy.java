@@ -1,0 +1,117 @@
+package io.muster.agent.core;
+
+import io.muster.agent.Partition;
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.CopyReport;
+import io.muster.rpc.v1.CopyReport.Presence;
+import io.muster.rpc.v1.LastSeenState;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** What this process knows about its data of one durable partition. It outlives a {@link LocalReplica} that is forgotten. Not thread-safe. */
+final class LocalCopy {
+    private Presence presence;
+    /** Null while the image has no replica here. */
+    private @Nullable PartitionState state;
+
+    private boolean isUnconfirmed;
+    private boolean isComplete;
+    private boolean awaitsCorrection;
+    private boolean isLeftOpen;
+    private @Nullable LastSeenState lastSeen;
+
+    LocalCopy(Presence presence) {
+        this.presence = presence;
+    }
+
+    void follow(PartitionState now, boolean unconfirmed, int me) {
+        state = now.hasReplica(me) ? now : null;
+        isUnconfirmed = unconfirmed;
+        isComplete = now.isComplete(me);
+        awaitsCorrection &= isComplete;
+        if (!unconfirmed) {
+            lastSeen = null;
+        }
+    }
+
+    void unassign() {
+        state = null;
+        isComplete = false;
+        awaitsCorrection = false;
+    }
+
+    /** The application has prepared the replica. That creates no data unless there is a source to get it from. */
+    void prepared() {
+        if (state != null && !isUnconfirmed && (isComplete || state.leader() != PartitionState.NONE)) {
+            presence = Presence.STORED;
+        }
+    }
+
+    void declared() {
+        presence = Presence.STORED;
+    }
+
+    void dropped() {
+        presence = Presence.ABSENT;
+    }
+
+    /** Returns true if the image relies on data that the application has not declared. */
+    boolean checkMissing() {
+        awaitsCorrection = presence == Presence.ABSENT && isComplete && state != null && state.leaderEpoch() > 0;
+        if (awaitsCorrection) {
+            presence = Presence.MISSING;
+        }
+        return awaitsCorrection;
+    }
+
+    void stopAwaitingCorrection() {
+        awaitsCorrection = false;
+    }
+
+    boolean awaitsCorrection() {
+        return awaitsCorrection;
+    }
+
+    boolean isStored() {
+        return presence == Presence.STORED;
+    }
+
+    boolean mayHaveData() {
+        return isStored() || presence == Presence.UNDECLARED;
+    }
+
+    /** The replica was forgotten while the application had it open, so it needs no second {@code prepare}. */
+    boolean isLeftOpen() {
+        return isLeftOpen;
+    }
+
+    void leftOpen(boolean isOpen) {
+        isLeftOpen = isOpen;
+    }
+
+    /** The log that this process has followed up to {@code offset} was replaced by a restored or recovered one. */
+    void logLost(long offset) {
+        if (state != null && !isUnconfirmed) {
+            LastSeenState.Builder seen =
+                    LastSeenState.newBuilder().setOffset(offset).setComplete(isComplete);
+            Arrays.stream(state.replicas()).forEach(seen::addReplicas);
+            lastSeen = seen.build();
+        }
+    }
+
+    /** True if an election may depend on this replica's report. */
+    boolean isInQuestion() {
+        return awaitsCorrection
+                || (state != null && state.leader() == PartitionState.NONE && (isUnconfirmed || !mayHaveData()));
+    }
+
+    CopyReport report(Partition partition) {
+        CopyReport.Builder report = CopyReport.newBuilder()
+                .setResourceId(partition.resourceId())
+                .setPartition(partition.number())
+                .setPresence(presence)
+                .setLeaderEpoch(state == null ? 0 : state.leaderEpoch())
+                .setAwaitsCorrection(awaitsCorrection);
+        return (lastSeen == null ? report : report.setLastSeen(lastSeen)).build();
+    }
+}
