@@ -169,7 +169,8 @@ class RecoveryIT {
             done(run(node, page.get(2), names));
             node.start();
             cluster.awaitUnfenced(1, 4);
-            done(run(node, "resources resume data", Map.of()));
+            assertThat(run(node, "resources resume data", Map.of()).err()).contains("no report from brokers");
+            done(run(node, "resources resume data --accept-loss", Map.of()));
             cluster.awaitAllLedByAsking(1, 4);
             assertThat(done(run(node, "resources list", Map.of())))
                     .contains("orders")

@@ -1,5 +1,7 @@
 package io.muster.controller.decide;
 
+import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.PlacementRules;
 
 /**
@@ -8,8 +10,16 @@ import io.muster.controller.placement.PlacementRules;
  * @param clockMs the cluster's clock, milliseconds: it never goes back, and no wall clock moves it
  * @param pieceBytes bytes of partition changes from which on the rest is left to the next piece
  * @param rules which broker may get a replica, may lead, and has a share
+ * @param evidence which brokers respond, and which copies they confirm
+ * @param copies what brokers store of partitions without a leader
  */
-public record DecisionContext(long clockMs, int pieceBytes, PlacementRules rules) {
+public record DecisionContext(
+        long clockMs, int pieceBytes, PlacementRules rules, Evidence evidence, CopyReports copies) {
+    /** For a hypothetical cluster, whose brokers confirm whatever the log lists. */
+    public DecisionContext(long clockMs, int pieceBytes, PlacementRules rules) {
+        this(clockMs, pieceBytes, rules, Evidence.ASSUMED, CopyReports.ASSUMED);
+    }
+
     /** With the rules that hold in every cluster. */
     public DecisionContext(long clockMs, int pieceBytes) {
         this(clockMs, pieceBytes, PlacementRules.STANDARD);
@@ -22,6 +32,15 @@ public record DecisionContext(long clockMs, int pieceBytes, PlacementRules rules
 
     /** For a decision that changes few partitions, all of them in one batch. */
     public DecisionContext inOnePiece() {
-        return new DecisionContext(clockMs, Integer.MAX_VALUE, rules);
+        return new DecisionContext(clockMs, Integer.MAX_VALUE, rules, evidence, copies);
+    }
+
+    public DecisionContext withRules(PlacementRules other) {
+        return new DecisionContext(clockMs, pieceBytes, other, evidence, copies);
+    }
+
+    /** With the reports of real brokers. */
+    public DecisionContext withReports(Evidence confirmed, CopyReports reported) {
+        return new DecisionContext(clockMs, pieceBytes, rules, confirmed, reported);
     }
 }

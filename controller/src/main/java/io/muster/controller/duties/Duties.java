@@ -28,6 +28,7 @@ public final class Duties {
     private final ResourceDuty resources;
     private final BalancePace pace;
     private final BalanceDuty balance;
+    private final DropDuty drops;
     private final OperationsDuty operations;
     private final ForgetDuty forgetting;
     private final ParkingLog parking;
@@ -64,6 +65,7 @@ public final class Duties {
         this.leaderless = new LeaderlessDuty(commands, nowNs);
         this.resources = new ResourceDuty(commands, nowNs);
         this.balance = new BalanceDuty(commands, settings, failingPrepares, pace, nowNs);
+        this.drops = new DropDuty(commands, nowNs);
         this.operations = new OperationsDuty(commands, settings, failingPrepares, nowNs);
         this.forgetting = new ForgetDuty(commands, failures, settings, nowNs);
         this.parking = new ParkingLog(settings);
@@ -135,6 +137,7 @@ public final class Duties {
         resources.run(committed, nowNs);
         operations.run(committed, nowNs);
         balance.run(committed, nowNs, clockMs);
+        drops.run(committed, nowNs);
         forgetting.run(committed, nowNs, clockMs);
     }
 
@@ -148,6 +151,7 @@ public final class Duties {
         long next = Math.min(balance.nextNs(), leaderless.nextNs(committed));
         next = Math.min(next, Math.min(resources.nextNs(committed), operations.nextNs(committed)));
         next = Math.min(next, Math.min(fencing.nextNs(nowNs), releases.nextNs(nowNs)));
+        next = Math.min(next, drops.nextNs(committed));
         return Math.max(Math.min(next, forgetting.nextNs()), nowNs);
     }
 

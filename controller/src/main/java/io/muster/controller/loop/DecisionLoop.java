@@ -46,6 +46,7 @@ public final class DecisionLoop implements Submitter, DutyQueue {
     private final LoopEvents events;
     private final CommandQueue queue;
     private final DecisionMaker maker;
+    private final ContextFactory contexts;
     private MetadataImage committed = MetadataImage.EMPTY;
     private @Nullable Leadership leadership;
 
@@ -55,6 +56,12 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         boolean mayGoOn(boolean isUrgent, long nowNs) {
             return pace.mayGoOn(duties.brokers(), isUrgent, nowNs);
         }
+    }
+
+    /** Makes the context of one decision. */
+    @FunctionalInterface
+    public interface ContextFactory {
+        DecisionContext create(MetadataImage image, long clockMs, int pieceBytes);
     }
 
     /** Makes the duties of one leadership. */
@@ -77,8 +84,10 @@ public final class DecisionLoop implements Submitter, DutyQueue {
             DutiesFactory dutiesFactory,
             Executor loop,
             LongSupplier nanoClock,
+            ContextFactory contexts,
             DecisionMaker maker,
             LoopEvents events) {
+        this.contexts = contexts;
         this.maker = maker;
         this.settings = settings;
         this.appends = appends;
@@ -392,7 +401,7 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         long startNs = nanoClock.getAsLong();
         try {
             long clockMs = Math.max(l.clock().nowMs(nowNs), s.image().clockMs());
-            DecisionContext context = new DecisionContext(clockMs, settings.bytesPerPieceMax());
+            DecisionContext context = contexts.create(s.image(), clockMs, settings.bytesPerPieceMax());
             Decision<R> decision = maker.decide(pending.command, s.image(), context);
             if (!decision.isEmpty()) {
                 InFlightBatch batch = s.batchFor(pending, decision, wallMs, clockMs);

@@ -83,8 +83,12 @@ public enum Blocker {
         return switch (this) {
             case NONE -> "";
             case UNCONFIRMED ->
-                "it has had no leader since the quorum was restored or recovered; if its data has moved, name the"
-                        + " broker that has it with " + elect + " --to BROKER'"
+                "it has had no leader since the quorum was restored or recovered; "
+                        + (state.isReady(state.target())
+                                ? "it continues from the copy on broker " + state.target()
+                                        + ", unless you name another with "
+                                : "start all brokers so that they report their copies, or name the broker that has its data with ")
+                        + elect + " --to BROKER'"
                         + (state.resource().isPaused()
                                 ? ", then run 'muster resources resume "
                                         + state.resource().name() + "'"

@@ -1,5 +1,6 @@
 package io.muster.controller.placement;
 
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 
 /** What brokers currently confirm, as opposed to what the log lists. Decisions about data rest on it. */
@@ -25,4 +26,9 @@ public interface Evidence {
      * status reports, responding is enough. Whether the replica is ready and the broker unfenced is for the caller's image to say.
      */
     boolean confirmsCopy(PartitionState partition, int broker);
+
+    /** True if the replica counts as a copy: it is ready, and its broker is not fenced and confirms it. */
+    default boolean isCopy(MetadataImage image, PartitionState partition, int broker) {
+        return partition.isReady(broker) && Blocker.runs(image, broker) && confirmsCopy(partition, broker);
+    }
 }

@@ -3,6 +3,7 @@ package io.muster.controller.runtime;
 import io.muster.controller.confirm.Appends;
 import io.muster.controller.confirm.StrictReads;
 import io.muster.controller.decide.Command;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.duties.Duties;
 import io.muster.controller.liveness.DeathSigns;
@@ -17,6 +18,7 @@ import io.muster.controller.session.BrokerSession;
 import io.muster.controller.session.ControllerStatus;
 import io.muster.controller.session.ControllerWatchers;
 import io.muster.controller.session.ReportBudget;
+import io.muster.controller.session.ReportedCopies;
 import io.muster.controller.session.ReportedPositions;
 import io.muster.controller.session.SessionContext;
 import io.muster.controller.session.SessionPeer;
@@ -62,6 +64,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     private final ControllerWatchers watchers;
     private final UnservedTime unservedTime = new UnservedTime();
     private final ReportedPositions positions = new ReportedPositions();
+    private final ReportedCopies copies = new ReportedCopies(positions);
     private final FailingPrepares failingPrepares = new FailingPrepares();
     private volatile Leadership leadership = Leadership.NONE;
     private volatile IntFunction<Optional<String>> endpointOf =
@@ -110,6 +113,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                         nowNs),
                 environment.loop(),
                 environment.nanoClock(),
+                this::decisionContext,
                 environment.maker(),
                 events);
         this.sessions = new SessionContext(
@@ -121,9 +125,18 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 new ReportBudget(),
                 failingPrepares,
                 this::observed,
-                positions);
+                positions,
+                copies);
         this.watchers = new ControllerWatchers(
                 () -> voters.get().setControllerEpoch(epoch).build(), liveness.fins());
+    }
+
+    private DecisionContext decisionContext(MetadataImage image, long clockMs, int pieceBytes) {
+        Observation observation = observe(image);
+        return new DecisionContext(clockMs, pieceBytes)
+                .withReports(
+                        observation,
+                        copies.view(image, observation, environment.nanoClock().getAsLong()));
     }
 
     // ---- commands

@@ -20,7 +20,8 @@ public record SessionContext(
         ReportBudget reportBudget,
         FailingPrepares failingPrepares,
         Supplier<ObservedStatus> observed,
-        ReportedPositions positions) {
+        ReportedPositions positions,
+        ReportedCopies copies) {
     SessionSettings settings() {
         return inForce.get();
     }

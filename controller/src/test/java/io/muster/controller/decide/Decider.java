@@ -13,6 +13,8 @@ import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.ChangeOperation;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.log.v1.Batch;
@@ -54,6 +56,8 @@ public final class Decider {
     private PlacementRules rules = PlacementRules.STANDARD;
     private boolean keepsLog = true;
     private int pieces;
+    private Evidence evidence = Evidence.ASSUMED;
+    private CopyReports copies = CopyReports.ASSUMED;
 
     public MetadataImage image() {
         return image;
@@ -124,7 +128,13 @@ public final class Decider {
     }
 
     private DecisionContext context() {
-        return new DecisionContext(wallMs, pieceBytes, rules);
+        return new DecisionContext(wallMs, pieceBytes, rules, evidence, copies);
+    }
+
+    /** Decides by these reports from now on, instead of believing the log. */
+    public void reports(Evidence confirmed, CopyReports reported) {
+        evidence = confirmed;
+        copies = reported;
     }
 
     /** From now on decisions are made by these rules. */

@@ -101,9 +101,9 @@ class StoredDataTest {
             Path voter = voter(nodes);
             Cli.ok("storage restore --new-cluster-id -c", voter, "--from", fixture.file("cluster.backup"));
             nodes.start(voter);
-            nodes.ask("resources resume ledger"); // a restore pauses durable resources
+            nodes.ask("resources resume ledger --accept-loss"); // paused by the restore, and no broker runs
             if (fixture.level() >= 4) {
-                nodes.ask("resources resume stream");
+                nodes.ask("resources resume stream --accept-loss");
             }
 
             assertThat(fixture.differences(nodes)).isEmpty();

@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code muster resources pause} and {@code muster resources resume}. */
@@ -30,13 +31,19 @@ abstract class PauseResourceCommand extends ClusterCommand<CreateResourceReply> 
         return admin.alterResource(AlterResourceRequest.newBuilder()
                 .setName(name)
                 .setPaused(pauses)
+                .setAcceptLoss(acceptsLoss())
                 .setOptions(change.toOptions())
                 .build());
     }
 
     @Override
     protected final void print(CreateResourceReply reply, PrintWriter out) {
+        reply.getChoicesList().forEach(out::println);
         out.println(reply.getMessage() + ".");
+    }
+
+    boolean acceptsLoss() {
+        return false;
     }
 
     @Command(
@@ -50,8 +57,19 @@ abstract class PauseResourceCommand extends ClusterCommand<CreateResourceReply> 
 
     @Command(name = "resume", description = "Resume a paused resource.")
     static final class Resume extends PauseResourceCommand {
+        @Option(
+                names = "--accept-loss",
+                description =
+                        "After a restore or a recovery, continue from the best reported copies even if newer ones may exist.")
+        private boolean acceptsLoss;
+
         Resume() {
             super(false);
+        }
+
+        @Override
+        boolean acceptsLoss() {
+            return acceptsLoss;
         }
     }
 }

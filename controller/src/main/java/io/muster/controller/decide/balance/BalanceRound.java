@@ -6,6 +6,7 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.suspicion.Suspicions;
+import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.ClusterPlan;
@@ -25,6 +26,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.PrimitiveIterator;
 
 /**
@@ -159,9 +161,36 @@ final class BalanceRound {
             }
             int slot = unsettled.nextInt();
             transitions.settle(image.partitionAt(slot));
+            replaceAbsentInstead(transitions.now(slot));
             budget.count(transitions.now(slot), limits.failing());
         }
         return true;
+    }
+
+    /**
+     * No replica is replaced during a move, so a move that waits for the copy on a broker that stays away would never end. Its new replica
+     * replaces that one instead, and the running one moves later.
+     */
+    private void replaceAbsentInstead(PartitionState state) {
+        if (state.isHandingOver()
+                || (state.addingMask() & ~state.readyMask()) != 0
+                || !transitions.waitsForCopies(state)) {
+            return;
+        }
+        OptionalInt running = Arrays.stream(state.brokersIn(state.removingMask()))
+                .filter(id -> Blocker.runs(image, id))
+                .findFirst();
+        OptionalInt absent = Arrays.stream(state.replicas())
+                .filter(id -> state.keeps(id)
+                        && !state.isReady(id)
+                        && isAway(transitions.brokers().indexOf(id), state.resource()))
+                .findFirst();
+        if (running.isPresent() && absent.isPresent()) {
+            transitions.settle(state.edit()
+                    .removing(running.getAsInt(), false)
+                    .removing(absent.getAsInt(), true)
+                    .build());
+        }
     }
 
     /** Replicas of brokers that stayed away get another broker; what only they can lead waits for them. */

@@ -65,8 +65,12 @@ final class PolicyRound {
                 if (id == PartitionState.NONE) {
                     break; // nobody has shown yet which replica has the data
                 }
+                PartitionState smaller = state.edit().dropReplica(id).build();
+                if (!transitions.allowsDrops(state, smaller)) {
+                    break;
+                }
                 held(state.resource())[transitions.brokers().indexOf(id)]--;
-                state = state.edit().dropReplica(id).build();
+                state = smaller;
                 transitions.put(state);
                 dropped++;
             }
@@ -110,6 +114,10 @@ final class PolicyRound {
         }
         if (state.isComplete(id) != state.isComplete(other)) {
             return !state.isComplete(id);
+        }
+        boolean isConfirmed = transitions.evidence().confirmsCopy(state, id);
+        if (isConfirmed != transitions.evidence().confirmsCopy(state, other)) {
+            return !isConfirmed;
         }
         int crowding = Integer.compare(inRackOf(state, id), inRackOf(state, other));
         if (crowding != 0) {

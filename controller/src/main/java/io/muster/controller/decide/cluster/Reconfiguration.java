@@ -3,6 +3,7 @@ package io.muster.controller.decide.cluster;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.request.OperatorDecision;
+import io.muster.controller.placement.Evidence;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
@@ -61,12 +62,17 @@ public final class Reconfiguration {
         this.plan = new VoterPlan(current, "");
     }
 
+    /** Polls by the log alone, without the brokers' reports. */
+    public Step poll(MetadataImage image, List<VoterStatus> statuses, long elapsedMs) {
+        return poll(image, Evidence.ASSUMED, statuses, elapsedMs);
+    }
+
     /**
      * Plans the change. Only voters that have responded since the request count as running, because one may just have crashed.
      *
      * @param elapsedMs time since the request arrived
      */
-    public Step poll(MetadataImage image, List<VoterStatus> statuses, long elapsedMs) {
+    public Step poll(MetadataImage image, Evidence evidence, List<VoterStatus> statuses, long elapsedMs) {
         expect(Step.POLL);
         if (image.request(request.getOptions().getRequestId()).isPresent()) {
             return enter(Step.RECORD); // a retry returns the original reply
@@ -84,7 +90,7 @@ public final class Reconfiguration {
             return enter(Step.REPLY);
         }
         if (request.hasRemove() && next().stream().noneMatch(voter -> voter.nodeId() == request.getRemove())) {
-            checkBroker(image, request.getRemove());
+            checkBroker(image, evidence, request.getRemove());
         }
         return enter(Step.VALIDATE);
     }
@@ -150,8 +156,8 @@ public final class Reconfiguration {
     }
 
     /** A node that is removed from the quorum exits, and its broker with it. */
-    private static void checkBroker(MetadataImage image, int node) {
-        StopCheck check = StopCheck.ofRemovedVoter(image, node);
+    private static void checkBroker(MetadataImage image, Evidence evidence, int node) {
+        StopCheck check = StopCheck.ofRemovedVoter(image, node, evidence);
         if (check.count() > 0) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,

@@ -15,12 +15,13 @@ import java.util.stream.Collectors;
 
 /** The replicas of replicated partitions in an unclean election, by the positions that they have reported. Immutable. */
 public final class Candidates {
-    /** The highest epoch and then the highest position first; unknown positions last. */
-    public static final Comparator<ReplicaPosition> BEST_FIRST = Comparator.comparing(ReplicaPosition::hasPosition)
+    static final Comparator<ReplicaPosition> OLDEST_FIRST = Comparator.comparing(ReplicaPosition::hasPosition)
             .thenComparingLong(ReplicaPosition::getLastEpoch)
-            .thenComparingLong(ReplicaPosition::getPosition)
-            .reversed()
-            .thenComparingInt(ReplicaPosition::getBrokerId);
+            .thenComparingLong(ReplicaPosition::getPosition);
+
+    /** The highest epoch and then the highest position first; unknown positions last. */
+    public static final Comparator<ReplicaPosition> BEST_FIRST =
+            OLDEST_FIRST.reversed().thenComparingInt(ReplicaPosition::getBrokerId);
 
     private static final int DESCRIBED_MAX = 5;
 
@@ -69,12 +70,15 @@ public final class Candidates {
                 .collect(Collectors.joining("; "));
     }
 
+    static String describe(ReplicaPosition end) {
+        return "epoch " + end.getLastEpoch() + ", position " + end.getPosition();
+    }
+
     private String describe(PartitionState state) {
         Map<Integer, String> positions = new LinkedHashMap<>();
         bySlot.getOrDefault(state.slot(), List.of()).stream()
                 .filter(ReplicaPosition::hasPosition)
-                .forEach(report -> positions.put(
-                        report.getBrokerId(), "epoch " + report.getLastEpoch() + ", position " + report.getPosition()));
+                .forEach(report -> positions.put(report.getBrokerId(), describe(report)));
         for (int id : state.replicas()) {
             positions.putIfAbsent(id, "no position reported");
         }

@@ -3,6 +3,7 @@ package io.muster.controller.decide.handover;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.Evidence;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
@@ -16,13 +17,67 @@ import io.muster.metadata.image.PartitionState;
 final class LastCopy {
     private LastCopy() {}
 
-    /** Returns {@code after}, without the parts of the change that would lose or forget the last complete copy. */
-    static PartitionState protect(MetadataImage image, PartitionState before, PartitionState after) {
+    /** Returns {@code after}, without the parts of the change that would forget the last complete copy or leave too few confirmed ones. */
+    static PartitionState protect(MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
         if (before.resource().stateKind() != StateKind.STATE_DURABLE) {
             return after;
         }
+        if (Blocker.of(image, before) == Blocker.UNCONFIRMED
+                && (needsChoice(image, before) || after.leader() != before.target())) {
+            return before;
+        }
+        PartitionState next = keepLast(image, before, after);
+        return allowsDrops(image, evidence, before, next) ? next : withDropped(before, next);
+    }
+
+    /**
+     * True if the partition has had no leader since a restore, and no copy has been chosen to continue from. The log records the choice as
+     * the partition's target. It is void once that replica loses its data.
+     */
+    static boolean needsChoice(MetadataImage image, PartitionState state) {
+        return Blocker.of(image, state) == Blocker.UNCONFIRMED && !state.isReady(state.target());
+    }
+
+    /** True if {@code after} has enough confirmed copies to do without the replicas that only {@code before} has. */
+    static boolean allowsDrops(MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
+        if (before.resource().stateKind() != StateKind.STATE_DURABLE || before.leaderEpoch() == 0) {
+            return true;
+        }
+        int needed = 0;
+        for (int i = 0; i < before.replicaCount(); i++) {
+            int id = before.replica(i);
+            if (isDropped(before, after, id)) {
+                // Replacing a dead or stale replica must not wait for the minimum, which it may be needed to reach.
+                boolean isUsable = Blocker.runs(image, id) && before.isComplete(id);
+                needed = Math.max(
+                        Math.max(needed, 1), isUsable ? before.resource().minReady() : 0);
+            }
+        }
+        for (int i = 0; i < after.replicaCount() && needed > 0; i++) {
+            needed -= evidence.isCopy(image, after, after.replica(i)) ? 1 : 0;
+        }
+        return needed == 0;
+    }
+
+    /** Cancelling the addition of a replica that has not caught up drops no copy. */
+    private static boolean isDropped(PartitionState before, PartitionState after, int id) {
+        return !after.hasReplica(id) && (before.isComplete(id) || !before.isAdding(id));
+    }
+
+    /** They stay as surplus replicas, which are dropped when enough copies are confirmed. */
+    private static PartitionState withDropped(PartitionState before, PartitionState after) {
+        PartitionEdit edit = after.edit();
+        for (int id : before.replicas()) {
+            if (isDropped(before, after, id)) {
+                edit.addReplica(id).adding(id, false);
+            }
+        }
+        return edit.build();
+    }
+
+    private static PartitionState keepLast(MetadataImage image, PartitionState before, PartitionState after) {
         if (after.leader() != NONE) {
-            return before.leader() == NONE ? granted(image, before, after) : after;
+            return before.leader() == NONE ? granted(image, after) : after;
         }
         if (Blocker.blocksMoves(image, before)) {
             return before.edit()
@@ -34,14 +89,13 @@ final class LastCopy {
     }
 
     /**
-     * Writes begin again, so replicas that stayed ready while their brokers were fenced leave the ready set. After a restore all but the
-     * leader do, because they may have fallen behind since the backup.
+     * Writes begin again, so replicas that stayed ready while their brokers were fenced leave the ready set.
      */
-    private static PartitionState granted(MetadataImage image, PartitionState before, PartitionState after) {
-        boolean wasUnconfirmed = Blocker.of(image, before) == Blocker.UNCONFIRMED;
+    private static PartitionState granted(MetadataImage image, PartitionState after) {
+
         PartitionEdit edit = after.edit();
         for (int id : after.readyBrokers()) {
-            edit.ready(id, id == after.leader() || (!wasUnconfirmed && Blocker.runs(image, id)));
+            edit.ready(id, id == after.leader() || Blocker.runs(image, id));
         }
         return edit.build();
     }

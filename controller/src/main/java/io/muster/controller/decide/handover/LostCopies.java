@@ -39,7 +39,7 @@ final class LostCopies {
      * The replica is empty or unusable, even if it was the last ready one. If no other is known to have the data, it counts as being
      * added, so that an unclean election prefers the others.
      */
-    private PartitionState forget(PartitionState s, int id) {
+    PartitionState forget(PartitionState s, int id) {
         MetadataImage image = transitions.image();
         PartitionEdit edit = s.edit().ready(id, false).eligible(id, false);
         Blocker blocker = Blocker.of(image, edit.build());
@@ -80,13 +80,23 @@ final class LostCopies {
      * or parked. The data that only other brokers have is given up.
      */
     void electUnclean(PartitionState s, int next) {
-        PartitionEdit edit = s.edit();
-        if (!s.hasReplica(next)) {
-            adoption.take(edit, s, next);
-        }
         transitions.tally().unclean(s);
-        continueFrom(edit.build(), next);
-        transitions.grantTo(changes.get(s.slot()), next);
+        transitions.grantTo(choose(s, next), next);
+    }
+
+    /** Makes {@code holder} the only ready replica, in the place of another if it is not a replica. */
+    PartitionState choose(PartitionState s, int holder) {
+        PartitionEdit edit = s.edit();
+        if (!s.hasReplica(holder)) {
+            adoption.take(edit, s, holder);
+        }
+        continueFrom(edit.build(), holder);
+        return changes.get(s.slot());
+    }
+
+    /** Lists a copy that a restore has forgotten, as a replica that is not ready. */
+    void found(PartitionState s, int holder) {
+        changes.put(s.edit().addReplica(holder).adding(holder, false));
     }
 
     /** Replaces the replicas of an unconfirmed partition at once, because an operator says that its data is on {@code holder}. */
@@ -99,7 +109,8 @@ final class LostCopies {
     }
 
     private void continueFrom(PartitionState s, int holder) {
-        changes.put(clearReady(s, s.edit()).ready(holder, true));
+        boolean isRestored = Blocker.of(transitions.image(), s) == Blocker.UNCONFIRMED;
+        changes.put(clearReady(s, s.edit()).ready(holder, true).target(isRestored ? holder : s.target()));
     }
 
     /** Takes the ready replicas of {@code s} out of the ready set. */

@@ -6,6 +6,7 @@ import io.muster.controller.decide.Attribution;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.FinalReplicas;
 import io.muster.controller.placement.LeaderChoice;
 import io.muster.log.v1.OwnershipMode;
@@ -16,7 +17,6 @@ import io.muster.metadata.image.PartitionChanges;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.PrimitiveIterator;
@@ -33,7 +33,7 @@ public final class PartitionTransitions {
     private final BrokerIndex brokers;
     private final PartitionChanges changes;
     private final MetadataImage image;
-    private final int pieceBytes;
+    private final DecisionContext context;
     private final LeaderChoice choice;
     private final Adoption adoption;
     private final Neighbourhood neighbours;
@@ -41,10 +41,11 @@ public final class PartitionTransitions {
     private final ChangeTally tally = new ChangeTally();
     private final BitSet parkedNow = new BitSet();
     private final BitSet releasedNow = new BitSet();
+    private @Nullable NewestCopy newestCopy;
 
     public PartitionTransitions(MetadataImage image, DecisionContext context) {
         this.image = image;
-        this.pieceBytes = context.pieceBytes();
+        this.context = context;
         this.brokers = new BrokerIndex(image, context.rules());
         this.changes = new PartitionChanges(image);
         this.adoption = new Adoption(brokers, context.clockMs());
@@ -61,6 +62,17 @@ public final class PartitionTransitions {
     /** The changes that give up a copy of the data. */
     LostCopies lostCopies() {
         return lostCopies;
+    }
+
+    NewestCopy newestCopy() {
+        if (newestCopy == null) {
+            newestCopy = new NewestCopy(image, brokers, context);
+        }
+        return newestCopy;
+    }
+
+    public Evidence evidence() {
+        return context.evidence();
     }
 
     /** The brokers, with what this decision changes about them. */
@@ -85,7 +97,14 @@ public final class PartitionTransitions {
 
     private PartitionState protect(PartitionState next) {
         PartitionState before = changes.get(next.slot());
-        return EligibleReplicas.remember(image, before, LastCopy.protect(image, before, next));
+        boolean isForbiddenGrant = next.leader() != NONE && next.leader() != before.leader() && isParked(next);
+        PartitionState allowed = isForbiddenGrant ? next.edit().leader(NONE).build() : next;
+        return EligibleReplicas.remember(image, before, LastCopy.protect(image, evidence(), before, allowed));
+    }
+
+    /** True if {@code after} keeps enough confirmed copies to drop the replicas that only {@code before} has. */
+    public boolean allowsDrops(PartitionState before, PartitionState after) {
+        return LastCopy.allowsDrops(image, evidence(), before, after);
     }
 
     /** The operations that the changes so far advance. */
@@ -100,7 +119,7 @@ public final class PartitionTransitions {
 
     /** True when the rest has to wait for the next piece. */
     public boolean isFull() {
-        return changes.bytesAtMost() >= pieceBytes;
+        return changes.bytesAtMost() >= context.pieceBytes();
     }
 
     /** Takes from a broker what it has of a partition. It leaves the ready set, unless it has the {@link LastCopy}. */
@@ -208,7 +227,9 @@ public final class PartitionTransitions {
     }
 
     boolean isParked(PartitionState s) {
-        return parkedNow.get(s.slot()) || (!image.mayBeLed(s) && !releasedNow.get(s.slot()));
+        return s.resource().isPaused()
+                || parkedNow.get(s.slot())
+                || (image.isParked(s.slot()) && !releasedNow.get(s.slot()));
     }
 
     /** A partition as it is now; null if there is none. */
@@ -251,6 +272,10 @@ public final class PartitionTransitions {
         if (anchor != null && anchor.leader() == NONE && !anchor.isHandingOver()) {
             grantLeaderless(anchor, unreadyToo);
         }
+        Blocker blocker = Blocker.of(image, s);
+        if (blocker == Blocker.UNCONFIRMED) {
+            return grantRestored(s);
+        }
         int next = choice.ready(s);
         if (next == NONE && (unreadyToo || noReplicaMayLead(s))) {
             next = choice.unready(s, NONE);
@@ -258,10 +283,27 @@ public final class PartitionTransitions {
         if (next == NONE) {
             next = choice.unclean(s, NONE);
         }
+        if (next == NONE && blocker == Blocker.NO_READY_REPLICA) {
+            next = newestCopy().ofUnwritten(s);
+        }
         if (next == NONE) {
             return false;
         }
         settle(give(s, s.edit(), next).build());
+        return true;
+    }
+
+    /** The ready set of a restored partition may be stale, so only a chosen copy leads, or one that the reports prove to be the newest. */
+    private boolean grantRestored(PartitionState s) {
+        int next = s.target();
+        if (LastCopy.needsChoice(image, s)) {
+            NewestCopy.Choice newest = newestCopy().afterRestore(s);
+            next = newest.doubt().isEmpty() ? newest.broker() : NONE;
+        }
+        if (next == NONE || !brokers.mayLeadInNeed(s, next)) {
+            return false;
+        }
+        grantTo(lostCopies.choose(s, next), next);
         return true;
     }
 
@@ -357,7 +399,7 @@ public final class PartitionTransitions {
         }
         PartitionState s = withoutLostTargets(state);
         boolean allReady = (s.addingMask() & ~s.readyMask()) == 0;
-        if (!s.isMoving() || !allReady || waitsForMinimum(s)) {
+        if (!s.isMoving() || !allReady || waitsForCopies(s)) {
             put(s);
         } else if (isParked(s)) {
             put(finish(s));
@@ -369,21 +411,11 @@ public final class PartitionTransitions {
         }
     }
 
-    /**
-     * True if the end of the move would leave a replicated partition below its minimum, and a replica that stays can still catch up. A move
-     * does not wait for a fenced broker, because that one is not replaced during the move; it continues in the batch after the fence.
-     */
-    private boolean waitsForMinimum(PartitionState s) {
-        int staying = s.readyMask() & ~s.removingMask();
-        return s.resource().isReplicated()
-                && s.leader() != NONE
-                && staying != s.readyMask()
-                && Integer.bitCount(staying) < s.resource().minReady()
-                && Arrays.stream(FinalReplicas.of(s))
-                        .anyMatch(id -> !s.isReady(id)
-                                && image.broker(id)
-                                        .filter(broker -> !broker.isFenced())
-                                        .isPresent());
+    /** True if the end of the move would leave too few confirmed copies. */
+    public boolean waitsForCopies(PartitionState s) {
+        return s.removingMask() != 0
+                && s.finalReplicaCount() > 0
+                && !allowsDrops(s, s.edit().replicas(FinalReplicas.of(s)).build());
     }
 
     /** Drops what is to be removed; if the leader is to be removed, takes leadership from it first. */
@@ -422,7 +454,11 @@ public final class PartitionTransitions {
         }
         int left = s.replicaCount();
         for (int id : s.brokersIn(s.addingMask())) {
-            if (brokers.isLiveId(id) || s.leader() == id || s.dependsOn(id) || left == 1) {
+            if (brokers.isLiveId(id)
+                    || s.leader() == id
+                    || s.dependsOn(id)
+                    || left == 1
+                    || !allowsDrops(s, s.edit().dropReplica(id).build())) {
                 continue;
             }
             left--;

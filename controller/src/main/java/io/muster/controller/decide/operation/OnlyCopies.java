@@ -1,6 +1,7 @@
 package io.muster.controller.decide.operation;
 
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.placement.Evidence;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -19,7 +20,7 @@ final class OnlyCopies {
     private OnlyCopies() {}
 
     /** "orders/3, orders/7 and 12 more"; empty if there are none. */
-    static Optional<String> describe(MetadataImage image, List<Broker> brokers) {
+    static Optional<String> describe(MetadataImage image, Evidence evidence, List<Broker> brokers) {
         Set<Integer> ids = new HashSet<>();
         brokers.forEach(broker -> ids.add(broker.id()));
         List<String> named = new ArrayList<>();
@@ -28,7 +29,7 @@ final class OnlyCopies {
             PrimitiveIterator.OfInt slots = image.work(broker.id()).iterator();
             while (slots.hasNext()) {
                 PartitionState state = image.partitionAt(slots.nextInt());
-                if (isOnlyOn(state, ids) && seen.add(state.slot()) && named.size() < NAMED) {
+                if (isOnlyOn(image, evidence, state, ids) && seen.add(state.slot()) && named.size() < NAMED) {
                     named.add(state.name());
                 }
             }
@@ -39,13 +40,14 @@ final class OnlyCopies {
         return Optional.of(Sentences.some(named, seen.size()));
     }
 
-    /** True if the state is durable and no other broker has a ready replica. */
-    private static boolean isOnlyOn(PartitionState state, Set<Integer> brokers) {
+    /** True if the state is durable and no other broker has a confirmed copy. */
+    private static boolean isOnlyOn(
+            MetadataImage image, Evidence evidence, PartitionState state, Set<Integer> brokers) {
         if (state.resource().stateKind() != StateKind.STATE_DURABLE) {
             return false;
         }
         for (int ready : state.readyBrokers()) {
-            if (!brokers.contains(ready)) {
+            if (!brokers.contains(ready) && evidence.isCopy(image, state, ready)) {
                 return false;
             }
         }

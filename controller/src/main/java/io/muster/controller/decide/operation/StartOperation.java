@@ -9,6 +9,7 @@ import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
+import io.muster.controller.placement.Evidence;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.CauseKind;
@@ -148,7 +149,7 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
             }
             case REMOVE -> {
                 checkDead(brokers, "decommission");
-                checkLoss(image, brokers);
+                checkLoss(image, context.evidence(), brokers);
                 checkRoom(image, brokers, new BrokerIndex(image, context.rules()));
             }
             case REPLACE -> {
@@ -211,8 +212,8 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         }
     }
 
-    private void checkLoss(MetadataImage image, List<Broker> brokers) {
-        Optional<String> lost = OnlyCopies.describe(image, brokers);
+    private void checkLoss(MetadataImage image, Evidence evidence, List<Broker> brokers) {
+        Optional<String> lost = OnlyCopies.describe(image, evidence, brokers);
         if (lost.isPresent() && !request.getAcceptsLoss()) {
             throw refused(
                     ErrorCode.FAILED_PRECONDITION,

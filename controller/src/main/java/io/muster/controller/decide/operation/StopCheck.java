@@ -4,6 +4,7 @@ import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.error.MusterException;
 import io.muster.log.v1.StateKind;
@@ -20,7 +21,7 @@ import java.util.TreeSet;
 
 /**
  * The safety check for taking nodes away together. It objects if the quorum would lose its majority, a partition would have nobody to lead
- * it, or durable state would have too few ready replicas. {@code can-stop} asks all of it; a command asks the part that it does not take
+ * it, or durable state would have too few confirmed copies. {@code can-stop} asks all of it; a command asks the part that it does not take
  * care of itself. Not thread-safe.
  */
 public final class StopCheck {
@@ -28,14 +29,15 @@ public final class StopCheck {
     private static final int TOLD = 100;
 
     private final BrokerIndex brokers;
+    private final Evidence evidence;
     private final Set<Integer> stopping;
     private final boolean waitsForMoves;
     private final List<String> reasons = new ArrayList<>();
     private int count;
 
-    /** For brokers that are no voters. */
+    /** For brokers that are no voters, by the log alone. */
     public StopCheck(MetadataImage image, Collection<Integer> ids) {
-        this(image, Voters.NONE, ids);
+        this(image, Voters.NONE, ids, Evidence.ASSUMED);
     }
 
     /**
@@ -43,17 +45,19 @@ public final class StopCheck {
      *
      * @throws MusterException NOT_FOUND for a node that is not known
      */
-    public StopCheck(MetadataImage image, Voters voters, Collection<Integer> nodes) {
-        this(image, voters, nodes, true);
+    public StopCheck(MetadataImage image, Voters voters, Collection<Integer> nodes, Evidence evidence) {
+        this(image, voters, nodes, evidence, true);
     }
 
     /** For the broker that stops when its node is removed from the quorum. Such a change does not wait for moves. */
-    public static StopCheck ofRemovedVoter(MetadataImage image, int node) {
+    public static StopCheck ofRemovedVoter(MetadataImage image, int node, Evidence evidence) {
         boolean isLive = image.broker(node).filter(broker -> !broker.isFenced()).isPresent();
-        return new StopCheck(image, Voters.NONE, isLive ? List.of(node) : List.of(), false);
+        return new StopCheck(image, Voters.NONE, isLive ? List.of(node) : List.of(), evidence, false);
     }
 
-    private StopCheck(MetadataImage image, Voters voters, Collection<Integer> nodes, boolean waitsForMoves) {
+    private StopCheck(
+            MetadataImage image, Voters voters, Collection<Integer> nodes, Evidence evidence, boolean waitsForMoves) {
+        this.evidence = evidence;
         this.brokers = new BrokerIndex(image, PlacementRules.STANDARD);
         this.stopping = new TreeSet<>(nodes);
         this.waitsForMoves = waitsForMoves;
@@ -81,15 +85,25 @@ public final class StopCheck {
             return;
         }
         int ready = 0;
+        List<Integer> unconfirmed = new ArrayList<>();
         for (int id : state.readyBrokers()) {
-            ready += !stopping.contains(id) && brokers.isLiveId(id) ? 1 : 0;
+            if (stopping.contains(id) || !brokers.isLiveId(id)) {
+                continue;
+            }
+            if (evidence.confirmsCopy(state, id)) {
+                ready++;
+            } else {
+                unconfirmed.add(id);
+            }
         }
         int least = state.resource().minReady();
         if (ready < least) {
-            object(name + " would have " + Sentences.count(ready, "ready replica") + ", and it needs " + least);
+            object(name + " would have " + Sentences.count(ready, "ready replica") + ", and it needs " + least
+                    + (unconfirmed.isEmpty() ? "" : "; no copy is confirmed by " + Sentences.brokers(unconfirmed)));
         } else if (ready == 0
                 && state.resource().stateKind() != StateKind.STATE_DURABLE
                 && !state.resource().isPaused()
+                && unconfirmed.stream().noneMatch(evidence::isResponding)
                 && !anotherMayLead(state.resource().requiredTags())) {
             object(name + " would have no leader: no other broker may lead it");
         }
@@ -97,7 +111,10 @@ public final class StopCheck {
 
     private boolean anotherMayLead(Map<String, String> tags) {
         for (int b = 0; b < brokers.size(); b++) {
-            if (!stopping.contains(brokers.id(b)) && brokers.mayGetReplica(b, tags) && brokers.mayLead(b, tags)) {
+            if (!stopping.contains(brokers.id(b))
+                    && evidence.isResponding(brokers.id(b))
+                    && brokers.mayGetReplica(b, tags)
+                    && brokers.mayLead(b, tags)) {
                 return true;
             }
         }

@@ -3,6 +3,7 @@ package io.muster.controller.decide.resource;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.handover.ResumeChoices;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.error.ErrorCode;
@@ -28,7 +29,8 @@ import java.util.stream.Collectors;
 
 /**
  * Changes the policy of a resource: its replicas, tags, weight, proof of death and properties, the resource that it is placed by, and
- * whether it is paused. It decides nothing about partitions. They follow their policy by balance, step by step and within its budget.
+ * whether it is paused. Partitions follow their policy by balance, step by step and within its budget. Only a resume after a restore
+ * changes them here: see {@link ResumeChoices}.
  *
  * @param request what is wanted
  */
@@ -41,6 +43,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
     /** True if the request names nothing that belongs to the policy. */
     boolean isEmpty() {
         return !request.hasReplicas()
+                && !request.getAcceptLoss()
                 && !request.hasRequiredTags()
                 && !request.hasProofOfDeath()
                 && !request.hasWeight()
@@ -55,6 +58,10 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
     @Override
     public Decision<CreateResourceReply> decide(MetadataImage image, DecisionContext context) {
         Resource old = ResourceChecks.alterable(image, request.getName());
+        boolean resumes = request.hasPaused() && !request.getPaused();
+        if (request.getAcceptLoss() && !resumes) {
+            throw refused(ErrorCode.INVALID_ARGUMENT, "only a resume can accept data loss");
+        }
         if (isEmpty()) {
             throw refused(ErrorCode.INVALID_ARGUMENT, "the request names nothing to change");
         }
@@ -85,6 +92,14 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
                 failures,
                 affinity(old, image),
                 properties(old.policy().properties())));
+        Decision<CreateResourceReply> decision = change(old, altered, image, context);
+        return resumes && (old.isPaused() || request.getAcceptLoss())
+                ? withChoices(decision, new ResumeChoices(image, context, old))
+                : decision;
+    }
+
+    private Decision<CreateResourceReply> change(
+            Resource old, Resource altered, MetadataImage image, DecisionContext context) {
         if (altered.policy().equals(old.policy())) {
             return Decision.nothing(reply(image, altered, -1, "Nothing changes for resource " + old.name()));
         }
@@ -96,6 +111,35 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
                         .setResourcePolicy(altered.policy().toRecord(old.id()))
                         .build()),
                 offset -> reply(image, altered, offset, sentence));
+    }
+
+    /** The policy changes with the last piece, so the resource stays paused until every choice is in the log. */
+    private Decision<CreateResourceReply> withChoices(Decision<CreateResourceReply> resume, ResumeChoices choices) {
+        choices.objection().filter(objection -> !request.getAcceptLoss()).ifPresent(objection -> {
+            throw refused(ErrorCode.FAILED_PRECONDITION, objection);
+        });
+        if (choices.lines().isEmpty()) {
+            return resume;
+        }
+        List<Record> records = new ArrayList<>(choices.records());
+        if (!choices.hasRest()) {
+            records.addAll(resume.records());
+        }
+        String sentence = Sentences.join(
+                choices.hasRest() || resume.isEmpty()
+                        ? "Resource " + request.getName() + " is being resumed"
+                        : resume.cause().getSentence(),
+                choices.summary());
+        // The reply of a real change is stored in the log, so it must stay small.
+        List<String> lines = request.getOptions().getDryRun() ? choices.lines() : List.of();
+        return new Decision<>(
+                        Decision.cause(CauseKind.RESOURCE_CHANGE, Decision.CONTROLLER, sentence),
+                        records,
+                        offset -> resume.reply().apply(offset).toBuilder()
+                                .setMessage(sentence)
+                                .addAllChoices(lines)
+                                .build())
+                .withRest(choices.hasRest(), this);
     }
 
     private Map<String, String> properties(Map<String, String> old) {

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.muster.controller.decide.Voters;
+import io.muster.controller.observed.Observation;
 import io.muster.controller.rpc.Replies;
 import io.muster.controller.rpc.RpcLimits;
 import io.muster.controller.rpc.SerialExecutor;
@@ -113,6 +114,10 @@ final class AdminReads {
                 broker,
                 controller.liveness().view(broker.id(), nanoClock.getAsLong()),
                 voters);
+    }
+
+    Observation observe(MetadataImage image) {
+        return controller.observe(image);
     }
 
     Set<Integer> voters() {

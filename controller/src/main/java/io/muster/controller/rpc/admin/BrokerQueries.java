@@ -75,7 +75,7 @@ final class BrokerQueries {
                     nodes,
                     reply,
                     voters -> reads.read(false, reply, image -> {
-                        StopCheck check = new StopCheck(image, voters, nodes);
+                        StopCheck check = new StopCheck(image, voters, nodes, reads.observe(image));
                         return CanStopReply.newBuilder()
                                 .setCanStop(check.count() == 0)
                                 .addAllReasons(check.reasons())

@@ -78,7 +78,10 @@ final class VoterChangeHandler {
         while (true) {
             long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
             Step next = change.poll(
-                    controller.image(), controller.log().replication().voters(), elapsedMs);
+                    controller.image(),
+                    controller.observe(controller.image()),
+                    controller.log().replication().voters(),
+                    elapsedMs);
             if (next != Step.POLL) {
                 return next;
             }

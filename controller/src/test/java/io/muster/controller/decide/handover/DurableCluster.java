@@ -15,12 +15,14 @@ import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.ReassignPartitionRequest;
 import io.muster.rpc.v1.StartOperationRequest;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** A {@link Decider} with the durable resource "d", and the events that concern its data. */
 final class DurableCluster {
@@ -41,6 +43,31 @@ final class DurableCluster {
                 .setFailures(failures)
                 .build()));
         decider.settle();
+    }
+
+    /** With three replicas and a minimum of two. */
+    static DurableCluster replicated(int brokers, int partitions) {
+        return new DurableCluster(
+                brokers,
+                partitions,
+                3,
+                FailurePolicy.newBuilder().setReplicated(true).setMinReady(2));
+    }
+
+    /** A broker without a replica of the first partition. */
+    int spare() {
+        return IntStream.iterate(1, id -> id + 1)
+                .filter(id -> !at(0).hasReplica(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Sends a copy report about the first partition. */
+    boolean report(int id, CopyReport.Builder report) {
+        return decider.run(new CorrectReplicas(
+                id,
+                decider.epoch(id),
+                List.of(report.setResourceId(at(0).resource().id()).build())));
     }
 
     PartitionState at(int partition) {

@@ -1,0 +1,213 @@
+package io.muster.controller.decide.handover;
+
+import static io.muster.metadata.image.PartitionState.NONE;
+
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Sentences;
+import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.Evidence;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.CopyReport;
+import io.muster.rpc.v1.CopyReport.Presence;
+import io.muster.rpc.v1.LastSeenState;
+import io.muster.rpc.v1.ReplicaPosition;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Finds the newest copy of a durable partition from the brokers' reports, when its ready set cannot tell. Not thread-safe; lives for one decision.
+ *
+ * <p>The copy with the highest epoch and position has every acknowledged write. Without positions, so has the replica that was ready at
+ * the highest offset of the lost log: to write without it, a leader would have had to see a later offset. Both hold only if every copy is reported.
+ */
+final class NewestCopy {
+    /**
+     * The best reported copy.
+     *
+     * @param broker {@link PartitionState#NONE} if no replica responds
+     * @param basis why this one, a clause
+     * @param doubt why a newer copy may exist, a clause; empty if the reports rule that out
+     */
+    record Choice(int broker, String basis, String doubt) {}
+
+    private final MetadataImage image;
+    private final BrokerIndex brokers;
+    private final Evidence evidence;
+    private final CopyReports reports;
+    private final List<Integer> unreported = new ArrayList<>();
+    private final List<Integer> undeclared = new ArrayList<>();
+
+    NewestCopy(MetadataImage image, BrokerIndex brokers, DecisionContext context) {
+        this.image = image;
+        this.brokers = brokers;
+        this.evidence = context.evidence();
+        this.reports = context.copies();
+        for (Broker broker : image.brokers()) {
+            if (!reports.hasReported(broker.id())) {
+                unreported.add(broker.id());
+            } else if (!reports.isExhaustive(broker.id())) {
+                undeclared.add(broker.id());
+            }
+        }
+    }
+
+    /** For a partition that has had no leader since a restore or a recovery. */
+    Choice afterRestore(PartitionState state) {
+        Map<Integer, CopyReport> copies = reports.copies(state);
+        Map<Integer, ReplicaPosition> positions = positions(state);
+        List<Copy> all = IntStream.concat(
+                        Arrays.stream(state.replicas()),
+                        copies.keySet().stream().mapToInt(Integer::intValue))
+                .distinct()
+                .filter(evidence::isResponding)
+                .mapToObj(id -> new Copy(
+                        id,
+                        copies.getOrDefault(id, CopyReport.getDefaultInstance()),
+                        positions.getOrDefault(id, ReplicaPosition.getDefaultInstance())))
+                .toList();
+        List<Copy> holders = all.stream().filter(Copy::mayHaveData).toList();
+        boolean byPosition = holders.stream().allMatch(copy -> copy.end().hasPosition());
+        boolean byLog =
+                !byPosition && holders.stream().allMatch(copy -> copy.report().hasLastSeen());
+        Comparator<Copy> age = byLog
+                ? Copy.BY_LOST_LOG
+                : byPosition ? Copy.BY_POSITION : Copy.BY_POSITION.thenComparing(Copy.BY_LOST_LOG);
+        Copy best = (holders.isEmpty() ? all : holders)
+                .stream()
+                        .max(age.thenComparing(copy -> copy.report().getPresence() == Presence.STORED)
+                                .thenComparing(copy -> byPosition || state.isReady(copy.broker()))
+                                .thenComparing(copy -> brokers.mayLeadInNeed(state, copy.broker()))
+                                .thenComparing(copy -> brokers.mayLead(state, copy.broker())))
+                        .orElse(null);
+        String doubt = missingReports(state, all, positions.keySet());
+        if (best == null) {
+            return new Choice(NONE, "no replica responds", doubt.isEmpty() ? "no replica responds" : doubt);
+        }
+        return new Choice(
+                best.broker(),
+                all.stream().map(Copy::describe).collect(Collectors.joining(", ")),
+                doubt.isEmpty() ? doubt(state, holders, best, byPosition) : doubt);
+    }
+
+    private String missingReports(PartitionState state, List<Copy> all, Set<Integer> withPosition) {
+        Set<Integer> missing = new TreeSet<>(unreported);
+        for (Copy copy : all) {
+            if (copy.report().getPresence() == Presence.WITHDRAWN
+                    || (state.resource().isReplicated()
+                            && copy.mayHaveData()
+                            && !withPosition.contains(copy.broker()))) {
+                missing.add(copy.broker());
+            }
+            // A broker that joined after the backup is known only to its peers until it registers.
+            copy.report().getLastSeen().getReplicasList().stream()
+                    .filter(id -> image.broker(id).isEmpty()
+                            && image.removedBroker(id).isEmpty())
+                    .forEach(missing::add);
+        }
+        return missing.isEmpty() ? "" : "no report from " + Sentences.brokers(missing);
+    }
+
+    private String doubt(PartitionState state, List<Copy> holders, Copy best, boolean byPosition) {
+        if (holders.isEmpty()) {
+            return "no broker reports data of it";
+        }
+        if (!byPosition && !undeclared.isEmpty()) {
+            return Sentences.brokers(undeclared) + " restarted without declaring the stored partitions";
+        }
+        LastSeenState seen = best.report().getLastSeen();
+        if (seen.getComplete()
+                && holders.stream()
+                        .allMatch(copy -> copy.report().hasLastSeen()
+                                && (byPosition || copy.report().getLastSeen().getOffset() <= seen.getOffset()))) {
+            return "";
+        }
+        if (!byPosition && (holders.size() > 1 || best.report().hasLastSeen())) {
+            return "the reports do not show which copy is the newest";
+        }
+        long found = holders.stream()
+                .filter(copy -> copy.report().getPresence() == Presence.STORED
+                        || copy.end().getPosition() > 0)
+                .count();
+        int replicas = state.resource().replicationFactor();
+        int copiesOfEachWrite =
+                state.resource().isReplicated() ? Math.max(1, state.resource().minReady()) : 1;
+        return replicas - found < copiesOfEachWrite
+                ? ""
+                : "only " + found + " of its " + replicas + " copies were found";
+    }
+
+    /**
+     * The replica that may start empty, or {@link PartitionState#NONE}. An application that creates files on the first write does not declare
+     * an unwritten partition, so a restart empties its ready set. If no replica has data either, an election destroys nothing.
+     */
+    int ofUnwritten(PartitionState state) {
+        if (!Arrays.stream(state.replicas()).allMatch(reports::hasReported)) {
+            return NONE;
+        }
+        Map<Integer, CopyReport> copies = reports.copies(state);
+        Map<Integer, ReplicaPosition> positions = positions(state);
+        int next = NONE;
+        for (int id : state.replicas()) {
+            Copy copy = new Copy(
+                    id,
+                    copies.getOrDefault(id, CopyReport.getDefaultInstance()),
+                    positions.getOrDefault(id, ReplicaPosition.getDefaultInstance()));
+            boolean isEmpty = copy.end().hasPosition()
+                    ? copy.end().getPosition() == 0
+                    : !copy.mayHaveData() && copy.report().getLeaderEpoch() == state.leaderEpoch();
+            if (!isEmpty) {
+                return NONE;
+            }
+            if (next == NONE && copy.report().getPresence() == Presence.MISSING && brokers.mayLeadInNeed(state, id)) {
+                next = id;
+            }
+        }
+        return copies.keySet().stream().allMatch(state::hasReplica) ? next : NONE;
+    }
+
+    private Map<Integer, ReplicaPosition> positions(PartitionState state) {
+        return reports.positions(state).stream()
+                .collect(Collectors.toMap(ReplicaPosition::getBrokerId, position -> position));
+    }
+
+    /** The reports of one broker; a missing one is the default instance. */
+    private record Copy(int broker, CopyReport report, ReplicaPosition end) {
+        static final Comparator<Copy> BY_POSITION = Comparator.comparing(Copy::end, Candidates.OLDEST_FIRST);
+        static final Comparator<Copy> BY_LOST_LOG = Comparator.comparing(
+                copy -> copy.report().getLastSeen(),
+                Comparator.comparing(LastSeenState::getComplete).thenComparingLong(LastSeenState::getOffset));
+
+        boolean mayHaveData() {
+            return end.getPosition() > 0
+                    || (report.getPresence() != Presence.ABSENT && report.getPresence() != Presence.MISSING);
+        }
+
+        String describe() {
+            return "broker " + broker + " (" + facts() + ")";
+        }
+
+        private String facts() {
+            if (!mayHaveData()) {
+                return "no data";
+            }
+            if (end.hasPosition()) {
+                return Candidates.describe(end);
+            }
+            if (report.hasLastSeen()) {
+                return (report.getLastSeen().getComplete() ? "ready" : "not ready") + " at offset "
+                        + report.getLastSeen().getOffset();
+            }
+            return report.getPresence() == Presence.STORED ? "stored, age unknown" : "unknown";
+        }
+    }
+}

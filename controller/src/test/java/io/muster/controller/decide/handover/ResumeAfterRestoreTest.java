@@ -1,0 +1,154 @@
+package io.muster.controller.decide.handover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.PieceLimits;
+import io.muster.controller.decide.request.AdminChange;
+import io.muster.controller.decide.resource.AlterResource;
+import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.ChangeOptions;
+import io.muster.rpc.v1.CopyReport;
+import io.muster.rpc.v1.CopyReport.Presence;
+import io.muster.rpc.v1.CreateResourceReply;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+
+class ResumeAfterRestoreTest {
+    private static FakeReports restore(DurableCluster c) {
+        c.restore(c.decider.image());
+        FakeReports reports = new FakeReports(c);
+        c.decider.image().brokers().forEach(broker -> c.unfence(broker.id()));
+        return reports;
+    }
+
+    private static int resume(DurableCluster c) {
+        c.pause(false);
+        c.decider.run(new GrantLeaderless());
+        return c.at(0).leader();
+    }
+
+    private static void assertRefused(DurableCluster c, String why) {
+        assertThatThrownBy(() -> c.pause(false)).hasMessageContainingAll(why, "--accept-loss");
+    }
+
+    @Test
+    void theHighestEpochAndPositionLeadsAndTheDryRunListsEveryChoice() {
+        DurableCluster c = DurableCluster.replicated(3, 20);
+        FakeReports reports = restore(c);
+        reports.endsAt(1, 5, 200);
+        reports.endsAt(2, 7, 90);
+        reports.endsAt(3, 7, 100);
+        c.decider.pieceBytes(100);
+        ChangeOptions dryRun = ChangeOptions.newBuilder().setDryRun(true).build();
+        var request = AlterResourceRequest.newBuilder()
+                .setName("d")
+                .setPaused(false)
+                .setOptions(dryRun)
+                .build();
+        assertThat(c.decider
+                        .run(new AdminChange<>(AlterResource.of(request), dryRun, CreateResourceReply.class))
+                        .getChoicesList())
+                .hasSize(20)
+                .allMatch(line ->
+                        line.contains("continues from broker 3") && line.contains("broker 2 (epoch 7, position 90)"));
+
+        c.pause(false);
+        assertThat(c.decider.pieces()).isGreaterThan(1);
+        c.decider.run(new GrantLeaderless());
+        assertThat(c.decider.partitions()).allMatch(state -> state.leader() == 3 && state.readyCount() == 1);
+    }
+
+    @Test
+    void aMissingReportBlocksTheResumeUntilTheLossIsAccepted() {
+        DurableCluster c = DurableCluster.replicated(3, 1);
+        FakeReports reports = restore(c);
+        reports.endsAt(1, 5, 10);
+        reports.endsAt(2, 5, 20);
+        reports.has(Presence.STORED, 3);
+        assertRefused(c, "no report from broker 3");
+        reports.silent.add(3);
+        assertRefused(c, "no report from broker 3");
+
+        c.alter(AlterResourceRequest.newBuilder().setPaused(false).setAcceptLoss(true));
+        assertThat(c.decider.sentence()).contains("unclean election");
+        c.decider.run(new GrantLeaderless());
+        assertThat(c.at(0).leader()).isEqualTo(2);
+    }
+
+    @Test
+    void aNewerCopyOnAnUnlistedBrokerLeads() {
+        DurableCluster c = DurableCluster.replicated(4, 1);
+        int spare = c.spare();
+        FakeReports reports = restore(c);
+        Arrays.stream(c.at(0).replicas()).forEach(id -> reports.endsAt(id, 5, 10));
+        reports.silent.add(spare);
+        assertRefused(c, "no report from broker " + spare);
+
+        reports.silent.clear();
+        c.report(spare, CopyReport.newBuilder().setPresence(Presence.STORED));
+        assertThat(c.at(0).replicas()).hasSize(4);
+        reports.endsAt(spare, 9, 50);
+        assertThat(resume(c)).isEqualTo(spare);
+    }
+
+    @Test
+    void copiesThatHaveMovedToUnknownBrokersBlockTheResume() {
+        DurableCluster c = DurableCluster.replicated(3, 1);
+        FakeReports reports = restore(c);
+        reports.endsAt(1, 5, 10);
+        reports.has(Presence.ABSENT, 2, 3);
+        assertRefused(c, "only 1 of its 3 copies");
+    }
+
+    @Test
+    void withoutPositionsTheReplicaThatWasReadyLastLeads() {
+        DurableCluster c = new DurableCluster(3, 1, 2);
+        int spare = c.spare();
+        FakeReports reports = restore(c);
+        reports.saw(c.at(0).replica(0), 40, true);
+        reports.saw(c.at(0).replica(1), 60, false);
+        assertRefused(c, "which copy is the newest");
+        reports.saw(spare, 60, true, 9);
+        assertRefused(c, "no report from broker 9");
+        reports.saw(spare, 60, true);
+        assertThat(resume(c)).isEqualTo(spare);
+    }
+
+    @Test
+    void aSingleCopyLeadsOnlyIfNoOtherBrokerCanHaveOne() {
+        DurableCluster c = new DurableCluster(2, 1, 1);
+        FakeReports reports = restore(c);
+        reports.has(Presence.STORED, c.at(0).replica(0));
+        reports.undeclared.add(c.spare());
+        assertRefused(c, "without declaring");
+        reports.undeclared.clear();
+        assertThat(resume(c)).isEqualTo(c.at(0).replica(0));
+    }
+
+    @Test
+    void anOperatorsChoiceSurvivesASnapshotAndARestartButNotALostDisk() {
+        DurableCluster c = new DurableCluster(3, 1, 3);
+        restore(c).has(Presence.STORED, 1, 2, 3);
+        assertRefused(c, "which copy is the newest");
+        c.elect(DurableCluster.unclean(0).setTo(2));
+        c.kill(2);
+        c.startBlank(2);
+        assertRefused(c, "which copy is the newest");
+
+        c.elect(DurableCluster.unclean(0).setTo(3));
+        c.decider = Decider.from(c.decider.reloaded(), c.decider.wallMs(), PieceLimits.BYTES);
+        new FakeReports(c).silent.add(1);
+        c.kill(3);
+        c.restart(3);
+        assertThat(resume(c)).isEqualTo(3);
+    }
+
+    @Test
+    void onlyAResumeAcceptsLoss() {
+        assertThatThrownBy(() -> new DurableCluster(1, 1, 1)
+                        .alter(AlterResourceRequest.newBuilder().setPaused(true).setAcceptLoss(true)))
+                .hasMessageContaining("only a resume");
+    }
+}
