@@ -39,7 +39,7 @@ final class LostCopies {
      * The replica is empty or unusable, even if it was the last ready one. If no other is known to have the data, it counts as being
      * added, so that an unclean election prefers the others.
      */
-    PartitionState forget(PartitionState s, int id) {
+    private PartitionState forget(PartitionState s, int id) {
         MetadataImage image = transitions.image();
         PartitionEdit edit = s.edit().ready(id, false).eligible(id, false);
         Blocker blocker = Blocker.of(image, edit.build());
@@ -92,6 +92,11 @@ final class LostCopies {
         }
         continueFrom(edit.build(), holder);
         return changes.get(s.slot());
+    }
+
+    /** The broker does not store the partition. A replicated one is elected by position, so the replica can keep its place in the list. */
+    void missing(PartitionState s, int id) {
+        after(s.resource().isReplicated() ? FormerOwner.DATA_INCOMPLETE : FormerOwner.DATA_GONE, s, id);
     }
 
     /** Lists a copy that a restore has forgotten, as a replica that is not ready. */

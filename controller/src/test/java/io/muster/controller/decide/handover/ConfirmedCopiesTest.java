@@ -90,6 +90,7 @@ class ConfirmedCopiesTest {
         assertThat(c.at(0).leader()).isEqualTo(NONE);
         c.unfence(2);
         assertThat(c.at(0).leader()).isEqualTo(2);
+        assertThat(c.at(0).isMoving()).isFalse();
     }
 
     @Test
