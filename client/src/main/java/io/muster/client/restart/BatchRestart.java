@@ -42,7 +42,7 @@ final class BatchRestart {
     private final Map<Integer, BrokerInfo> before = new LinkedHashMap<>();
 
     /** These partitions do not stop the restart, which may be the operator's attempt to repair them. */
-    private final Set<String> unservedBefore = new HashSet<>();
+    private final Set<String> troubledBefore = new HashSet<>();
 
     private @Nullable StartOperationRequest requested;
     private @Nullable OperationInfo maintenance;
@@ -72,7 +72,7 @@ final class BatchRestart {
         cluster.allow(timeout);
         await(RestartStep.WAIT_TO_STOP, this::whatForbidsStop);
         for (int id : ids) {
-            unservedBefore.addAll(cluster.replicas(id).unserved());
+            troubledBefore.addAll(cluster.replicas(id).troubled());
         }
         cluster.allow(timeout);
         Duration repair = timeout.compareTo(REPAIR_MIN) > 0 ? timeout : REPAIR_MIN;
@@ -201,12 +201,12 @@ final class BatchRestart {
 
     private String whoIsNotServing() throws InterruptedException {
         for (int id : ids) {
-            List<String> unserved = cluster.replicas(id).ledButUnserved().stream()
-                    .filter(name -> !unservedBefore.contains(name))
+            List<String> unserved = cluster.replicas(id).notServed().stream()
+                    .filter(name -> !troubledBefore.contains(name))
                     .toList();
             if (!unserved.isEmpty()) {
                 return "broker " + id + " does not serve " + unserved.size()
-                        + " of the partitions that it leads, such as " + unserved.get(0);
+                        + " of the partitions that it should lead, such as " + unserved.get(0);
             }
         }
         return "";

@@ -10,8 +10,8 @@ import java.util.List;
 /** Counts a broker's replicas that are not ready yet, its unserved partitions, and its leaderships that are still with others. Not thread-safe. */
 final class ReplicaCount {
     private final int broker;
-    private final List<String> unserved = new ArrayList<>();
-    private final List<String> ledButUnserved = new ArrayList<>();
+    private final List<String> troubled = new ArrayList<>();
+    private final List<String> notServed = new ArrayList<>();
     private int unready;
     private int away;
     private String example = "";
@@ -25,11 +25,14 @@ final class ReplicaCount {
     }
 
     private void add(PartitionInfo partition) {
-        if (partition.getObserved().getService() == PartitionStatus.Service.UNSERVED) {
-            unserved.add(name(partition));
-            if (partition.getLeader() == broker) {
-                ledButUnserved.add(name(partition));
-            }
+        boolean isUnserved = partition.getObserved().getService() == PartitionStatus.Service.UNSERVED;
+        boolean isSuspected = !partition.getReason().isEmpty();
+        if (isUnserved || isSuspected) {
+            troubled.add(name(partition));
+        }
+        boolean isPreferred = partition.getReplicasList().indexOf(broker) == 0;
+        if (partition.getLeader() == broker ? isUnserved : (isPreferred && isSuspected)) {
+            notServed.add(name(partition));
         }
         boolean isMoving = partition.getAddingList().contains(broker)
                 || partition.getRemovingList().contains(broker);
@@ -58,14 +61,14 @@ final class ReplicaCount {
         return partition.getResource() + "/" + partition.getPartition();
     }
 
-    /** The unserved partitions that have a replica on the broker. */
-    List<String> unserved() {
-        return unserved;
+    /** The unserved or suspected partitions that have a replica on the broker. */
+    List<String> troubled() {
+        return troubled;
     }
 
-    /** The unserved partitions that the broker leads. */
-    List<String> ledButUnserved() {
-        return ledButUnserved;
+    /** The unserved partitions that the broker leads, and those that prefer it but stay elsewhere after a failed lead. */
+    List<String> notServed() {
+        return notServed;
     }
 
     int unready() {

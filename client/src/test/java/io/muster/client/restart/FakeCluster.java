@@ -52,6 +52,7 @@ final class FakeCluster implements AutoCloseable {
     private final Map<Integer, BrokerInfo> brokers = Collections.synchronizedMap(new TreeMap<>());
     final Set<Integer> unready = ConcurrentHashMap.newKeySet();
     final Map<Integer, PartitionStatus> observed = new ConcurrentHashMap<>();
+    final Set<Integer> failedToLead = ConcurrentHashMap.newKeySet();
     volatile String objection = "";
     /** So many next reads fail, as in an election. */
     final AtomicInteger failures = new AtomicInteger();
@@ -179,6 +180,10 @@ final class FakeCluster implements AutoCloseable {
                     .setLeader(id)
                     .addReplicas(id);
             Optional.ofNullable(observed.get(id)).ifPresent(partition::setObserved);
+            if (failedToLead.contains(id)) {
+                int next = id % BROKERS + 1;
+                partition.addReplicas(next).setLeader(next).setReason("Broker " + id + " failed to lead it");
+            }
             if (!unready.contains(id)) {
                 partition.addReady(id);
             }

@@ -99,12 +99,17 @@ class RollingRestartTest {
     void stopsAtABrokerThatLeadsButDoesNotServe() {
         assertStopsAtTheFirstBroker(
                 () -> reportUnserved(1, ReplicaStatus.State.FAILING),
-                "broker 1 does not serve 1 of the partitions that it leads, such as orders/1");
+                "broker 1 does not serve 1 of the partitions that it should lead, such as orders/1");
     }
 
     @Test
     void stopsAtAReplicaThatOnlyTheLogListsAsReady() {
         assertStopsAtTheFirstBroker(() -> reportUnserved(1, ReplicaStatus.State.PREPARING), "broker 1 is not ready");
+    }
+
+    @Test
+    void stopsAtABrokerWhoseFailedLeadMovedToAnother() {
+        assertStopsAtTheFirstBroker(() -> cluster.failedToLead.add(1), "broker 1 does not serve 1");
     }
 
     @Test
