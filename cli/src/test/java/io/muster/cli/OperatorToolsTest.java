@@ -142,7 +142,7 @@ class OperatorToolsTest {
                 assertThat(orders.toString())
                         .containsOnlyOnce("deleted with 2 partitions")
                         .doesNotContain("later");
-                assertThat(top.toString()).contains("\033[31mFENCED");
+                assertThat(top.toString()).contains("\033[31mFENCED", "Service: 1 served, 0 unserved, 0 unknown");
                 assertThat(plain.toString()).contains(" FENCED").doesNotContain("\033[31m");
             });
         } finally {

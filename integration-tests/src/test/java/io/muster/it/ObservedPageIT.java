@@ -11,6 +11,7 @@ import io.muster.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
@@ -57,12 +58,14 @@ class ObservedPageIT {
     @BeforeEach
     void start() {
         ProcessCluster.PATIENT.forEach(cluster::set);
+        List<String> pages = new ArrayList<>();
         for (int id = 1; id <= NODES; id++) {
             String http = "127.0.0.1:" + ports.next();
             cluster.set("http.listener", http).join(id, new FaultyWorkload());
-            page = "http://" + http + "/#/";
+            pages.add("http://" + http + "/#/");
         }
         cluster.awaitActive();
+        page = pages.get(cluster.controller() - 1);
         cluster.create("jobs", 8, 2);
     }
 
@@ -130,6 +133,7 @@ class ObservedPageIT {
         browser.sees("#verdict", "is suspended on broker");
         browser.sees("#brokers", "3 silent", "1 up");
         browser.sees("#partitions", "Unserved 6", "Under-replicated 8");
+        browser.sees("#charts", "Brokers up: 1", "Unserved partitions: 6");
         browser.screen(1440, 1500, "dark");
         browser.inspect("suspended-overview-dark");
         browser.press("Unserved");

@@ -2,6 +2,8 @@
 
 const SILENCE_MS_MAX = 8000;
 const RECONNECT_MS = 1000;
+// The replies to all other questions include the observed status, which changes without a new offset.
+const FROM_THE_LOG = ['ReadHistory', 'Forecast'];
 
 /** Restores the report that EmbeddedReport.java has written. */
 function unpack({rest, brokers, replicas}) {
@@ -83,7 +85,7 @@ export async function call(method, request, token) {
 }
 
 /**
- * The last answer to a question: {reply}, {error}, or {} before the first. It is asked again when the cluster has changed, but what takes
+ * The last answer to a question: {reply}, {error}, or {} before the first. It is asked again when it may have changed, but what takes
  * the controller long is asked seldom.
  */
 export function ask(method, request) {
@@ -92,7 +94,7 @@ export function ask(method, request) {
   const {quorum, silentVoters} = live.report.cluster;
   const state = [quorum.metadataOffset, quorum.leaderEpoch, silentVoters].join();
   answers.set(key, known);
-  if ((known.state !== state || known.answer.error) && performance.now() >= known.dueMs) {
+  if ((!FROM_THE_LOG.includes(method) || known.state !== state || known.answer.error) && performance.now() >= known.dueMs) {
     const beganMs = performance.now();
     Object.assign(known, {state, dueMs: Infinity});
     call(method, request).then(answer => {
