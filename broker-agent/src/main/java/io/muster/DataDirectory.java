@@ -6,6 +6,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.storage.DurableFiles;
+import io.muster.node.DataCheck;
 import io.muster.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -81,7 +82,7 @@ public final class DataDirectory {
 
     /**
      * Records that the application has found its data damaged or incomplete. Call it before repairing anything and before joining. If the
-     * member is already running, the cluster learns of it at the next start, so close the member.
+     * member is already running, it becomes unhealthy within two seconds and stays fenced until it restarts, so close the member.
      *
      * @throws MusterException FAILED_PRECONDITION if the file cannot be written
      */
@@ -153,8 +154,17 @@ public final class DataDirectory {
         write(found, id, Boolean.parseBoolean(found.getProperty(CLEAN)));
     }
 
-    Path path() {
-        return dir;
+    DataCheck check() {
+        return new DataCheck(dir, this::problem);
+    }
+
+    private String problem() {
+        if (Files.notExists(dir.resolve(FILE))) {
+            return FILE + " has disappeared from the data directory; check its disk, then restart the broker";
+        }
+        synchronized (this) {
+            return id.isEmpty() ? "the application has reported a loss of data; restart the broker" : "";
+        }
     }
 
     private Properties read() {

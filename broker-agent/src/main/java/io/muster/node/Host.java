@@ -4,7 +4,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.agent.core.AgentListener;
 import io.muster.agent.core.LocalData;
 import io.muster.exit.ExitHandler;
-import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -15,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param listener told of the agent's events, beside the node's own meters
  * @param meters gets all meters too; null if the program has no registry
  * @param data opens the program's data, given the id of the locked {@code log.dir}
- * @param dataDir the directory of that data; null if the program declares none
+ * @param dataCheck checks that data while the node runs; null if the program declares none
  */
 public record Host(
         ExitHandler exitHandler,
         AgentListener listener,
         @Nullable MeterRegistry meters,
         Function<String, LocalData> data,
-        @Nullable Path dataDir) {
+        @Nullable DataCheck dataCheck) {
     /** A program that only wants to know of failures. */
     public Host(ExitHandler exitHandler) {
         this(exitHandler, AgentListener.NONE, null, directoryId -> LocalData.UNKNOWN, null);

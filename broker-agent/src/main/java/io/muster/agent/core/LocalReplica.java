@@ -357,6 +357,9 @@ final class LocalReplica {
     void begin(Callback call) {
         switch (call.kind()) {
             case PREPARE -> {
+                if (phase == ReplicaPhase.STANDBY) {
+                    attempts.restart(); // any failures were those of lead
+                }
                 preparing = call;
                 stale = false;
                 preparedAtEpoch = leaderEpoch;

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -256,7 +257,11 @@ final class LocalReplicas {
                 }
                 othersWaited = leadAdmission.ended(replica);
             }
-            case RELEASE, DROP, REPLICAS_CHANGED -> ignore(replica, kind, failure);
+            case REPLICAS_CHANGED -> {
+                Objects.requireNonNull(replica.replication()).viewFailure(failure == null ? "" : failure.toString());
+                ignore(replica, kind, failure);
+            }
+            case RELEASE, DROP -> ignore(replica, kind, failure);
         }
         converge(replica, nowNs);
         if (othersWaited) {
@@ -312,6 +317,7 @@ final class LocalReplicas {
         String reason = ownership.givenUpFor();
         if (reason != null) {
             retries.gaveUp(replica, reason, nowNs);
+            reports.vitals().gaveUp(replica.partition(), reason, nowNs);
             LOG.warn("Broker {}: the application has given up {}: {}", me, replica.partition(), reason);
         }
     }

@@ -31,7 +31,10 @@ record ReplicaCondition(State state, String error, boolean lacksCopy) {
             return new ReplicaCondition(State.PREPARING, reason, lacksCopy);
         }
         if (!isLeader) {
-            return null;
+            Replication replication = replica.replication();
+            return replication == null || replication.viewFailure().isEmpty()
+                    ? null
+                    : new ReplicaCondition(State.FAILING, ApplicationText.line(replication.viewFailure()), lacksCopy);
         }
         boolean awaitsLease = replica.waitsToLead() && !standing.tenure().holds();
         return new ReplicaCondition(awaitsLease ? State.SUSPENDED : State.STARTING, reason, lacksCopy);

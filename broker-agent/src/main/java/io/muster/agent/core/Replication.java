@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Replication {
     private final Partition partition;
     private boolean owesView;
+    private String viewFailure = "";
     private @Nullable ViewDelivery telling;
     private @Nullable ReplicaPosition position;
     private @Nullable ReadyProposals proposals;
@@ -53,6 +54,15 @@ final class Replication {
     ReadySetHandle readySetOf(Ownership ownership, LongSupplier clock, Runnable wakeAgent) {
         owner = ownership;
         return new ReadySetHandle(ownership, Objects.requireNonNull(proposals), clock, wakeAgent);
+    }
+
+    /** The exception of the last {@code replicasChanged}; empty if it returned. */
+    String viewFailure() {
+        return viewFailure;
+    }
+
+    void viewFailure(String failure) {
+        viewFailure = failure;
     }
 
     boolean owesView() {

@@ -1,5 +1,6 @@
 package io.muster.agent.core;
 
+import io.muster.agent.Partition;
 import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.StatusUpdate;
 import java.time.Duration;
@@ -7,14 +8,17 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** Reports this broker's lapses, overlaps and free space when they change. Not thread-safe, except for {@link #dataSpace}. */
+/** Reports this broker's lapses, overlaps, give-ups and data directory when they change. Not thread-safe, except for {@link #dataChecked}. */
 final class VitalsReport {
     private static final long LAPSE_WINDOW_NS = Duration.ofMinutes(5).toNanos();
     private static final long OVERLAP_WINDOW_NS = Duration.ofHours(24).toNanos();
+    private static final long GIVE_UP_WINDOW_NS = Duration.ofMinutes(1).toNanos();
     private static final int EVENTS_MAX = 1_000;
 
     private final Deque<Long> lapsesNs = new ArrayDeque<>();
     private final Deque<Long> overlapsNs = new ArrayDeque<>();
+    private final Deque<Long> giveUpsNs = new ArrayDeque<>();
+    private String lastGiveUp = "";
     private volatile BrokerVitals space = BrokerVitals.getDefaultInstance();
     private @Nullable BrokerVitals sent;
 
@@ -26,8 +30,21 @@ final class VitalsReport {
         add(overlapsNs, nowNs);
     }
 
-    void dataSpace(long freeBytes, long totalBytes) {
+    /** The replica fails only until the partition has moved, so a loop from broker to broker shows only in this count. */
+    void gaveUp(Partition partition, String reason, long nowNs) {
+        if (giveUpsNs.isEmpty() || nowNs - giveUpsNs.getLast() >= Nanos.ofMillis(1_000)) {
+            add(giveUpsNs, nowNs);
+            lastGiveUp = ApplicationText.line(partition + ": " + reason);
+        }
+    }
+
+    String dataProblem() {
+        return space.getDataProblem();
+    }
+
+    void dataChecked(long freeBytes, long totalBytes, String problem) {
         space = BrokerVitals.newBuilder()
+                .setDataProblem(problem)
                 .setDataFreeBytes(freeBytes)
                 .setDataTotalBytes(totalBytes)
                 .build();
@@ -41,6 +58,8 @@ final class VitalsReport {
         BrokerVitals vitals = space.toBuilder()
                 .setRecentLapses(countSince(lapsesNs, nowNs - LAPSE_WINDOW_NS))
                 .setRecentOverlaps(countSince(overlapsNs, nowNs - OVERLAP_WINDOW_NS))
+                .setRecentGiveUps(countSince(giveUpsNs, nowNs - GIVE_UP_WINDOW_NS))
+                .setLastGiveUp(giveUpsNs.isEmpty() ? "" : lastGiveUp)
                 .build();
         if (!vitals.equals(sent)) {
             sent = vitals;

@@ -299,9 +299,9 @@ public final class Agent implements AutoCloseable {
         inbox.add((agent, nowNs) -> agent.announce(copy, nowNs));
     }
 
-    /** The space of the file system with the application's data directory. Any thread may call this. */
-    public void dataSpace(long freeBytes, long totalBytes) {
-        core.dataSpace(freeBytes, totalBytes);
+    /** The state of the application's data directory; a problem makes the broker unhealthy. Any thread may call this. */
+    public void dataChecked(long freeBytes, long totalBytes, String problem) {
+        core.dataChecked(freeBytes, totalBytes, problem);
     }
 
     /** Tells the cluster whether the application is ready to own work; true from the start. */

@@ -171,7 +171,7 @@ class StatusReportsTest {
     @Test
     void overlapsAndFreeSpaceAreReported() {
         rig.leading(3, ME, 2).apply(rig.log.change("orders", edit -> edit.leader(2)));
-        rig.core.dataSpace(5, 100);
+        rig.core.dataChecked(5, 100, "");
         assertThat(vitals())
                 .isEqualTo(BrokerVitals.newBuilder()
                         .setRecentOverlaps(3)
@@ -198,5 +198,35 @@ class StatusReportsTest {
         assertThat(rig.heartbeats().stream().flatMap(heartbeat -> heartbeat.getStatus().getLagsList().stream()))
                 .isNotEmpty()
                 .allMatch(lag -> lag.getBrokerId() == 2 && lag.getLag() == 70);
+    }
+
+    @Test
+    void aProblemOfTheDataDirectoryMakesTheBrokerUnhealthy() {
+        rig.leading(1, ME).core.dataChecked(0, 0, "gone");
+        rig.core.health("", rig.nowNs);
+        assertThat(vitals().getDataProblem()).isEqualTo("gone");
+        assertThat(rig.heartbeat().getUnhealthyReason()).isEqualTo("gone");
+    }
+
+    @Test
+    void givingUpSeveralPartitionsAtOnceCountsOnce() {
+        rig.leading(3, ME).core.ownerships().forEach(ownership -> ownership.giveUp("consumer died"));
+        List.copyOf(rig.changed).forEach(ownership -> rig.core.ownershipChanged(ownership, rig.nowNs));
+        assertThat(vitals().getRecentGiveUps()).isEqualTo(1);
+        assertThat(vitals().getLastGiveUp()).contains("orders/0", "consumer died");
+    }
+
+    @Test
+    void aFollowerFailsUntilReplicasChangedReturns() {
+        rig.active().apply(rig.log.register(2, "other"));
+        rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
+        rig.log.failures = FailurePolicy.newBuilder().setReplicated(true).build();
+        rig.apply(rig.log.create("log", StateKind.STATE_DURABLE, 1, 2, ME, 2));
+        rig.returnAll();
+        rig.returns(rig.call(), new IOException("no fetcher"));
+        assertReported(State.FAILING, "java.io.IOException: no fetcher");
+        rig.apply(rig.log.change("log", edit -> edit.ready(ME, false)));
+        rig.returnAll();
+        assertThat(reported()).isEmpty();
     }
 }

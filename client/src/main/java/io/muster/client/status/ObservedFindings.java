@@ -13,16 +13,20 @@ import io.muster.rpc.v1.PartitionTrouble;
 import io.muster.rpc.v1.RefusedBroker;
 import io.muster.rpc.v1.ReplicaStatus;
 import io.muster.rpc.v1.ReplicaStatus.State;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /** The findings that follow from the observed status. A controller of an earlier release yields none. Pure. */
 final class ObservedFindings {
     /** A controller failover may cause a single lapse. */
     private static final int LAPSES_MIN = 3;
+
+    private static final int GIVE_UPS_MIN = 3;
 
     private ObservedFindings() {}
 
@@ -106,6 +110,7 @@ final class ObservedFindings {
                                 broker.getVitals().getDataTotalBytes()),
                         "reported less than 10 % free space in the data directory.",
                         "MusterDiskFull"),
+                giveUps(cluster),
                 refused(cluster.getRefusedBrokersList()));
     }
 
@@ -134,5 +139,21 @@ final class ObservedFindings {
                         "The controller rejected the registration of " + brokers + ". " + first.getReason(),
                         "muster brokers list",
                         "MusterBrokersRefused"));
+    }
+
+    private static Optional<Finding> giveUps(ClusterStatus cluster) {
+        ToIntFunction<BrokerInfo> count =
+                broker -> broker.getObserved().getVitals().getRecentGiveUps();
+        int total = cluster.getBrokersList().stream().mapToInt(count).sum();
+        return cluster.getBrokersList().stream()
+                .max(Comparator.comparingInt(count))
+                .filter(worst -> total >= GIVE_UPS_MIN)
+                .map(worst -> finding(
+                        WARNING,
+                        "Applications gave up partitions " + total + " times in the last minute. Broker "
+                                + worst.getId() + " gave up "
+                                + worst.getObserved().getVitals().getLastGiveUp(),
+                        "muster history --broker " + worst.getId(),
+                        "MusterCallbacksFail"));
     }
 }

@@ -27,8 +27,11 @@ import org.roaringbitmap.RoaringBitmap;
  * reply, metric and check. It is cheap to create, and reads each broker's report once, on first use. Thread-safe.
  */
 public final class Observation implements Evidence {
+    private static final long VITALS_EXPIRY_NS = 60_000_000_000L;
+
     private final MetadataImage image;
     private final ObservedStatus source;
+    private final boolean hasIncompleteResources;
     private final long nowNs;
     private final long nowMs;
     private final Map<Integer, ObservedBroker> brokers = new ConcurrentHashMap<>();
@@ -37,6 +40,7 @@ public final class Observation implements Evidence {
     Observation(MetadataImage image, ObservedStatus source, long nowNs, long nowMs) {
         this.image = image;
         this.source = source;
+        this.hasIncompleteResources = image.incompleteResources().iterator().hasNext();
         this.nowNs = nowNs;
         this.nowMs = nowMs;
     }
@@ -79,7 +83,7 @@ public final class Observation implements Evidence {
     }
 
     public Service service(PartitionState partition) {
-        if (partition.resource().isPaused() || isBeingDeleted(partition)) {
+        if (partition.resource().isPaused() || (hasIncompleteResources && isBeingDeleted(partition))) {
             return Service.PAUSED;
         }
         if (partition.leader() == PartitionState.NONE) {
@@ -128,7 +132,9 @@ public final class Observation implements Evidence {
                 .setSilent(broker.isSilent() && !broker.isFenced())
                 .setFailingReplicas(slots(broker, State.FAILING).getCardinality())
                 .setStuckReplicas(slots(broker, State.STUCK).getCardinality());
-        Optional.ofNullable(broker.report().vitals()).ifPresent(status::setVitals);
+        Optional.ofNullable(broker.report().vitals())
+                .filter(vitals -> nowNs - broker.report().heardNs() < VITALS_EXPIRY_NS)
+                .ifPresent(status::setVitals);
         return status.build();
     }
 

@@ -1,6 +1,8 @@
 package io.muster.controller.observed;
 
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.ReplicaStatus.State;
 
 /**
@@ -18,7 +20,8 @@ record ObservedBroker(
         boolean isHeard,
         boolean isSilent,
         boolean hasSession,
-        boolean mayHaveLease) {
+        boolean mayHaveLease,
+        ConditionsCursor cursor) {
     /** True if replicas without a condition are steady, as of the report's offset. */
     boolean hasFullReport() {
         return isHeard && report.offset() > 0;
@@ -32,12 +35,16 @@ record ObservedBroker(
         return isHeard ? report.conditions() : BrokerConditions.NONE;
     }
 
+    private ReplicaConditions conditionsOf(PartitionState partition) {
+        return cursor.find(conditions(), partition.resource().id());
+    }
+
     ReplicaProgress progress() {
         return isHeard ? report.progress() : ReplicaProgress.NONE;
     }
 
     State state(PartitionState partition) {
-        State reported = conditions().of(partition.resource().id()).state(partition.partition());
+        State reported = conditionsOf(partition).state(partition.partition());
         if (reported != null) {
             return reported;
         }
@@ -57,7 +64,13 @@ record ObservedBroker(
         return partition.isReady(id) && partition.resource().id() < report.offset() ? State.STANDBY : State.PREPARING;
     }
 
+    boolean hasLostData() {
+        BrokerVitals vitals = report.vitals();
+        return vitals != null && !vitals.getDataProblem().isEmpty();
+    }
+
     boolean deniesCopy(PartitionState partition) {
-        return conditions().of(partition.resource().id()).lacksCopy(partition.partition());
+        return (hasLostData() && partition.resource().stateKind() == StateKind.STATE_DURABLE)
+                || conditionsOf(partition).lacksCopy(partition.partition());
     }
 }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ObservedStatus {
     private static final long SAMPLE_INTERVAL_NS = 1_000_000_000L;
+    private static final long SAMPLE_INTERVAL_NS_MAX = 10_000_000_000L;
 
     private final Liveness liveness;
     private final LongSupplier leaseNs;
@@ -34,6 +35,7 @@ public final class ObservedStatus {
     private final RefusedBrokers refused = new RefusedBrokers();
     private final ServiceHistory history = new ServiceHistory();
     private volatile long sampledNs;
+    private volatile long intervalNs = SAMPLE_INTERVAL_NS;
 
     private ObservedStatus(Liveness liveness, LongSupplier leaseNs, @Nullable RecentGrants grants, long nowNs) {
         this.liveness = liveness;
@@ -88,8 +90,9 @@ public final class ObservedStatus {
         return history.troubles(observation.sets(), observation.nowMs());
     }
 
-    /** Takes a sample if one is due. For the decision loop's thread. */
-    public void sample(Supplier<MetadataImage> image, UnservedTime unserved, long nowNs, long nowMs) {
+    /** Takes a sample if one is due. For the decision loop's thread, so slow samples are spaced to take a tenth of its time. */
+    public void sample(Supplier<MetadataImage> image, UnservedTime unserved, LongSupplier nanoClock, long nowMs) {
+        long nowNs = nanoClock.getAsLong();
         if (grants == null || nowNs - nextSampleNs() < 0) {
             return;
         }
@@ -99,13 +102,15 @@ public final class ObservedStatus {
         Observation observation = observe(image.get(), nowNs, nowMs);
         history.add(observation.sets(), nowMs);
         // After a pause this voter may be deposed without knowing it, and the state during the pause is unknown.
-        unserved.add(observation.sets().unserved.getCardinality(), Math.min(elapsedNs, 2 * SAMPLE_INTERVAL_NS));
+        unserved.add(observation.sets().unserved.getCardinality(), Math.min(elapsedNs, 2 * intervalNs));
         outagesNs.forEach((broker, outageNs) -> {
             if (outageNs > 0) {
                 unserved.add(leasedPartitions(observation.image(), broker), outageNs);
                 outagesNs.put(broker, 0L);
             }
         });
+        intervalNs =
+                Math.min(SAMPLE_INTERVAL_NS_MAX, Math.max(SAMPLE_INTERVAL_NS, 10 * (nanoClock.getAsLong() - nowNs)));
     }
 
     /** The partitions that the broker has led since before this term, and that need a lease. */
@@ -121,7 +126,7 @@ public final class ObservedStatus {
 
     /** {@link Long#MAX_VALUE} on a follower. */
     public long nextSampleNs() {
-        return grants == null ? Long.MAX_VALUE : sampledNs + SAMPLE_INTERVAL_NS;
+        return grants == null ? Long.MAX_VALUE : sampledNs + intervalNs;
     }
 
     @Nullable
@@ -146,6 +151,7 @@ public final class ObservedStatus {
                 hasReported && !isSilent,
                 isSilent,
                 life.hasSession(),
-                grants == null || life.leaseLeftMs() > 0);
+                grants == null || life.leaseLeftMs() > 0,
+                new ConditionsCursor());
     }
 }

@@ -52,12 +52,11 @@ final class RecentGrants {
         checked.forEach((int slot) -> {
             if (observation.image().isUsed(slot)) {
                 PartitionState partition = observation.image().partitionAt(slot);
+                BrokerReport report = observation.broker(partition.leader()).report();
+                // ServiceSets visits all replicas of a broker without status reports anyway.
                 if (partition.leader() != PartitionState.NONE
-                        && partition.leaderEpoch()
-                                >= observation
-                                        .broker(partition.leader())
-                                        .report()
-                                        .offset()) {
+                        && report.reportsStatus()
+                        && partition.leaderEpoch() >= report.offset()) {
                     unreported.add(slot);
                 }
             }

@@ -16,6 +16,7 @@ import org.roaringbitmap.RoaringBitmap;
 final class ReplicaConditions {
     static final ReplicaConditions NONE = new ReplicaConditions();
 
+    private static final State[] STATES = State.values();
     private static final int ERROR_CHARS_MAX = 300;
 
     /** The part of a condition that is kept only for a limited number of replicas. */
@@ -62,9 +63,10 @@ final class ReplicaConditions {
     /** Null for a steady replica. */
     @Nullable
     State state(int partition) {
-        for (Map.Entry<State, RoaringBitmap> entry : byState.entrySet()) {
-            if (entry.getValue().contains(partition)) {
-                return entry.getKey();
+        for (State state : STATES) {
+            RoaringBitmap partitions = byState.get(state);
+            if (partitions != null && partitions.contains(partition)) {
+                return state;
             }
         }
         return null;

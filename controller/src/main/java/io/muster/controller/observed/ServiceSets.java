@@ -52,7 +52,11 @@ public final class ServiceSets {
                 work.addSlotsTo(listedAsReplicated);
                 listedAsReplicated.andNot(underReplicated);
                 doubtful.or(listedAsReplicated);
-            } else if (grants != null && (!broker.hasFullReport() || broker.lacksLease() || !grants.covers(broker))) {
+            } else if (grants != null
+                    && (!broker.hasFullReport()
+                            || broker.lacksLease()
+                            || broker.hasLostData()
+                            || !grants.covers(broker))) {
                 work.addSlotsTo(doubtful);
             } else {
                 doubtful.or(broker.conditions().slots(image, state -> true));
@@ -84,7 +88,7 @@ public final class ServiceSets {
                 notReported.add(slot);
             }
         }
-        if (observation.isUnderReplicated(partition)) {
+        if (!partition.isUnderReplicated() && observation.isUnderReplicated(partition)) {
             underReplicated.add(slot);
         }
     }

@@ -23,7 +23,7 @@ public interface Evidence {
 
     /**
      * True if the broker is responding and reports that its application has the data of this replica. For a broker of a release without
-     * status reports, responding is enough. Whether the replica is ready and the broker unfenced is for the caller's image to say.
+     * status reports, responding is enough. It is meaningful only for a ready replica: the broker may not have seen a new one yet.
      */
     boolean confirmsCopy(PartitionState partition, int broker);
 

@@ -277,7 +277,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         observed.sample(
                 this::image,
                 unservedTime,
-                environment.nanoClock().getAsLong(),
+                environment.nanoClock(),
                 environment.wallClock().getAsLong());
     }
 

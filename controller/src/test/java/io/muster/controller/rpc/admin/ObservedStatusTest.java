@@ -6,6 +6,8 @@ import io.muster.client.status.Findings;
 import io.muster.controller.Rig;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.observed.Observation;
+import io.muster.controller.observed.ObservedStatus;
+import io.muster.controller.observed.UnservedTime;
 import io.muster.controller.rpc.View;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
@@ -297,5 +299,38 @@ class ObservedStatusTest {
                         .addReplicas(update.setResourceId(resourceId))
                         .addReplicas(update.setResourceId(999).addPartitions(0)));
         assertThat(counts()).isEqualTo(ServiceCounts.newBuilder().setServed(6).build());
+    }
+
+    @Test
+    void aBrokerThatHasLostItsDataConfirmsNoCopy() {
+        send(2, StatusUpdate.newBuilder().setVitals(BrokerVitals.newBuilder().setDataProblem("gone")));
+        assertThat(observe().confirmsCopy(first(), 2)).isFalse();
+        assertThat(counts().getUnderReplicated()).isEqualTo(6);
+    }
+
+    @Test
+    void aPartitionThatEachOwnerGivesUpIsAFinding() {
+        for (int id : brokers.keySet()) {
+            assertThat(runbooks()).isEmpty();
+            send(
+                    id,
+                    StatusUpdate.newBuilder()
+                            .setVitals(BrokerVitals.newBuilder()
+                                    .setRecentGiveUps(1)
+                                    .setLastGiveUp("orders/0: died")));
+        }
+        assertThat(health().getFindings(0).getSentence()).contains("3 times", "orders/0: died");
+    }
+
+    @Test
+    void aSlowSampleDelaysTheNext() {
+        ObservedStatus status = rig.controller.observed();
+        long dueNs = status.nextSampleNs();
+        status.sample(
+                rig.log::image,
+                new UnservedTime(),
+                List.of(dueNs, dueNs + 500_000_000L).iterator()::next,
+                0);
+        assertThat(status.nextSampleNs() - dueNs).isEqualTo(5_000_000_000L);
     }
 }
