@@ -4,6 +4,7 @@ import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.ClusterPlan;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
@@ -54,7 +55,9 @@ final class PolicyRound {
         PrimitiveIterator.OfInt slots = image.sets().wrongSize();
         while (slots.hasNext()) {
             PartitionState state = transitions.now(slots.nextInt());
-            if (!isAtRest(state) || Blocker.keepsReplicas(state)) {
+            // A broker keeps the data of a replica that is removed in the batch of the first grant after a restore.
+            boolean isRestored = Generation.isUnconfirmed(image.partitionAt(state.slot()), image.nextOffset());
+            if (isRestored || !isAtRest(state) || Blocker.keepsReplicas(state)) {
                 continue;
             }
             if (transitions.isFull()) {

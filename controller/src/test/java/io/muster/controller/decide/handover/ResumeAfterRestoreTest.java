@@ -90,7 +90,12 @@ class ResumeAfterRestoreTest {
         c.report(spare, CopyReport.newBuilder().setPresence(Presence.STORED));
         assertThat(c.at(0).replicas()).hasSize(4);
         reports.endsAt(spare, 9, 50);
-        assertThat(resume(c)).isEqualTo(spare);
+        c.pause(false);
+        c.decider.balance();
+        assertThat(c.at(0).leader()).isEqualTo(spare);
+        assertThat(c.at(0).replicas()).as("in the batch of the grant").hasSize(4);
+        c.decider.balance();
+        assertThat(c.at(0).replicas()).hasSize(3);
     }
 
     @Test
