@@ -50,9 +50,21 @@ final class PartitionProblems {
                     : 0;
         }
         for (Iterator<Broker> brokers = image.brokers().iterator(); count > 0 && brokers.hasNext(); ) {
-            count -= image.work(brokers.next().id()).releasingCount();
+            count -= handOvers(image, brokers.next().id());
         }
         return Math.max(0, count);
+    }
+
+    /** Without those of paused and parked partitions, which are subtracted already. */
+    private static int handOvers(MetadataImage image, int broker) {
+        if (image.resourceIndex().pausedPartitions() == 0 && image.parkedCount() == 0) {
+            return image.work(broker).releasingCount();
+        }
+        int count = 0;
+        for (PrimitiveIterator.OfInt slots = image.work(broker).releasing(); slots.hasNext(); ) {
+            count += image.mayBeLed(image.partitionAt(slots.nextInt())) ? 1 : 0;
+        }
+        return count;
     }
 
     static List<PartitionInfo> examples(Observation observation, Kind kind) {
