@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.ReadySet;
+import io.muster.agent.ReplicationTracker;
 import io.muster.controller.decide.Command;
+import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.loop.DecisionMaker;
+import io.muster.controller.placement.CopyReports;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
@@ -19,8 +24,15 @@ import io.muster.rpc.v1.SessionUp;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.work.DataEvent;
+import io.muster.testkit.sim.work.LocalLogs;
+import io.muster.testkit.sim.work.SimData;
+import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.world.SimProcess;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -68,8 +80,7 @@ class ReplicationRacesTest {
         Race race = new Race(true, false);
 
         assertThatThrownBy(() -> steps.accept(race))
-                .hasMessageContaining("invariant 20")
-                .hasMessageContaining("lacks the acknowledged write");
+                .hasMessageMatching("invariant (20: .* lacks the acknowledged write|22: a stale copy is elected).*");
     }
 
     @Test
@@ -81,7 +92,7 @@ class ReplicationRacesTest {
             if (isTheLeaders) {
                 race.cut(race.leader, race.other);
             }
-            race.run(SimulatedLog.MAX_LAG.toMillis() + 1000);
+            race.run(LocalLogs.MAX_LAG.toMillis() + 1000);
 
             assertThat(race.state().isBelowMinReady()).isFalse();
             assertThat(race.state().leader() == race.leader).isEqualTo(!isTheLeaders);
@@ -92,7 +103,8 @@ class ReplicationRacesTest {
     /** One partition on three brokers that are no voters. With {@code hasBug}, each race breaks its own rule. */
     private static final class Race implements PlantedBugs {
         private final boolean hasBug;
-        private final SimulatedLogs logs;
+        private final boolean isAutomatic;
+        private final Map<Integer, ScriptedLeader> terms = new HashMap<>();
         private final SimCluster cluster;
         private final int leader;
         private final int follower;
@@ -107,11 +119,17 @@ class ReplicationRacesTest {
         private ReadyChange late;
 
         private boolean hidesDataIds;
+        private boolean believesBackup;
 
         Race(boolean hasBug, boolean isAutomatic) {
             this.hasBug = hasBug;
-            this.logs = new SimulatedLogs(isAutomatic, false);
-            this.cluster = new SimCluster(new ClusterShape(1, 3, 3, false, 0, 300_000), this, logs, null);
+            this.isAutomatic = isAutomatic;
+            this.cluster = new SimCluster(
+                    new ClusterShape(1, 3, 3, false, 0, 300_000),
+                    Set.of(SimFeature.DATA_IDS, SimFeature.STORED_PARTITIONS),
+                    this,
+                    null,
+                    null);
             run(10_000);
             submit(new CreateResource(CreateResourceRequest.newBuilder()
                     .setName("log")
@@ -123,8 +141,19 @@ class ReplicationRacesTest {
             this.leader = state().leader();
             this.follower = state().replica(1);
             this.other = state().replica(2);
-            write();
-            assertThat(term().acknowledged).isPositive();
+            assertThat(isAutomatic || write()).isTrue();
+        }
+
+        @Override
+        public boolean scriptsReplication() {
+            return !isAutomatic;
+        }
+
+        @Override
+        public ReplicationTracker tracker(Ownership ownership, long end) {
+            return isAutomatic
+                    ? PlantedBugs.super.tracker(ownership, end)
+                    : terms.compute(ownership.nodeId(), (id, last) -> new ScriptedLeader(ownership, end));
         }
 
         @Override
@@ -144,6 +173,18 @@ class ReplicationRacesTest {
                 late = null;
             }
             return sent.build();
+        }
+
+        @Override
+        public DecisionMaker maker() {
+            return new DecisionMaker() {
+                @Override
+                public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+                    return command.decide(
+                            image,
+                            believesBackup ? context.withReports(context.evidence(), CopyReports.ASSUMED) : context);
+                }
+            };
         }
 
         // ---- the races
@@ -267,7 +308,8 @@ class ReplicationRacesTest {
             cluster.beginGeneration(backup);
             run(10_000);
             assertThat(state().leader()).isEqualTo(PartitionState.NONE);
-            if (hasBug) { // the operator does not check, and only the outdated replica runs
+            if (hasBug) { // the controller believes the backup, and only the outdated replica runs
+                believesBackup = true;
                 cluster.kill(leader);
                 cluster.kill(other);
                 run(10_000);
@@ -308,10 +350,7 @@ class ReplicationRacesTest {
             run(15_000);
             for (int id : state().replicas()) {
                 if (!state().isReady(id)) {
-                    var unused = readySet()
-                            .admit(
-                                    term().followers.get(id),
-                                    () -> term().positions.get(id) == term().end());
+                    var unused = readySet().admit(term().followers.get(id), () -> term().isCaughtUp(id));
                     run(2000);
                 }
             }
@@ -346,31 +385,35 @@ class ReplicationRacesTest {
 
         private void restartEmpty(int id) {
             cluster.kill(id);
-            logs.lose(id, Integer.MAX_VALUE);
+            cluster.data().loseTails(id, Integer.MAX_VALUE);
             cluster.start(id);
             run(10_000);
         }
 
         private boolean isCaughtUp() {
-            return term().positions.get(follower) == term().end();
+            return term().isCaughtUp(follower);
         }
 
         /** True if it is acknowledged within a second. */
         private boolean write() {
-            SimulatedLog.Term term = term();
-            term.write();
-            int end = term.end();
+            ScriptedLeader term = term();
+            cluster.data().logs().server(state().leader()).write(SimData.name(state()));
+            long end = term.end;
             run(1000);
             return term.acknowledged >= end;
         }
 
         /** Ends right after an acknowledgement, so that writes go on for a while. */
         void awaitWrites() {
-            long before = logs.acknowledgements;
-            for (int waited = 0; waited < 15_000 && logs.acknowledgements == before; waited += 100) {
+            long before = acknowledgements();
+            for (int waited = 0; waited < 15_000 && acknowledgements() == before; waited += 100) {
                 run(100);
             }
-            assertThat(logs.acknowledgements).isGreaterThan(before);
+            assertThat(acknowledgements()).isGreaterThan(before);
+        }
+
+        private long acknowledgements() {
+            return cluster.data().events().getOrDefault(DataEvent.REPLICATED_WRITES, 0L);
         }
 
         void cut(int a, int b) {
@@ -396,8 +439,8 @@ class ReplicationRacesTest {
             return cluster.invariants().image().broker(id).orElseThrow().epoch();
         }
 
-        private SimulatedLog.Term term() {
-            return logs.servers.get(state().leader()).terms.get(SimulatedLogs.name(state()));
+        private ScriptedLeader term() {
+            return terms.get(state().leader());
         }
 
         private ReadySet readySet() {

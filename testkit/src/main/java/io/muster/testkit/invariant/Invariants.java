@@ -57,6 +57,9 @@ public final class Invariants {
 
     /** The log ends, and a new generation of the quorum begins with {@code first}. Later changes of the old one are lost. */
     public void beginGeneration(long term, MetadataImage first) {
+        if (first.nextOffset() == 0) {
+            log.forgetEpochs();
+        }
         log.startFrom(term, first);
         agreement.beginGeneration();
         acknowledgements.beginGeneration(first);

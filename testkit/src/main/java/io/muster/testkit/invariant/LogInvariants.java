@@ -60,6 +60,12 @@ final class LogInvariants {
         }
     }
 
+    /** A log that was formatted again issues its epochs from the start. */
+    void forgetEpochs() {
+        brokerEpochs.clear();
+        leaderEpochs.clear();
+    }
+
     MetadataImage image() {
         return image;
     }

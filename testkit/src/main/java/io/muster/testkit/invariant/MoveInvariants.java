@@ -5,6 +5,7 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -60,12 +61,21 @@ final class MoveInvariants {
         }
         tally.checked(10);
         int wanted = after.resource().replicationFactor();
-        if (after.replicaCount() != wanted && (before == null || keeps(before, wanted))) {
+        if (after.replicaCount() != wanted
+                && (before == null || (keeps(before, wanted) && !keepsSurplusCopy(before, after, offset)))) {
             throw tally.broken(
                     10,
                     after + " is in no move and has " + after.replicaCount() + " replicas, not " + wanted
                             + ", at offset " + offset);
         }
+    }
+
+    /** A durable partition keeps a replica whose move was cancelled until others are confirmed, and regains one that a restore forgot. */
+    private static boolean keepsSurplusCopy(PartitionState before, PartitionState after, long offset) {
+        return after.resource().stateKind() == StateKind.STATE_DURABLE
+                && after.replicaCount() > after.resource().replicationFactor()
+                && (Generation.isUnconfirmed(before, offset)
+                        || Arrays.stream(after.replicas()).allMatch(before::hasReplica));
     }
 
     /** True if it has as many replicas with its move and without; one that is being added may be lost again. */
@@ -105,7 +115,11 @@ final class MoveInvariants {
         }
         MetadataImage image = applied.after();
         tally.checked(10);
-        if (before.leader() != NONE && before.leader() != after.leader() && lives(image, before.leader())) {
+        // A move that has waited for confirmed copies may take its next step in any batch.
+        if (before.leader() != NONE
+                && before.leader() != after.leader()
+                && !before.isRemoving(before.leader())
+                && lives(image, before.leader())) {
             throw tally.broken(
                     10,
                     after + " lost a leader that lives, in the batch at offset " + applied.offset()

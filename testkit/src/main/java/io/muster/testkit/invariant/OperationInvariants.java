@@ -3,7 +3,6 @@ package io.muster.testkit.invariant;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.BrokerUse;
-import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
@@ -118,9 +117,8 @@ final class OperationInvariants {
         if (before == null || after == null) {
             return;
         }
-        if (applied.batch().getCause().getKind() == CauseKind.OPERATOR
-                && Generation.isUnconfirmed(before, applied.offset())) {
-            return; // after a restore, an operator may name any broker as the one with the data
+        if (Generation.isUnconfirmed(before, applied.offset())) {
+            return; // after a restore, any broker may be the one with the data
         }
         tally.checked(13);
         for (int id : after.replicas()) {

@@ -24,16 +24,19 @@ import org.jspecify.annotations.Nullable;
 /** Replays a log as a voter would, and checks the invariants independently of the voter's code. Not thread-safe. */
 final class LogVerifier implements Consumer<Item> {
     /** Invariants that cannot be checked from a log alone, and why. */
-    private static final Map<Integer, String> NOT_JUDGED = new TreeMap<>(Map.of(
-            7, "deadlines exist only in the controller's memory",
-            11, "rejected requests are not logged",
-            12, "the log does not record which faults occurred",
-            14, "the log does not record which voters were connected",
-            15, "the log does not record the application's data",
-            16, "the log does not record the application's data",
-            17, "the log does not record which faults occurred",
-            18, "the log does not record leases",
-            19, "the log does not record leases"));
+    private static final Map<Integer, String> NOT_JUDGED = new TreeMap<>(Map.ofEntries(
+            Map.entry(7, "deadlines exist only in the controller's memory"),
+            Map.entry(11, "rejected requests are not logged"),
+            Map.entry(12, "the log does not record which faults occurred"),
+            Map.entry(14, "the log does not record which voters were connected"),
+            Map.entry(15, "the log does not record the application's data"),
+            Map.entry(16, "the log does not record the application's data"),
+            Map.entry(17, "the log does not record which faults occurred"),
+            Map.entry(18, "the log does not record leases"),
+            Map.entry(19, "the log does not record leases"),
+            Map.entry(20, "the log does not record the application's data"),
+            Map.entry(21, "the log does not record the observed status"),
+            Map.entry(22, "the log does not record the application's data")));
 
     private final Invariants invariants = new Invariants(1);
     /** Snapshots on the same disk that the log passes: index to image. */

@@ -6,6 +6,7 @@ import io.muster.cli.command.Signals;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
 import io.muster.cli.output.OutputOption;
+import io.muster.testkit.sim.run.PairCoverage;
 import io.muster.testkit.sim.run.Simulate;
 import io.muster.testkit.sim.run.SimulationFailed;
 import io.muster.testkit.sim.run.SimulationSummary;
@@ -166,6 +167,30 @@ public final class SimulateCommand implements Callable<Integer> {
         json.add("faults", faults);
         json.add("data", data);
         json.add("failures", failures);
+        json.add("pairs", toJson(summary.pairs()));
+        return json;
+    }
+
+    private static JsonObject toJson(PairCoverage pairs) {
+        JsonArray neverMet = new JsonArray();
+        pairs.neverMet().forEach(pair -> neverMet.add(toJson(pair)));
+        JsonArray impossible = new JsonArray();
+        pairs.impossible().forEach((pair, reason) -> {
+            JsonObject entry = toJson(pair);
+            entry.addProperty("reason", reason);
+            impossible.add(entry);
+        });
+        JsonObject json = new JsonObject();
+        json.addProperty("met", pairs.possible() - neverMet.size());
+        json.add("neverMet", neverMet);
+        json.add("impossible", impossible);
+        return json;
+    }
+
+    private static JsonObject toJson(PairCoverage.Pair pair) {
+        JsonObject json = new JsonObject();
+        json.addProperty("first", pair.first());
+        json.addProperty("second", pair.second());
         return json;
     }
 }

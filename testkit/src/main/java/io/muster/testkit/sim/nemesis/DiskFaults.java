@@ -1,9 +1,12 @@
 package io.muster.testkit.sim.nemesis;
 
+import io.muster.agent.Partition;
 import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.world.DiskState;
 import io.muster.testkit.sim.world.SimDisk;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -57,6 +60,46 @@ final class DiskFaults {
             round.within(10_000, () -> cluster.start(id));
         }
         return lost;
+    }
+
+    /** Only if the application declares its partitions; nothing else reveals this loss. */
+    boolean loseFile() {
+        int id = victims.anyBroker();
+        List<Partition> stored = cluster.data().stored(id);
+        if (!cluster.features().has(SimFeature.STORED_PARTITIONS) || stored.isEmpty()) {
+            return false;
+        }
+        Partition lost = victims.any(stored);
+        // If all brokers restart, the damaged one may be the first to return.
+        for (int stopped : random.nextInt(3) == 0 ? cluster.liveBrokers() : Set.<Integer>of()) {
+            restart(stopped);
+        }
+        restart(id);
+        cluster.trace(() -> "broker " + id + " loses the file of " + lost);
+        cluster.data().loseFile(id, lost);
+        return true;
+    }
+
+    /** Only if the log has the broker's data id; nothing else reveals this loss. */
+    boolean loseUnflushedWrites() {
+        int id = victims.anyBroker();
+        if (cluster.invariants()
+                        .image()
+                        .broker(id)
+                        .filter(broker -> !broker.dataId().isEmpty())
+                        .isEmpty()
+                || cluster.data().stored(id).isEmpty()) {
+            return false;
+        }
+        restart(id);
+        cluster.trace(() -> "broker " + id + " loses its last writes");
+        cluster.data().loseTails(id, 1 + random.nextInt(5));
+        return true;
+    }
+
+    private void restart(int id) {
+        cluster.killWithCopies(id);
+        round.within(5000, () -> cluster.start(id));
     }
 
     /** The controller removes a voter, which comes back with an empty directory. */

@@ -86,7 +86,23 @@ public enum FaultKind {
     /** All voters are lost, and the cluster is restored from an earlier backup. */
     RESTORE,
     /** The majority of the voters is lost, and the quorum is recovered from one that was behind. */
-    RECOVERY;
+    RECOVERY,
+    /** The voters are formatted again with the same cluster id. The brokers restart twice before a backup is restored. */
+    REFORMAT,
+    /** A broker restarts without the file of one partition, and with its old data id. */
+    MISSING_PARTITION,
+    /** A broker restarts without its last writes, and with a new data id. */
+    UNFLUSHED_WRITES,
+    /** The links of a node go down for about a lease, again and again. */
+    FLAPPING_LINK,
+    /** A rack, or most brokers, are cut off from all other nodes. */
+    MASS_ISOLATION,
+    /** Every {@code lead} of a broker or of a resource throws for a while. */
+    LEAD_FAILS,
+    /** {@code lead} of one partition throws on every broker until all faults end. */
+    POISON,
+    /** One kind of callback of a broker, or its guarded actions, do not return until all faults end. */
+    ENDLESS_CALL;
 
     /** The name for people: "one way cut". */
     public String label() {

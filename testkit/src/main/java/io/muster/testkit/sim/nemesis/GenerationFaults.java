@@ -5,6 +5,7 @@ import io.muster.metadata.image.resource.Resource;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.world.DiskState;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.StreamSupport;
 
@@ -13,6 +14,8 @@ final class GenerationFaults {
     private static final long MS = 1_000_000;
     /** Longer than any lease in a simulated cluster. */
     private static final long LEASES_OVER_NS = 10_000 * MS;
+
+    private static final long RESTART_EVERY_NS = 6000 * MS;
     /** These faults stop the whole cluster for a long time, so they are rarer than the others. */
     private static final int ONE_IN = 3;
 
@@ -43,28 +46,67 @@ final class GenerationFaults {
     }
 
     /** A voter falls behind, and then its disk is the only one left. */
-    boolean recover() {
+    void recover(Runnable onHit) {
         SimVoter survivor = cluster.node(victims.anyVoter()).voter();
         if (random.nextInt(ONE_IN) != 0 || survivor == null || survivor.image().nextOffset() < backup.nextOffset()) {
-            return false;
+            return;
         }
         MetadataImage left = survivor.image();
-        round.within(5000, () -> replaceQuorum(left));
-        return true;
+        round.within(5000, () -> {
+            if (replaceQuorum(left)) {
+                onHit.run();
+            }
+        });
+    }
+
+    /** The operator notices the mistake after two restarts of the brokers, and restores a backup. */
+    boolean reformat() {
+        MetadataImage left =
+                random.nextBoolean() ? backup : cluster.invariants().image();
+        return random.nextInt(ONE_IN) == 0
+                && stopQuorum(() -> {
+                    cluster.reformat();
+                    restartBrokers(2, left);
+                });
+    }
+
+    private void restartBrokers(int times, MetadataImage left) {
+        cluster.queue().after(RESTART_EVERY_NS, () -> {
+            List<Integer> brokers =
+                    cluster.nodeIds().stream().filter(cluster.shape()::isBroker).toList();
+            if (times > 0) {
+                brokers.forEach(cluster::killWithCopies);
+                brokers.forEach(cluster::start);
+                restartBrokers(times - 1, left);
+                return;
+            }
+            cluster.loseQuorum();
+            cluster.queue().after(LEASES_OVER_NS, () -> {
+                brokers.forEach(cluster::killWithCopies);
+                cluster.beginGeneration(left);
+                brokers.forEach(cluster::start);
+            });
+        });
     }
 
     private boolean replaceQuorum(MetadataImage left) {
-        // The simulated operator cannot see which copy of a replicated partition is the best.
-        boolean possible = StreamSupport.stream(
-                                cluster.invariants().image().resources().spliterator(), false)
-                        .noneMatch(Resource::isReplicated)
+        return stopQuorum(() -> cluster.beginGeneration(left));
+    }
+
+    private boolean stopQuorum(Runnable whenLeasesAreOver) {
+        // A rehearsal promises a replicated workload that there is no restore.
+        boolean possible = !(cluster.isRehearsal()
+                        && StreamSupport.stream(
+                                        cluster.invariants().image().resources().spliterator(), false)
+                                .anyMatch(Resource::isReplicated))
+                && !cluster.isReformatted()
                 && !cluster.isQuorumLost()
                 && cluster.quorum().isComplete()
                 && cluster.voterIds().stream()
                         .allMatch(id -> cluster.node(id).machine().disk().state() == DiskState.WHOLE);
         if (possible) {
             cluster.loseQuorum();
-            cluster.queue().after(LEASES_OVER_NS, () -> cluster.beginGeneration(left));
+            cluster.queue().after(LEASES_OVER_NS, whenLeasesAreOver);
         }
         return possible;
     }

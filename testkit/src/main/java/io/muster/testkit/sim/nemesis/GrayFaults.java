@@ -99,27 +99,6 @@ final class GrayFaults {
         return true;
     }
 
-    /** As if the disk were mounted late. */
-    boolean failPrepare() {
-        int id = victims.anyNode();
-        if (cluster.node(id).broker() == null) {
-            return false;
-        }
-        cluster.calls().failPrepare(id, true);
-        if (random.nextBoolean()) {
-            cluster.kill(id);
-            round.within(1000, () -> cluster.start(id));
-        }
-        round.within(8000, () -> cluster.calls().failPrepare(id, false));
-        return true;
-    }
-
-    boolean blockPrepare() {
-        int id = victims.anyNode();
-        cluster.calls().blockPrepare(id);
-        return cluster.shape().isBroker(id);
-    }
-
     boolean hangCallbacks() {
         SimBroker broker = cluster.node(victims.anyNode()).broker();
         if (broker == null) {

@@ -2,19 +2,24 @@ package io.muster.testkit.sim.nemesis;
 
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.world.SimNetwork;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 
 /** Links between nodes fail, are slow, or deliver twice. Not thread-safe. */
 final class LinkFaults {
+    private static final long MS = 1_000_000;
+
     private final SimNetwork network;
-    private final int nodes;
+    private final SimCluster cluster;
     private final SplittableRandom random;
     private final Victims victims;
     private final FaultRound round;
 
     LinkFaults(SimCluster cluster, SplittableRandom random, Victims victims, FaultRound round) {
         this.network = cluster.world().network();
-        this.nodes = cluster.shape().nodes();
+        this.cluster = cluster;
         this.random = random;
         this.victims = victims;
         this.round = round;
@@ -22,20 +27,59 @@ final class LinkFaults {
 
     /** Cuts a node off from all others. */
     boolean isolate() {
-        int id = victims.preferred();
-        for (int other = 1; other <= nodes; other++) {
-            if (other != id) {
-                network.cut(id, other);
-                network.cut(other, id);
-            }
+        round.within(15_000, cutOff(List.of(victims.preferred())));
+        return true;
+    }
+
+    /** Cuts off a rack, or three fifths of the brokers. A majority of the voters stays connected. */
+    boolean isolateMany() {
+        List<Integer> brokers = new ArrayList<>(cluster.liveBrokers());
+        int most = (3 * brokers.size() + 4) / 5;
+        brokers.removeIf(id -> id <= cluster.shape().voters() / 2 + 1);
+        int rack = cluster.settings().rackOf(victims.anyBroker());
+        if (random.nextInt(3) == 0) {
+            brokers.removeIf(id -> cluster.settings().rackOf(id) != rack);
         }
-        round.within(15_000, () -> {
-            for (int other = 1; other <= nodes; other++) {
-                network.heal(id, other);
-                network.heal(other, id);
+        while (brokers.size() > most) {
+            brokers.remove(random.nextInt(brokers.size()));
+        }
+        if (brokers.size() < 2) {
+            return false;
+        }
+        round.after(random.nextLong(10_000, 40_000) * MS, cutOff(brokers));
+        return true;
+    }
+
+    boolean flap() {
+        flap(victims.anyBroker(), 4 + random.nextInt(6));
+        return true;
+    }
+
+    private void flap(int id, int times) {
+        Runnable repair = cutOff(List.of(id));
+        round.after(random.nextLong(1500, 2400) * MS, () -> {
+            repair.run();
+            if (times > 1) {
+                round.after(random.nextLong(1000, 5000) * MS, () -> flap(id, times - 1));
             }
         });
-        return true;
+    }
+
+    /** Returns the repair. */
+    private Runnable cutOff(List<Integer> group) {
+        forEachLinkOf(group, network::cut);
+        return () -> forEachLinkOf(group, network::heal);
+    }
+
+    private void forEachLinkOf(List<Integer> group, BiConsumer<Integer, Integer> action) {
+        for (int other : cluster.nodeIds()) {
+            if (!group.contains(other)) {
+                for (int id : group) {
+                    action.accept(id, other);
+                    action.accept(other, id);
+                }
+            }
+        }
     }
 
     boolean cut(boolean bothWays) {

@@ -7,26 +7,29 @@ import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.world.SimMachine;
 import io.muster.testkit.sim.world.SimProcess;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /** Injects random faults, each for a while, until it is told to repair everything. Not thread-safe. */
 public final class Nemesis {
     private static final long MS = 1_000_000;
 
-    /** The faults that it injects itself; the others result from these, or come from the application. */
-    private static final List<FaultKind> STRIKES =
-            List.copyOf(EnumSet.complementOf(EnumSet.of(FaultKind.CALLBACK_THROWS)));
-
     private final SimCluster cluster;
     private final long everyMs;
+    /** The enabled faults that it injects itself. */
+    private final List<FaultKind> strikes;
+
+    private final boolean callsThrow;
     private final SplittableRandom random;
     private final Victims victims;
     private final FaultRound round;
     private final RestartFaults restarts;
     private final GrayFaults gray;
+    private final CallbackFaults callbacks;
     private final LinkFaults links;
     private final AddressFaults addresses;
     private final QuorumFaults quorum;
@@ -35,7 +38,12 @@ public final class Nemesis {
     private final Map<FaultKind, Long> struck = new EnumMap<>(FaultKind.class);
 
     /** @param everyMs mean pause between faults */
-    public Nemesis(SimCluster cluster, long everyMs, SplittableRandom random) {
+    public Nemesis(SimCluster cluster, Set<FaultKind> enabled, long everyMs, SplittableRandom random) {
+        this.strikes = enabled.stream()
+                .filter(kind -> kind != FaultKind.CALLBACK_THROWS)
+                .sorted()
+                .toList();
+        this.callsThrow = enabled.contains(FaultKind.CALLBACK_THROWS);
         this.cluster = cluster;
         this.everyMs = everyMs;
         this.random = random;
@@ -43,6 +51,7 @@ public final class Nemesis {
         this.round = new FaultRound(cluster.queue(), random);
         this.restarts = new RestartFaults(cluster, random, victims, round);
         this.gray = new GrayFaults(cluster, random, victims, round);
+        this.callbacks = new CallbackFaults(cluster, random, victims, round);
         this.links = new LinkFaults(cluster, random, victims, round);
         this.addresses = new AddressFaults(cluster, random, victims, round);
         this.quorum = new QuorumFaults(cluster, random, victims, round);
@@ -51,21 +60,38 @@ public final class Nemesis {
     }
 
     public void start() {
-        cluster.calls().throwing(true);
+        cluster.calls().throwing(callsThrow);
         round.next();
         generations.scheduleBackup();
-        strikeNowAndThen();
+        if (!strikes.isEmpty()) {
+            strikeNowAndThen();
+        }
     }
 
     private void strikeNowAndThen() {
         round.within(2 * everyMs, () -> {
-            FaultKind kind = STRIKES.get(random.nextInt(STRIKES.size()));
-            if (strike(kind)) {
-                count(kind);
-                cluster.trace(() -> "fault: " + kind);
+            FaultKind kind = victims.any(strikes);
+            if (!cluster.isReformatted() && strike(kind)) {
+                hit(kind);
             }
             strikeNowAndThen();
         });
+    }
+
+    private void hit(FaultKind kind) {
+        count(kind);
+        cluster.trace(() -> "fault: " + kind);
+    }
+
+    /** Injects a fault that counts when it first has an effect. Returns false, because it has had none yet. */
+    private boolean arm(FaultKind kind, Consumer<Runnable> fault) {
+        AtomicBoolean counted = new AtomicBoolean();
+        fault.accept(() -> {
+            if (!counted.getAndSet(true)) {
+                hit(kind);
+            }
+        });
+        return false;
     }
 
     private boolean strike(FaultKind kind) {
@@ -103,11 +129,19 @@ public final class Nemesis {
             case UNHEALTHY -> gray.unhealthy();
             case GRACEFUL_STOP -> restarts.gracefulStop();
             case CALLBACK_HANGS -> gray.hangCallbacks();
-            case PREPARE_FAILS -> gray.failPrepare();
-            case ENDLESS_PREPARE -> gray.blockPrepare();
+            case PREPARE_FAILS -> arm(kind, callbacks::failPrepare);
+            case ENDLESS_PREPARE -> arm(kind, callbacks::blockPrepare);
+            case ENDLESS_CALL -> arm(kind, callbacks::blockCall);
+            case LEAD_FAILS -> arm(kind, callbacks::failLead);
+            case POISON -> arm(kind, callbacks::poison);
+            case FLAPPING_LINK -> links.flap();
+            case MASS_ISOLATION -> links.isolateMany();
+            case MISSING_PARTITION -> disks.loseFile();
+            case UNFLUSHED_WRITES -> disks.loseUnflushedWrites();
+            case REFORMAT -> generations.reformat();
             case LOST_DATA_DISK -> disks.loseData();
             case RESTORE -> generations.restore();
-            case RECOVERY -> generations.recover();
+            case RECOVERY -> arm(kind, generations::recover);
             case LOST_TAIL -> {
                 quorum.loseNextTail();
                 yield false; // the quorum counts it when it happens
@@ -135,7 +169,7 @@ public final class Nemesis {
     /** Ends all faults: repairs every link, process and node. If the quorum is being restored, time passes until that is done. */
     public void heal() {
         round.next();
-        while (cluster.isQuorumLost()) {
+        while (cluster.isQuorumLost() || cluster.isReformatted()) {
             cluster.runFor(100 * MS);
         }
         cluster.calls().heal();

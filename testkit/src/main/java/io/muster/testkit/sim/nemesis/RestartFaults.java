@@ -84,14 +84,15 @@ final class RestartFaults {
 
     /** Every node in turn is stopped cleanly and started again. */
     boolean rollingRestart() {
-        restartFrom(1);
+        restartFrom(0);
         return true;
     }
 
-    private void restartFrom(int id) {
-        if (id > cluster.shape().nodes()) {
+    private void restartFrom(int index) {
+        if (index >= cluster.nodeIds().size()) {
             return;
         }
+        int id = cluster.nodeIds().get(index);
         SimBroker broker = cluster.node(id).broker();
         if (broker != null) {
             broker.stop();
@@ -101,7 +102,7 @@ final class RestartFaults {
         round.after(1500 * MS + random.nextLong(3000 * MS), () -> {
             cluster.kill(id);
             cluster.start(id);
-            round.within(2000, () -> restartFrom(id + 1));
+            round.within(2000, () -> restartFrom(index + 1));
         });
     }
 

@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.nemesis;
 
 import io.muster.testkit.sim.node.SimCluster;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** Chooses the node that a fault hits. */
@@ -14,7 +15,15 @@ final class Victims {
     }
 
     int anyNode() {
-        return 1 + random.nextInt(cluster.shape().nodes());
+        return any(cluster.nodeIds());
+    }
+
+    int anyBroker() {
+        return any(cluster.nodeIds().stream().filter(cluster.shape()::isBroker).toList());
+    }
+
+    <T> T any(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
     }
 
     int anyVoter() {

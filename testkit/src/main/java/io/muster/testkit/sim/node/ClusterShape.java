@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.node;
 
 import io.muster.controller.decide.PieceLimits;
+import io.muster.metadata.storage.NodeId;
 
 /**
  * The size and configuration of a simulated cluster.
@@ -31,7 +32,8 @@ public record ClusterShape(
     }
 
     public boolean isBroker(int node) {
-        return combined ? node <= brokers : node > voters && node <= voters + brokers;
+        return node >= NodeId.FIRST_ASSIGNED
+                || (combined ? node <= brokers : node > voters && node <= voters + brokers);
     }
 
     public boolean isVoter(int node) {

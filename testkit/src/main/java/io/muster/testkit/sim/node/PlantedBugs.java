@@ -3,6 +3,8 @@ package io.muster.testkit.sim.node;
 import io.muster.controller.liveness.Dialled;
 import io.muster.controller.liveness.SessionEnd;
 import io.muster.controller.loop.DecisionMaker;
+import io.muster.controller.placement.Evidence;
+import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.testkit.sim.quorum.QuorumBugs;
@@ -116,5 +118,15 @@ public interface PlantedBugs extends QuorumBugs, WorkBugs {
      */
     default Dialled verified(Dialled met, List<String> claimed) {
         return met;
+    }
+
+    /** Changes the status that {@code muster health} judges. */
+    default ClusterStatus status(ClusterStatus status) {
+        return status;
+    }
+
+    /** Changes what {@code can-stop} knows about the brokers. */
+    default Evidence evidence(Evidence observed) {
+        return observed;
     }
 }

@@ -18,6 +18,8 @@ import io.muster.rpc.v1.SessionUp;
 import io.muster.rpc.v1.WatchControllerRequest;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.work.BrokerWork;
+import io.muster.testkit.sim.work.CallJournal;
+import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.work.SimWork;
 import io.muster.testkit.sim.work.WorkHost;
 import io.muster.testkit.sim.world.AddressBook;
@@ -29,6 +31,7 @@ import io.muster.testkit.sim.world.SimMachine;
 import io.muster.testkit.sim.world.SimNetwork;
 import io.muster.testkit.sim.world.SimProcess;
 import io.muster.testkit.sim.world.SimWorld;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -69,8 +72,11 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private List<UnfinishedLead> untold;
 
     private boolean leaving;
+    private boolean unhealthy;
     private long suspensions;
     private long lapses;
+    /** When an expired lease made this process release partitions, by its own clock. */
+    private final List<Long> outagesNs = new ArrayList<>();
     /** How often in a row the next tick was due at once. */
     private int overdueTicks;
     /** How late this broker applies what its feed delivers. */
@@ -116,7 +122,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
                 this,
                 this);
         this.tick = new Alarm(process, world.queue(), () -> input(() -> {}));
-        this.feed = new SimFeed(shared, voters, process, random.split(), this);
+        this.feed = new SimFeed(shared, voters, process, brokerId, random.split(), this);
     }
 
     int id() {
@@ -125,6 +131,10 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
 
     public AgentCore core() {
         return core;
+    }
+
+    public CallJournal journal() {
+        return work.journal();
     }
 
     private long nowNs() {
@@ -205,7 +215,12 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
 
     /** The application reports its health: null or empty if healthy. */
     public void health(@Nullable String reason) {
+        unhealthy = reason != null && !reason.isEmpty();
         input(() -> core.health(reason, nowNs()));
+    }
+
+    public boolean isUnhealthy() {
+        return unhealthy;
     }
 
     /** Turns very slow calls into the application on or off. */
@@ -264,9 +279,10 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     public void send(long stream, SessionUp message) {
         SimSession @Nullable [] session = sessionOfStream;
         if (stream == openStream && channel != null && session != null) {
+            long sentNs = world.queue().nowNs();
             channel.upAtLeastOnce(() -> {
                 if (session[0] != null) {
-                    session[0].received(message);
+                    session[0].received(message, sentNs);
                 }
             });
         }
@@ -308,6 +324,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
 
         @Override
         public void returned(Callback callback, @Nullable Throwable failure) {
+            work.journal().returned(callback, failure);
             SimBroker.this.input(() -> core.callbackReturned(callback.id(), failure, nowNs()));
         }
 
@@ -346,11 +363,21 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     @Override
     public void leaseSuspended() {
         suspensions++;
+        shared.features().useIf(core.ownerships().stream().anyMatch(Ownership::isSuspended), SimFeature.GRACE);
     }
 
     @Override
     public void leaseLapsed(int owned) {
         lapses++;
+        outagesNs.add(nowNs());
+    }
+
+    /** How often an expired lease made this process release partitions between these two ages. */
+    public long outagesAged(long minNs, long maxNs) {
+        return outagesNs.stream()
+                .map(ns -> nowNs() - ns)
+                .filter(ageNs -> ageNs >= minNs && ageNs <= maxNs)
+                .count();
     }
 
     /** How often this process has released partitions because its lease had expired, or was fenced. */

@@ -14,6 +14,8 @@ import io.muster.testkit.sim.quorum.SimQuorum;
 import io.muster.testkit.sim.work.CallFaults;
 import io.muster.testkit.sim.work.SimApplication;
 import io.muster.testkit.sim.work.SimData;
+import io.muster.testkit.sim.work.SimFeature;
+import io.muster.testkit.sim.work.SimFeatures;
 import io.muster.testkit.sim.work.SimStore;
 import io.muster.testkit.sim.work.SimView;
 import io.muster.testkit.sim.work.SimWork;
@@ -51,9 +53,13 @@ public final class SimCluster {
     private final SimView view;
     /** The voters are stopped for a restore or a recovery, and none may start. */
     private boolean quorumLost;
+    /** The voters have an empty log with the same cluster id, until the next restore. */
+    private boolean reformatted;
+
+    private long lastGeneration = Generation.FIRST;
 
     public SimCluster(ClusterShape shape, PlantedBugs bugs) {
-        this(shape, bugs, null, null);
+        this(shape, Set.of(), bugs, null, null);
     }
 
     /**
@@ -62,6 +68,7 @@ public final class SimCluster {
      */
     public SimCluster(
             ClusterShape shape,
+            Set<SimFeature> enabled,
             PlantedBugs bugs,
             @Nullable SimApplication application,
             @Nullable Consumer<String> lines) {
@@ -70,21 +77,30 @@ public final class SimCluster {
         this.random = new SplittableRandom(shape.seed() * 31 + 7);
         this.settings = new SimSettings(shape, application == null);
         this.world = new SimWorld(random.split(), lines);
-        this.shared = new Shared(world, checks, bugs, settings);
+        SimFeatures features = new SimFeatures(enabled);
+        this.shared = new Shared(
+                world,
+                checks,
+                bugs,
+                settings,
+                features,
+                new SimDecisions(bugs.maker(), features, settings.firstLevel(features)));
         this.nodes = new SimNodes(shape.voters());
         this.work = new SimWork(
                 application,
                 new SimStore(world, checks.invariants(), bugs),
                 new CallFaults(),
-                new SimData(world, checks.invariants()),
+                new SimData(world, checks.invariants(), features),
                 checks.invariants(),
                 bugs);
-        Consumer<Applied> observer = work.data()::accepted;
+        Consumer<Applied> observer = applied -> {
+            features.accepted(applied, shape.combined());
+            work.data().accepted(applied, shared.decisions().committed(applied));
+        };
         checks.invariants().observe(application == null ? observer : observer.andThen(application::committed));
         this.view = new ClusterView(world.queue(), checks.invariants(), nodes);
         for (int id = 1; id <= shape.nodes(); id++) {
-            long drift = shape.driftPpm() == 0 ? 0 : random.nextLong(-shape.driftPpm(), shape.driftPpm() + 1);
-            nodes.add(new SimNode(world.add(random.nextLong(1L << 50), drift), id));
+            addNode(id);
         }
         this.quorum = new SimQuorum(
                 world,
@@ -103,6 +119,12 @@ public final class SimCluster {
         world.queue().after(0, new ElectionWatch(this)::check);
         checks.every(4096, checks.invariants()::checkAll);
         nodes.all().forEach(n -> world.queue().after(random.nextLong(500 * MS), () -> start(n.id())));
+    }
+
+    /** Adds a machine. No process runs on it yet. */
+    public void addNode(int id) {
+        long drift = shape.driftPpm() == 0 ? 0 : random.nextLong(-shape.driftPpm(), shape.driftPpm() + 1);
+        nodes.add(new SimNode(world.add(id, random.nextLong(1L << 50), drift), id));
     }
 
     /** Invariant 7. */
@@ -127,6 +149,10 @@ public final class SimCluster {
 
     public SimSettings settings() {
         return settings;
+    }
+
+    public SimFeatures features() {
+        return shared.features();
     }
 
     public SimWorld world() {
@@ -180,6 +206,11 @@ public final class SimCluster {
 
     public List<Integer> voterIds() {
         return nodes.ids();
+    }
+
+    /** All voters and brokers, without clones. */
+    public List<Integer> nodeIds() {
+        return nodes().stream().filter(node -> !node.isCopy()).map(SimNode::id).toList();
     }
 
     public SimNode node(int id) {
@@ -292,14 +323,20 @@ public final class SimCluster {
             if (copy.isCopy() && !copy.found) {
                 copy.found = true;
                 kill(copy.id());
+                data().loseLogs(copy.id());
                 kill(copy.brokerId);
             }
         }
     }
 
+    /** Kills a broker, and every process on a copy of its directory. */
+    public void killWithCopies(int id) {
+        nodes().stream().filter(node -> node.brokerId == id).forEach(node -> kill(node.id()));
+    }
+
     /** Kills a broker and replaces its disk: its data is lost, and its directory has a new id. */
     public void replaceDisk(int id) {
-        nodes().stream().filter(node -> node.brokerId == id).forEach(node -> kill(node.id()));
+        killWithCopies(id);
         trace(() -> "the disk of node " + id + " is replaced");
         node(id).leadsUnderWay.clear();
         data().replaceDisk(id);
@@ -324,12 +361,33 @@ public final class SimCluster {
      * @param left the image in the backup, or on the surviving disk
      */
     public void beginGeneration(MetadataImage left) {
-        long generation = Generation.after(Generation.of(invariants().image().nextOffset()), Instant.EPOCH, random);
+        long generation = Generation.after(lastGeneration, Instant.EPOCH, random);
+        lastGeneration = generation;
         trace(() -> "generation " + generation + " begins from offset " + left.nextOffset());
-        MetadataImage first = Generation.begin(generation, left, settings.clusterId());
+        if (reformatted) {
+            reformatted = false;
+            nodes.changeLog();
+        }
+        data().countRestore();
+        startVoters(Generation.begin(generation, left, settings.clusterId()));
+    }
+
+    /** Starts the voters with an empty log and the same cluster id. All leases must have expired. */
+    public void reformat() {
+        trace(() -> "the voters are formatted again");
+        reformatted = true;
+        nodes.changeLog();
+        startVoters(MetadataImage.EMPTY);
+    }
+
+    public boolean isReformatted() {
+        return reformatted;
+    }
+
+    private void startVoters(MetadataImage first) {
         quorum.beginGeneration(first);
         invariants().beginGeneration(quorum.memory().term(), first);
-        data().beginGeneration(first);
+
         quorumLost = false;
         voterIds().forEach(this::start);
     }
@@ -354,7 +412,7 @@ public final class SimCluster {
                 .advertised(AddressBook.nameOf(machine.advertised()), PORT)
                 .bootstrapServers(
                         nodes.ids().stream().map(SimCluster::endpointOf).toList())
-                .configured(settings.common())
+                .configured(settings.broker(node.brokerId, features()))
                 .diedLeading(List.copyOf(node.leadsUnderWay));
     }
 

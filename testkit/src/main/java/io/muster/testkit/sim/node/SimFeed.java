@@ -25,6 +25,7 @@ final class SimFeed implements FeedListener {
     private final SimNetwork network;
     private final Voters voters;
     private final SimProcess process;
+    private final int brokerId;
     private final SplittableRandom random;
     private final FeedReader reader;
     private final boolean byExcerpts;
@@ -32,12 +33,20 @@ final class SimFeed implements FeedListener {
     private int comparable;
     private long generation;
     private int target;
+    private int followedLog = -1;
 
-    SimFeed(Shared shared, Voters voters, SimProcess process, SplittableRandom random, FeedReader reader) {
+    SimFeed(
+            Shared shared,
+            Voters voters,
+            SimProcess process,
+            int brokerId,
+            SplittableRandom random,
+            FeedReader reader) {
         this.shared = shared;
         this.network = shared.world().network();
         this.voters = voters;
         this.process = process;
+        this.brokerId = brokerId;
         this.random = random;
         this.reader = reader;
         this.byExcerpts = random.nextInt(4) > 0;
@@ -53,11 +62,14 @@ final class SimFeed implements FeedListener {
         long mine = ++generation;
         int node = voters.ids().get(target % voters.ids().size());
         SimVoter voter = voters.running(node);
-        if (voter == null || !network.connected(process.node(), node)) {
+        // A real client rejects the first reply from another log, and tries the next voter.
+        boolean isOtherLog = followedLog >= 0 && followedLog != voters.logNumber();
+        if (voter == null || !network.connected(process.node(), node) || isOtherLog) {
             target++;
             process.after(200 * MS + random.nextLong(300 * MS), () -> retry(mine, because));
             return;
         }
+        followedLog = voters.logNumber();
         if (byExcerpts) {
             readExcerpts(mine, voter);
             return;
@@ -82,7 +94,7 @@ final class SimFeed implements FeedListener {
         channel.up(() -> {
             watcher[0] = new ExcerptWatcher(
                     voter,
-                    process.node(),
+                    brokerId,
                     from,
                     random.split(),
                     shared.bugs().losesExcerpts(),
@@ -95,7 +107,7 @@ final class SimFeed implements FeedListener {
         follower.take(piece);
         boolean isAtSource = piece.getLast() && follower.image().nextOffset() == source.nextOffset();
         if (isAtSource && ++comparable % COMPARE_EVERY == 0) {
-            shared.checks().invariants().checkExcerpt(process.node(), follower.image(), source);
+            shared.checks().invariants().checkExcerpt(brokerId, follower.image(), source);
         }
     }
 

@@ -1,15 +1,20 @@
 package io.muster.testkit.sim.node;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of one cluster, numbered from 1. Not thread-safe. */
+/** The nodes of one cluster. Not thread-safe. */
 final class SimNodes implements Voters {
     private final List<SimNode> nodes = new ArrayList<>();
+    private final Map<Integer, SimNode> byId = new HashMap<>();
     private final List<Integer> voterIds;
+    private int logNumber;
 
     SimNodes(int voters) {
         this.voterIds = IntStream.rangeClosed(1, voters).boxed().toList();
@@ -17,10 +22,20 @@ final class SimNodes implements Voters {
 
     void add(SimNode node) {
         nodes.add(node);
+        byId.put(node.id(), node);
     }
 
     SimNode get(int id) {
-        return nodes.get(id - 1);
+        return Objects.requireNonNull(byId.get(id));
+    }
+
+    void changeLog() {
+        logNumber++;
+    }
+
+    @Override
+    public int logNumber() {
+        return logNumber;
     }
 
     List<SimNode> all() {
@@ -34,7 +49,8 @@ final class SimNodes implements Voters {
 
     @Override
     public @Nullable SimVoter running(int node) {
-        return node < 1 || node > nodes.size() ? null : get(node).voter;
+        SimNode found = byId.get(node);
+        return found == null ? null : found.voter;
     }
 
     /** Brokers with a running process. */

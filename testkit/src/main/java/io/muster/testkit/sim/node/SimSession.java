@@ -25,6 +25,7 @@ final class SimSession implements SessionPeer {
     private final Consumer<SessionDown> toBroker;
     private final BrokerSession session;
     private int broker = -1;
+    private boolean open = true;
 
     SimSession(Shared shared, SimVoter voter, Channel channel, Consumer<SessionDown> toBroker) {
         this.bugs = shared.bugs();
@@ -35,15 +36,23 @@ final class SimSession implements SessionPeer {
         this.session = voter.unit().newSession(this);
     }
 
-    void received(SessionUp message) {
+    boolean isOpen() {
+        return open;
+    }
+
+    /** @param sentNs in true time */
+    void received(SessionUp message, long sentNs) {
         SessionUp arrived = bugs.up(message);
         if (arrived.hasRegister() && bugs.sameDirectoryTakesOver()) {
             displace(arrived.getRegister().getBroker());
         }
-        session.onMessage(arrived, voter.nowNs());
+
         if (arrived.hasRegister()) {
             broker = arrived.getRegister().getBroker().getBrokerId();
+        } else if (arrived.hasHeartbeat() && open) {
+            voter.heartbeats().arrived(broker, this, sentNs);
         }
+        session.onMessage(arrived, voter.nowNs());
         if (arrived.hasHeartbeat() && voter.unit().isActive() && confirmsAtOnce()) {
             answerAtOnce(arrived.getHeartbeat());
         }
@@ -78,6 +87,7 @@ final class SimSession implements SessionPeer {
 
     /** The stream was closed. */
     void broken(ConnectionEnd how) {
+        open = false;
         session.onClosed(bugs.sessionEnd(seen(how)), voter.nowNs());
     }
 
@@ -92,12 +102,14 @@ final class SimSession implements SessionPeer {
 
     @Override
     public void send(SessionDown message) {
+        voter.heartbeats().answered(broker, message);
         SessionDown sent = bugs.down(message);
         channel.downAtLeastOnce(() -> toBroker.accept(sent));
     }
 
     @Override
     public void end() {
+        open = false;
         channel.closeByServer();
         session.onClosed(SessionEnd.BY_THIS_NODE, voter.nowNs());
     }

@@ -4,9 +4,18 @@ import io.muster.config.BrokerKeys;
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.runtime.ControllerSettings;
+import io.muster.metadata.record.LogCodec;
+import io.muster.testkit.sim.work.SimFeature;
+import io.muster.testkit.sim.work.SimFeatures;
+import java.util.Map;
 
 /** The configuration of the nodes of one cluster. */
 public final class SimSettings {
+    /** If tags are enabled, three of four brokers have these. */
+    public static final Map<String, String> TAGS = Map.of("disk", "ssd");
+
+    private static final int OLDEST_RELEASED_LEVEL = 2;
+
     private final ClusterShape shape;
     private final Settings common;
 
@@ -22,13 +31,32 @@ public final class SimSettings {
                 .with(ControllerKeys.FLAP_WAIT_MAX_MS, 8000L);
     }
 
-    String clusterId() {
+    public String clusterId() {
         return "sim-" + shape.seed();
     }
 
     /** The configuration of all nodes that were not given another one. */
     public Settings common() {
         return common;
+    }
+
+    /** The configuration of one broker. */
+    Settings broker(int id, SimFeatures features) {
+        Settings settings =
+                features.has(SimFeature.RACKS) ? common.with(BrokerKeys.RACK, "rack-" + rackOf(id)) : common;
+        return features.has(SimFeature.TAGS) && id % 4 != 3 ? settings.with(BrokerKeys.TAGS, TAGS) : settings;
+    }
+
+    /** There are two or three racks, whether or not the brokers declare them. */
+    public int rackOf(int node) {
+        return node % (2 + shape.brokers() % 2);
+    }
+
+    /** The format level at which the cluster is created. */
+    int firstLevel(SimFeatures features) {
+        return features.has(SimFeature.EARLIER_LEVEL)
+                ? OLDEST_RELEASED_LEVEL + Math.floorMod(shape.seed() / 6, LogCodec.NEWEST_LEVEL - OLDEST_RELEASED_LEVEL)
+                : LogCodec.NEWEST_LEVEL;
     }
 
     /** A configuration with a shorter or longer session timeout and a matching lease. */

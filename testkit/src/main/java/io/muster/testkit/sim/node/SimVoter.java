@@ -2,6 +2,7 @@ package io.muster.testkit.sim.node;
 
 import io.muster.controller.liveness.DeathSigns;
 import io.muster.controller.liveness.Liveness;
+import io.muster.controller.rpc.admin.StatusSummary;
 import io.muster.controller.runtime.ControllerEvents;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.controller.runtime.ControllerSettings;
@@ -10,10 +11,12 @@ import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageLoader;
 import io.muster.metadata.image.ImageWriter;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.excerpt.ExcerptTracker;
 import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.memory.InMemoryMetadataLog;
+import io.muster.rpc.v1.ClusterStatus;
 import io.muster.testkit.invariant.InvariantBroken;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.quorum.SimQuorum;
@@ -26,6 +29,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
@@ -51,6 +56,8 @@ public final class SimVoter implements LogListener {
     private final ExcerptTracker excerpts = new ExcerptTracker(this::image);
     private final Alarm poll;
     private final Alarm tick;
+    private final StatusSummary summary;
+    private Heartbeats heartbeats;
     private boolean loopScheduled;
     private boolean tickScheduled;
     private boolean stalled;
@@ -76,11 +83,18 @@ public final class SimVoter implements LogListener {
                 log,
                 new DeathSigns(signs, signs),
                 new Environment(
-                        nanoClock, machine::wallMs, this::inLoop, this::wakeLoop, this::wakeLiveness, bugs.maker()),
+                        nanoClock,
+                        machine::wallMs,
+                        this::inLoop,
+                        this::wakeLoop,
+                        this::wakeLiveness,
+                        shared.decisions().of(this)),
                 ControllerEvents.NONE,
                 (reason, cause) -> {
                     throw new InvariantBroken(2, "voter " + id() + " ends itself, " + reason);
                 });
+        this.summary = new StatusSummary(unit, nanoClock);
+        this.heartbeats = new Heartbeats(world.queue(), clock);
     }
 
     void start() {
@@ -104,6 +118,28 @@ public final class SimVoter implements LogListener {
 
     public ControllerRuntime unit() {
         return unit;
+    }
+
+    /** The reply to {@code DescribeStatus}. */
+    public ClusterStatus status() {
+        return summary.describe(image());
+    }
+
+    /** A new object for each term. */
+    public Heartbeats heartbeats() {
+        return heartbeats;
+    }
+
+    /** The brokers from which no heartbeat has arrived for longer than a lease. */
+    public Set<Integer> silentBrokers() {
+        long leaseNs = unit.settings().liveness().leaseNs();
+        Set<Integer> silent = new TreeSet<>();
+        for (Broker broker : image().brokers()) {
+            if (heartbeats.isSilent(broker.id(), leaseNs)) {
+                silent.add(broker.id());
+            }
+        }
+        return silent;
     }
 
     boolean isController() {
@@ -171,7 +207,7 @@ public final class SimVoter implements LogListener {
         }
     }
 
-    boolean isStalled() {
+    public boolean isStalled() {
         return stalled;
     }
 
@@ -200,6 +236,7 @@ public final class SimVoter implements LogListener {
             history.removeFirst();
         }
         unit.onApplied(applied, term);
+        summary.onApplied(applied, term);
         excerpts.applied(applied);
         watchers.forEach(w -> w.batch(applied));
     }
@@ -220,6 +257,7 @@ public final class SimVoter implements LogListener {
         invariants.checkWhole(id(), image);
         history.clear();
         unit.onImageReplaced(image);
+        summary.onImageReplaced(image);
         excerpts.replaced(image);
         watchers.forEach(w -> w.snapshot(image));
     }
@@ -231,6 +269,8 @@ public final class SimVoter implements LogListener {
         lagNs = bugs.activationLagNs();
         unit.onLeading(epoch, bugs.forgetsLongerTimeouts() ? withoutTimeouts(image) : image);
         lagNs = 0;
+        summary.onLeading(epoch, image);
+        heartbeats = new Heartbeats(world.queue(), clock);
     }
 
     private static MetadataImage withoutTimeouts(MetadataImage image) {

@@ -10,4 +10,7 @@ interface Voters {
     /** The voter that currently runs on a node; null if there is none, or no such node. */
     @Nullable
     SimVoter running(int node);
+
+    /** Rises when the voters get a log with another id. */
+    int logNumber();
 }

@@ -2,7 +2,6 @@ package io.muster.testkit.sim.run;
 
 import io.muster.controller.decide.balance.PauseBalance;
 import io.muster.controller.decide.cluster.LiftHold;
-import io.muster.controller.decide.cluster.SetSettings;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.decide.handover.MoveLeader;
 import io.muster.controller.decide.handover.ReassignPartition;
@@ -11,7 +10,6 @@ import io.muster.controller.decide.operation.ChangeOperation;
 import io.muster.controller.decide.operation.SetCordon;
 import io.muster.controller.decide.operation.SetTraits;
 import io.muster.controller.decide.operation.StartOperation;
-import io.muster.controller.decide.suspicion.ReleasePartition;
 import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
@@ -22,7 +20,6 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.ChangeOperationRequest;
-import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.LiftFencingHoldRequest;
@@ -31,16 +28,15 @@ import io.muster.rpc.v1.OperationAction;
 import io.muster.rpc.v1.OperationReply;
 import io.muster.rpc.v1.PauseBalanceRequest;
 import io.muster.rpc.v1.ReassignPartitionRequest;
-import io.muster.rpc.v1.ReleasePartitionRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import io.muster.rpc.v1.SetBrokerTraitsRequest;
-import io.muster.rpc.v1.SetSettingsRequest;
 import io.muster.rpc.v1.SettingChange;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.node.SimCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
@@ -58,11 +54,12 @@ final class Operator {
     private final SimCluster cluster;
     private final SplittableRandom random;
     private final long everyMs;
-    private final boolean mayCreate;
+    private final List<List<OperatorCommand>> commands;
     private boolean active;
     private long revertsUntilNs;
     private final OperatorRequests requests;
     private final ResourceOrders resources;
+    private final ClusterOrders orders;
     private final Runbook runbook;
 
     /**
@@ -72,20 +69,21 @@ final class Operator {
     private final TreeSet<Integer> fencedByHand = new TreeSet<>();
 
     Operator(SimCluster cluster, SplittableRandom random) {
-        this(cluster, random, USUAL_PAUSE_MS, true);
+        this(cluster, random, USUAL_PAUSE_MS, List.of());
     }
 
     /**
      * @param everyMs mean pause between requests
-     * @param mayCreate whether resources are created and deleted, or only moved
+     * @param commands see {@link Mix#commands}
      */
-    Operator(SimCluster cluster, SplittableRandom random, long everyMs, boolean mayCreate) {
+    Operator(SimCluster cluster, SplittableRandom random, long everyMs, List<List<OperatorCommand>> commands) {
         this.everyMs = everyMs;
-        this.mayCreate = mayCreate;
+        this.commands = commands;
         this.cluster = cluster;
         this.random = random;
         this.requests = new OperatorRequests(cluster, random, () -> active);
         this.resources = new ResourceOrders(cluster, random, requests);
+        this.orders = new ClusterOrders(cluster, random, requests);
         this.runbook = new Runbook(cluster, random, requests);
     }
 
@@ -139,7 +137,7 @@ final class Operator {
     /** Returns to the settings of the config files. */
     void resetSettings() {
         for (SettingRecord setting : cluster.invariants().image().settings().all()) {
-            set(
+            orders.set(
                     SettingChange.newBuilder().setKey(setting.getKey()),
                     requests.options().setDryRun(false));
         }
@@ -148,10 +146,10 @@ final class Operator {
     /** Has the replicas of lost brokers replaced soon, however many are lost, and only {@code moves} at a time. */
     void replaceSoon(int moves) {
         liftHold(LIFT_MS);
-        set(
+        orders.set(
                 SettingChange.newBuilder().setKey("replacement.delay.ms").setValue("1000"),
                 requests.options().setDryRun(false));
-        set(
+        orders.set(
                 SettingChange.newBuilder().setKey("moves.in.flight.max").setValue(Integer.toString(moves)),
                 requests.options().setDryRun(false));
     }
@@ -168,6 +166,10 @@ final class Operator {
         return requests.answered();
     }
 
+    Set<OperatorCommand> used() {
+        return requests.used();
+    }
+
     private void next() {
         cluster.queue().after(random.nextLong(2 * everyMs * MS), () -> {
             if (active) {
@@ -179,31 +181,49 @@ final class Operator {
 
     private void act() {
         MetadataImage image = cluster.invariants().image();
-        if (!mayCreate && runbook.pending().isPresent()) {
+        if (cluster.isRehearsal() && runbook.pending().isPresent()) {
             return; // a careless request during a restore would lose a user's data
         }
-        switch (mayCreate ? random.nextInt(25) : 4 + random.nextInt(15)) {
-            case 0, 1 -> resources.create(image);
-            case 2 -> resources.delete(image);
-            case 3 -> resources.grow(image);
-            case 4, 5, 6 -> move(image);
-            case 7 -> fence();
-            case 8 -> operate(image);
-            case 9 -> change(image);
-            case 10 -> cordon(anyBroker(image), random.nextBoolean());
-            case 11 -> pauseBalance(random.nextInt(20_000));
-            case 13 -> reassign(image);
-            case 12 -> setCapacity(anyBroker(image), 50 + random.nextInt(200));
-            case 14 -> changeSetting();
-            case 15 -> resources.alter(image);
-            case 16 -> elect(image);
-            case 17 -> changeTiming();
-            case 18 -> resources.mistake();
-            case 19 -> resources.recreate(image);
-            case 20, 21 -> electCarelessly(image);
-            case 22 -> remove(image);
-            case 23 -> liftHold(random.nextInt(LIFT_MS));
-            default -> release(image);
+        if (commands.isEmpty() || cluster.isReformatted()) {
+            return;
+        }
+        resources.ensureReplicated(image);
+        List<OperatorCommand> group = commands.get(random.nextInt(commands.size()));
+        OperatorCommand command = group.get(group.size() == 1 ? 0 : random.nextInt(group.size()));
+        requests.as(command, () -> send(command, image));
+    }
+
+    private void send(OperatorCommand command, MetadataImage image) {
+        switch (command) {
+            case CREATE -> resources.create(image);
+            case DELETE -> resources.delete(image);
+            case RECREATE -> resources.recreate(image);
+            case GROW -> resources.grow(image);
+            case ALTER -> resources.alter(image);
+            case SET_REPLICAS -> resources.setReplicas(image);
+            case PAUSE_RESOURCE -> resources.pause(image);
+            case MISTAKE -> resources.mistake();
+            case MOVE -> move(image);
+            case REASSIGN -> reassign(image);
+            case ELECT -> elect(image);
+            case ELECT_UNCLEAN -> electCarelessly(image);
+            case RELEASE -> release(image);
+            case FENCE -> fence();
+            case CORDON -> cordon(anyBroker(image), random.nextBoolean());
+            case SET_CAPACITY -> setCapacity(anyBroker(image), 50 + random.nextInt(200));
+            case DRAIN -> operate(image, OperationKind.DRAIN);
+            case DRAIN_LEADERS -> operate(image, OperationKind.DRAIN_LEADERS);
+            case REPLACE -> operate(image, OperationKind.REPLACE);
+            case REPLACE_NOW -> operate(image, OperationKind.REPLACE_NOW);
+            case MAINTENANCE -> operate(image, OperationKind.MAINTENANCE);
+            case REMOVE -> remove(image);
+            case CHANGE_OPERATION -> change(image);
+            case PAUSE_BALANCE -> pauseBalance(random.nextInt(20_000));
+            case LIFT_HOLD -> liftHold(random.nextInt(LIFT_MS));
+            case CHANGE_SETTING -> orders.changeSetting();
+            case CHANGE_TIMING -> orders.changeTiming();
+            case FINALIZE_LEVEL -> orders.finalizeLevel(image);
+            case ADD_BROKER -> orders.addBroker();
         }
     }
 
@@ -278,14 +298,8 @@ final class Operator {
 
     private void release(MetadataImage image) {
         if (image.resourceCount() > 0) {
-            PartitionState state = anyLeaderless(image);
-            ReleasePartitionRequest request = ReleasePartitionRequest.newBuilder()
-                    .setResource(state.resource().name())
-                    .setPartition(state.partition())
-                    .setOptions(requests.options())
-                    .build();
-            requests.ask(
-                    new ReleasePartition(request), request.getOptions(), ChangeReply.class, ChangeReply::getOffset);
+            PartitionState any = anyLeaderless(image);
+            runbook.release(Runbook.parked(image).findFirst().orElse(any), requests.options());
         }
     }
 
@@ -362,15 +376,7 @@ final class Operator {
     }
 
     /** An operation that keeps the broker in the cluster. */
-    private void operate(MetadataImage image) {
-        OperationKind[] kinds = {
-            OperationKind.DRAIN,
-            OperationKind.DRAIN_LEADERS,
-            OperationKind.REPLACE,
-            OperationKind.REPLACE_NOW,
-            OperationKind.MAINTENANCE
-        };
-        OperationKind kind = kinds[random.nextInt(kinds.length)];
+    private void operate(MetadataImage image, OperationKind kind) {
         StartOperationRequest request = StartOperationRequest.newBuilder()
                 .setKind(kind)
                 .addBrokers(kind == OperationKind.REPLACE_NOW ? anyDeadBroker(image) : anyBroker(image))
@@ -442,55 +448,5 @@ final class Operator {
                 .setOptions(requests.options())
                 .build();
         requests.ask(new PauseBalance(request), request.getOptions(), ChangeReply.class, ChangeReply::getOffset);
-    }
-
-    /** A value that may be strange for this cluster; some contradict others and are refused. */
-    private void changeSetting() {
-        String[] values = {
-            "moves.in.flight.max=" + (1 + random.nextInt(50)),
-            "moves.per.broker.max=" + (1 + random.nextInt(10)),
-            "balance.interval.ms=" + (50 + random.nextInt(5000)),
-            "replacement.delay.ms=" + random.nextInt(120_000),
-            "fencing.max.lost.share=" + (1 + random.nextInt(10)) / 10.0,
-            "fencing.lost.window.ms=" + random.nextInt(30_000),
-            "fencing.flap.free.losses=" + random.nextInt(5),
-            "fencing.flap.wait.ms=" + (1 + random.nextInt(10_000)),
-            "parking.window.ms=" + (1 + random.nextInt(600_000))
-        };
-        change(values);
-    }
-
-    /** What leases rest on: half of the time to much longer or much shorter ones, while those that were granted run. */
-    private void changeTiming() {
-        String[] values = {
-            "broker.session.timeout.ms=" + (2400 + random.nextInt(600)),
-            "broker.session.timeout.ms=" + (2400 + random.nextInt(600)),
-            "broker.session.timeout.ms=" + (6000 + random.nextInt(3000)),
-            "broker.session.timeout.ms=" + (6000 + random.nextInt(3000)),
-            "broker.lease.ms=" + (1600 + random.nextInt(6000)),
-            "broker.heartbeat.interval.ms=" + (50 + random.nextInt(600)),
-            "broker.clock.drift.margin.ms=" + (100 + random.nextInt(500)),
-            "broker.release.timeout.ms=" + (100 + random.nextInt(3000))
-        };
-        change(values);
-    }
-
-    /** To one of these values, or back to that of the config files. */
-    private void change(String... values) {
-        String[] chosen = values[random.nextInt(values.length)].split("=");
-        SettingChange.Builder change = SettingChange.newBuilder().setKey(chosen[0]);
-        set(random.nextInt(4) == 0 ? change : change.setValue(chosen[1]), requests.options());
-    }
-
-    private void set(SettingChange.Builder change, ChangeOptions.Builder options) {
-        SetSettingsRequest request = SetSettingsRequest.newBuilder()
-                .addChanges(change)
-                .setOptions(options)
-                .build();
-        requests.ask(
-                new SetSettings(request, cluster.settings().common()),
-                request.getOptions(),
-                ChangeReply.class,
-                ChangeReply::getOffset);
     }
 }

@@ -19,10 +19,16 @@ import io.muster.rpc.v1.OperationAction;
 import io.muster.testkit.invariant.InvariantBroken;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimVoter;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of a simulated operator, and repeats those that nobody answers. Not thread-safe. */
 final class OperatorRequests {
@@ -32,6 +38,11 @@ final class OperatorRequests {
     private final SimCluster cluster;
     private final SplittableRandom random;
     private final BooleanSupplier isActive;
+    private final Set<OperatorCommand> used = EnumSet.noneOf(OperatorCommand.class);
+    /** The commands of the requests that are not in the log yet, by request id. */
+    private final Map<String, OperatorCommand> pending = new HashMap<>();
+
+    private @Nullable OperatorCommand current;
     private long requests;
     private long answered;
     /** The request id of a successful create; empty before the first. */
@@ -42,6 +53,22 @@ final class OperatorRequests {
         this.cluster = cluster;
         this.random = random;
         this.isActive = isActive;
+        cluster.invariants()
+                .observe(applied -> Optional.ofNullable(
+                                pending.remove(applied.batch().getCause().getRequestId()))
+                        .ifPresent(used::add));
+    }
+
+    /** Attributes the requests that {@code send} makes to a command. */
+    void as(OperatorCommand command, Runnable send) {
+        current = command;
+        send.run();
+        current = null;
+    }
+
+    /** The commands that have had an effect; modifiable. */
+    Set<OperatorCommand> used() {
+        return used;
     }
 
     long answered() {
@@ -54,10 +81,11 @@ final class OperatorRequests {
 
     /** Options with a request id of their own. */
     ChangeOptions.Builder options() {
-        return ChangeOptions.newBuilder()
-                .setRequestId("r" + ++requests)
-                .setActor("operator")
-                .setDryRun(random.nextInt(20) == 0);
+        String id = "r" + ++requests;
+        if (current != null) {
+            pending.put(id, current);
+        }
+        return ChangeOptions.newBuilder().setRequestId(id).setActor("operator").setDryRun(random.nextInt(20) == 0);
     }
 
     <R extends Message> void ask(
@@ -76,7 +104,7 @@ final class OperatorRequests {
         cluster.trace(() -> "operator asks " + change.name() + " " + options.getRequestId()
                 + (options.getDryRun() ? ", dry run" : "") + (tries > 0 && tries < RETRIES_MAX ? ", again" : ""));
         SimVoter controller = cluster.controller();
-        if (controller == null) {
+        if (controller == null || cluster.isReformatted()) {
             again(change, options, offset, tries);
             return;
         }

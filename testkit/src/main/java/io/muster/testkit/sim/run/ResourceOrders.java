@@ -8,7 +8,9 @@ import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
@@ -16,7 +18,9 @@ import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.node.SimSettings;
 import io.muster.testkit.sim.node.SimVoter;
+import io.muster.testkit.sim.work.SimFeature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -25,6 +29,10 @@ import java.util.SplittableRandom;
 final class ResourceOrders {
     private static final int MAX_RESOURCES = 6;
     private static final int PARTITIONS_MAX = 24;
+    /** Each replicated partition costs several messages a second. */
+    private static final int REPLICATED_PARTITIONS_MAX = 4;
+
+    private static final long PAUSE_MAX_NS = 20_000_000_000L;
 
     private final SimCluster cluster;
     private final SplittableRandom random;
@@ -37,7 +45,10 @@ final class ResourceOrders {
     }
 
     void create(MetadataImage image) {
-        if (image.resourceCount() < MAX_RESOURCES && random.nextInt(4) == 0 && image.resourceCount() > 0) {
+        if (has(SimFeature.AFFINITY)
+                && image.resourceCount() < MAX_RESOURCES
+                && random.nextInt(4) == 0
+                && image.resourceCount() > 0) {
             createBeside(any(image));
         } else if (image.resourceCount() < MAX_RESOURCES) {
             create(
@@ -45,6 +56,47 @@ final class ResourceOrders {
                     1 + random.nextInt(PARTITIONS_MAX),
                     1 + random.nextInt(3),
                     random.nextInt(20) == 0);
+        }
+    }
+
+    private boolean has(SimFeature feature) {
+        return cluster.features().has(feature);
+    }
+
+    /** Creates the replicated resource, if it is enabled and missing, and the format level allows it. */
+    void ensureReplicated(MetadataImage image) {
+        if (has(SimFeature.REPLICATED)
+                && Feature.REPLICATION.isIn(image.formatLevel())
+                && image.resource("log").isEmpty()) {
+            int replicas = Math.min(cluster.shape().brokers(), random.nextInt(4) == 0 ? 2 : 3);
+            CreateResourceRequest.Builder log = request(
+                    "log",
+                    1 + random.nextInt(REPLICATED_PARTITIONS_MAX),
+                    replicas,
+                    StateKind.STATE_DURABLE,
+                    OwnershipMode.LEASED);
+            log.getFailuresBuilder().setReplicated(true).setMinReady(random.nextInt(4) == 0 ? 1 : 2);
+            create(log, false);
+        }
+    }
+
+    /** Gives a new resource some of the enabled features. */
+    private void addFeatures(CreateResourceRequest.Builder resource) {
+        boolean isDurable = resource.getStateKind() == StateKind.STATE_DURABLE;
+        if (has(SimFeature.TAGS) && random.nextInt(3) == 0) {
+            resource.putAllRequiredTags(SimSettings.TAGS);
+        }
+        if (has(SimFeature.UNCLEAN_POLICY) && isDurable && random.nextBoolean()) {
+            resource.getFailuresBuilder().setUncleanElection(true);
+        }
+        if (has(SimFeature.SERVED_WITHOUT_QUORUM)
+                && (!isDurable || resource.getFailures().getReplicated())
+                && Feature.SERVE_WITHOUT_QUORUM.isIn(
+                        cluster.invariants().image().formatLevel())
+                && random.nextBoolean()) {
+            resource.setOwnership(OwnershipMode.TOKEN_FENCED)
+                    .getFailuresBuilder()
+                    .setServeWithoutQuorum(true);
         }
     }
 
@@ -96,6 +148,7 @@ final class ResourceOrders {
     }
 
     private void create(CreateResourceRequest.Builder resource, boolean dryRun) {
+        addFeatures(resource);
         CreateResourceRequest request =
                 resource.setOptions(requests.options().setDryRun(dryRun)).build();
         requests.ask(
@@ -116,7 +169,12 @@ final class ResourceOrders {
         if (image.resourceCount() > 0) {
             Resource old = any(image);
             delete(old);
-            create(old.name(), old.partitions(), old.replicationFactor(), old.stateKind(), old.ownership(), false);
+            CreateResourceRequest.Builder again =
+                    request(old.name(), old.partitions(), old.replicationFactor(), old.stateKind(), old.ownership());
+            if (old.isReplicated()) {
+                again.getFailuresBuilder().setReplicated(true);
+            }
+            create(again, false);
         }
     }
 
@@ -132,7 +190,7 @@ final class ResourceOrders {
     void grow(MetadataImage image) {
         List<Resource> all = new ArrayList<>();
         image.resources().forEach(resource -> {
-            if (resource.partitions() < PARTITIONS_MAX) {
+            if (resource.partitions() < partitionsMax(resource)) {
                 all.add(resource);
             }
         });
@@ -141,8 +199,41 @@ final class ResourceOrders {
             ask(
                     AlterResourceRequest.newBuilder()
                             .setName(resource.name())
-                            .setPartitions(Math.min(PARTITIONS_MAX, resource.partitions() + random.nextInt(10))),
+                            .setPartitions(
+                                    Math.min(partitionsMax(resource), resource.partitions() + random.nextInt(10))),
                     requests.options());
+        }
+    }
+
+    private static int partitionsMax(Resource resource) {
+        return resource.isReplicated() ? REPLICATED_PARTITIONS_MAX : PARTITIONS_MAX;
+    }
+
+    void setReplicas(MetadataImage image) {
+        if (image.resourceCount() > 0) {
+            ask(
+                    AlterResourceRequest.newBuilder().setName(any(image).name()).setReplicas(1 + random.nextInt(3)),
+                    requests.options());
+        }
+    }
+
+    /** Pauses a resource for a while; one with a parked partition, if there is any. */
+    void pause(MetadataImage image) {
+        if (image.resourceCount() > 0) {
+            String name = Runbook.parked(image)
+                    .findFirst()
+                    .map(PartitionState::resource)
+                    .orElseGet(() -> any(image))
+                    .name();
+            ask(AlterResourceRequest.newBuilder().setName(name).setPaused(true), requests.options());
+            cluster.queue()
+                    .after(
+                            random.nextLong(PAUSE_MAX_NS),
+                            () -> ask(
+                                    AlterResourceRequest.newBuilder()
+                                            .setName(name)
+                                            .setPaused(false),
+                                    requests.options()));
         }
     }
 
@@ -245,6 +336,7 @@ final class ResourceOrders {
                 .submit(new AdminChange<>(new CreateResource(bad), bad.getOptions(), CreateResourceReply.class))
                 .whenComplete((reply, error) -> cluster.checks().guarded(() -> {
                     cluster.invariants().judge(11, error != null, "a bad request was accepted: " + bad);
+                    requests.used().add(OperatorCommand.MISTAKE);
                     if (!used) {
                         cluster.invariants().refused(requestId);
                     }

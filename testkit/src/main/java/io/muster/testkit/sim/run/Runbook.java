@@ -3,10 +3,12 @@ package io.muster.testkit.sim.run;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.decide.operation.FreeBrokerId;
 import io.muster.controller.decide.resource.AlterResource;
+import io.muster.controller.decide.suspicion.ReleasePartition;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.Suspect;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.RemovedBroker;
 import io.muster.metadata.image.resource.Resource;
@@ -16,26 +18,34 @@ import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.FreeBrokerIdRequest;
+import io.muster.rpc.v1.ReleasePartitionRequest;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimVoter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * An operator who follows the runbooks in the situations that Muster leaves to people: a restore, a durable partition without a ready
- * replica, and a broker that was removed. Not thread-safe.
+ * replica, and a broker that was removed. It skips their manual checks until Muster refuses to go on. Not thread-safe.
  */
 final class Runbook {
     private static final long EVERY_NS = 2_000_000_000L;
+    private static final int UNCHECKED_RESUMES = 5;
 
     private final SimCluster cluster;
     private final SplittableRandom random;
     private final OperatorRequests requests;
+    /** By resource id: how often it has tried to resume since the restore. */
+    private final Map<Long, Integer> resumes = new HashMap<>();
+
     private boolean started;
 
     Runbook(SimCluster cluster, SplittableRandom random, OperatorRequests requests) {
@@ -54,17 +64,23 @@ final class Runbook {
 
     private void inspect() {
         cluster.queue().after(EVERY_NS, this::inspect);
-        if (cluster.controller() == null) {
+        if (cluster.controller() == null || cluster.isReformatted()) {
             return;
         }
         MetadataImage image = cluster.invariants().image();
         for (Resource resource : image.resources()) {
-            if (awaitsConfirmation(image, resource)) {
+            if (!awaitsConfirmation(image, resource)) {
+                resumes.remove(resource.id());
+            } else if (!cluster.isRehearsal() && resumes.merge(resource.id(), 1, Integer::sum) <= UNCHECKED_RESUMES) {
+                resume(resource, false);
+            } else if (resource.isReplicated() || (!cluster.isRehearsal() && random.nextInt(4) == 0)) {
+                resume(resource, true);
+            } else {
                 confirm(image, resource);
             }
         }
         withoutReadyReplica(image).forEach(state -> elect(image, state));
-        for (int id = 1; id <= cluster.shape().nodes(); id++) {
+        for (int id : cluster.nodeIds()) {
             if (image.broker(id).isEmpty()) {
                 image.removedBroker(id).ifPresent(this::rebuild);
             }
@@ -82,9 +98,10 @@ final class Runbook {
         return withoutReadyReplica(image).stream().findFirst().map(state -> "no operator's election helps " + state);
     }
 
-    /** True if the resource was paused by a restore or a recovery. */
+    /** True if the resource is paused since a restore or a recovery, or a partition still has no chosen copy. */
     static boolean awaitsConfirmation(MetadataImage image, Resource resource) {
-        return resource.isPaused() && !unconfirmed(image, resource).isEmpty();
+        return unconfirmed(image, resource).stream()
+                .anyMatch(state -> resource.isPaused() || !state.isReady(state.target()));
     }
 
     private static List<PartitionState> unconfirmed(MetadataImage image, Resource resource) {
@@ -94,30 +111,58 @@ final class Runbook {
                 .toList();
     }
 
-    /** Names a broker for each partition whose ready set is wrong, and resumes the resource when none is left. */
+    /** Names a broker for each partition that has no chosen copy, or a wrong one, and resumes the resource when none is left. */
     private void confirm(MetadataImage image, Resource resource) {
         Map<Integer, List<Integer>> byBroker = new TreeMap<>();
         for (PartitionState state : unconfirmed(image, resource)) {
             boolean canBeCorrected = state.readyCount() == 0
                     || !cluster.data().completeCopies(state).isEmpty();
-            if (canBeCorrected && !cluster.data().isReadySetComplete(state)) {
+            if (!state.isReady(state.target())
+                    || (canBeCorrected && !cluster.data().isReadySetComplete(state))) {
                 byBroker.computeIfAbsent(bestCopy(image, state), id -> new ArrayList<>())
                         .add(state.partition());
             }
         }
         byBroker.forEach((broker, partitions) -> elect(resource, partitions, broker));
         if (byBroker.isEmpty()) {
-            AlterResourceRequest request = AlterResourceRequest.newBuilder()
-                    .setName(resource.name())
-                    .setPaused(false)
-                    .setOptions(options())
-                    .build();
-            requests.askOnce(
-                    AlterResource.of(request),
-                    request.getOptions(),
-                    CreateResourceReply.class,
-                    CreateResourceReply::getOffset);
+            resume(resource, false);
         }
+    }
+
+    private void resume(Resource resource, boolean acceptsLoss) {
+        AlterResourceRequest request = AlterResourceRequest.newBuilder()
+                .setName(resource.name())
+                .setPaused(false)
+                .setAcceptLoss(acceptsLoss)
+                .setOptions(options())
+                .build();
+        requests.askOnce(
+                AlterResource.of(request),
+                request.getOptions(),
+                CreateResourceReply.class,
+                CreateResourceReply::getOffset);
+    }
+
+    static Stream<PartitionState> parked(MetadataImage image) {
+        return StreamSupport.stream(image.suspects().spliterator(), false)
+                .filter(Suspect::parked)
+                .map(suspect -> image.partitionAt(suspect.slot()));
+    }
+
+    /** The cause of their failures is repaired. */
+    void releaseParked() {
+        requests.as(
+                OperatorCommand.RELEASE,
+                () -> parked(cluster.invariants().image()).forEach(state -> release(state, options())));
+    }
+
+    void release(PartitionState state, ChangeOptions.Builder options) {
+        ReleasePartitionRequest request = ReleasePartitionRequest.newBuilder()
+                .setResource(state.resource().name())
+                .setPartition(state.partition())
+                .setOptions(options)
+                .build();
+        requests.ask(new ReleasePartition(request), request.getOptions(), ChangeReply.class, ChangeReply::getOffset);
     }
 
     /** The durable partitions that may have had data and that only an unclean election gives a leader. */

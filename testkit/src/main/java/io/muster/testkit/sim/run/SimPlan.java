@@ -7,16 +7,23 @@ import java.util.SplittableRandom;
  * The parameters of one run, derived from its seed.
  *
  * @param shape the cluster
+ * @param mix the enabled features, faults and commands
  * @param faultEveryMs mean pause between faults
  * @param requestEveryMs mean pause between the operator's requests
  */
-record SimPlan(ClusterShape shape, long faultEveryMs, long requestEveryMs) {
+record SimPlan(ClusterShape shape, Mix mix, long faultEveryMs, long requestEveryMs) {
     /** Some runs have many faults at the same time; in others, each fault has time to show its consequences. */
     private static final double RAREST_TO_DENSEST = 50;
 
     private static final long DENSEST_FAULTS_MS = 2000;
 
+    /** With the seed's own mix. Faults and requests are more frequent, so that rare ones meet. */
     static SimPlan of(long seed) {
+        SimPlan plan = of(seed, Mix.draw(seed));
+        return new SimPlan(plan.shape, plan.mix, 1000 + plan.faultEveryMs / 4, plan.requestEveryMs / 4);
+    }
+
+    static SimPlan of(long seed, Mix mix) {
         SplittableRandom random = new SplittableRandom(seed);
         int voters = random.nextInt(4) == 0 ? 5 : 3;
         boolean combined = random.nextBoolean();
@@ -30,11 +37,12 @@ record SimPlan(ClusterShape shape, long faultEveryMs, long requestEveryMs) {
                 random.nextBoolean() ? 10_000 : 300_000);
         return new SimPlan(
                 shape,
+                mix,
                 (long) (DENSEST_FAULTS_MS * Math.pow(RAREST_TO_DENSEST, random.nextDouble())),
                 2000 + random.nextLong(10_000));
     }
 
     SimPlan withBrokers(int count) {
-        return new SimPlan(shape.withBrokers(count), faultEveryMs, requestEveryMs);
+        return new SimPlan(shape.withBrokers(count), mix, faultEveryMs, requestEveryMs);
     }
 }

@@ -12,8 +12,11 @@ import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
 import io.muster.testkit.sim.work.SimApplication;
+import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.world.DiskState;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +42,10 @@ public final class Simulation {
     /** Where pieces hold a few partitions, a decision may wait after six of them until brokers say how far they are. */
     private static final long SMALL_PIECE_MS = 40;
 
+    /** After these, the operator releases the parked partitions. */
+    private static final Set<FaultKind> PARKING_FAULTS =
+            Set.of(FaultKind.POISON, FaultKind.LEAD_FAILS, FaultKind.ENDLESS_CALL);
+
     private final SimPlan plan;
     private final SimCluster cluster;
     private final Nemesis nemesis;
@@ -61,14 +68,18 @@ public final class Simulation {
      * @param trace receives a description of everything that happens; may be null
      */
     public Simulation(long seed, PlantedBugs bugs, @Nullable SimSetup setup, @Nullable Consumer<String> trace) {
-        SimPlan anyPlan = SimPlan.of(seed);
+        this(setup == null ? SimPlan.of(seed) : SimPlan.of(seed, Mix.REHEARSAL), bugs, setup, trace);
+    }
+
+    Simulation(SimPlan anyPlan, PlantedBugs bugs, @Nullable SimSetup setup, @Nullable Consumer<String> trace) {
         this.setup = setup;
         this.application = setup == null ? null : setup.application().get();
         this.plan = setup == null || setup.brokers() == 0 ? anyPlan : anyPlan.withBrokers(setup.brokers());
-        this.random = new SplittableRandom(seed ^ 0x5eed);
-        this.cluster = new SimCluster(plan.shape(), bugs, application, trace);
-        this.nemesis = new Nemesis(cluster, plan.faultEveryMs(), random.split());
-        this.operator = new Operator(cluster, random.split(), plan.requestEveryMs(), setup == null);
+        this.random = new SplittableRandom(seed() ^ 0x5eed);
+        this.cluster = new SimCluster(plan.shape(), plan.mix().features(), bugs, application, trace);
+        this.nemesis = new Nemesis(cluster, plan.mix().faults(), plan.faultEveryMs(), random.split());
+        this.operator = new Operator(
+                cluster, random.split(), plan.requestEveryMs(), plan.mix().commands());
     }
 
     /** Runs for about {@code minutes} of simulated time. */
@@ -100,7 +111,15 @@ public final class Simulation {
                 operator.answered(),
                 cluster.invariants().checks(),
                 nemesis.faults(),
-                cluster.data().events());
+                cluster.data().events(),
+                occurred());
+    }
+
+    private Set<Enum<?>> occurred() {
+        Set<Enum<?>> occurred = new HashSet<>(cluster.features().used());
+        occurred.addAll(nemesis.faults().keySet());
+        occurred.addAll(operator.used());
+        return occurred;
     }
 
     /** Adds a receiver of every batch that is committed from now on. */
@@ -119,11 +138,16 @@ public final class Simulation {
             cluster.runFor(5 * SECOND);
             return;
         }
+        cluster.trace(() -> "enabled: " + plan.mix());
+        new TruthOracle(cluster).start();
         operator.resources().create("base", 8 + random.nextInt(24), 2, false);
         operator.resources().create("single", 4 + random.nextInt(8), 1, false);
-        operator.resources()
-                .create(new SimSetup.Work(
-                        "data", 4 + random.nextInt(6), 2, StateKind.STATE_DURABLE, OwnershipMode.LEASED));
+        if (cluster.features().has(SimFeature.DURABLE)) {
+            operator.resources()
+                    .create(new SimSetup.Work(
+                            "data", 4 + random.nextInt(6), 2, StateKind.STATE_DURABLE, OwnershipMode.LEASED));
+        }
+        operator.resources().ensureReplicated(cluster.invariants().image());
         cluster.runFor(5 * SECOND);
     }
 
@@ -226,7 +250,7 @@ public final class Simulation {
                         "not converged " + CONVERGE_SECONDS + " s " + when + ": " + missing.orElse("it just has"));
     }
 
-    /** No partition of this cluster harms its owners, so none may be parked, whatever happened. */
+    /** Only a partition that harms its owners may be parked, whatever else happened. */
     private void nothingParked() {
         int parked = cluster.invariants().image().parkedCount();
         cluster.invariants().judge(12, parked == 0, parked + " partitions are parked, and none harms its owners");
@@ -257,6 +281,11 @@ public final class Simulation {
             if (cluster.node(voter).machine().disk().state() != DiskState.WHOLE) {
                 return Optional.of("voter " + voter + " has not caught up after its disk was replaced");
             }
+        }
+        if (cluster.invariants().image().parkedCount() > 0
+                && !Collections.disjoint(nemesis.faults().keySet(), PARKING_FAULTS)) {
+            operator.runbook().releaseParked();
+            return Optional.of("partitions are still parked");
         }
         return cluster.invariants().notConverged(brokers).or(operator.runbook()::pending);
     }

@@ -4,6 +4,7 @@ import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.work.DataEvent;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -18,6 +19,7 @@ import java.util.TreeMap;
  * @param checks checks by number of the invariant
  * @param faults faults by kind
  * @param data what happened to the data of durable partitions
+ * @param occurred the features, faults and operator commands that had an effect
  */
 public record SimulationResult(
         long seed,
@@ -28,10 +30,12 @@ public record SimulationResult(
         long answered,
         Map<Integer, Long> checks,
         Map<FaultKind, Long> faults,
-        Map<DataEvent, Long> data) {
+        Map<DataEvent, Long> data,
+        Set<Enum<?>> occurred) {
     public SimulationResult {
         checks = Collections.unmodifiableMap(new TreeMap<>(checks));
         faults = Collections.unmodifiableMap(new TreeMap<>(faults));
+        occurred = Set.copyOf(occurred);
         data = Collections.unmodifiableMap(new TreeMap<>(data));
     }
 }

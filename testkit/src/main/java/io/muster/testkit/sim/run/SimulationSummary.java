@@ -21,6 +21,7 @@ import java.util.TreeMap;
  * @param faults faults by kind
  * @param data what happened to the data of durable partitions
  * @param failures runs that failed, by seed
+ * @param pairs what has occurred together in the runs that passed
  */
 public record SimulationSummary(
         long seeds,
@@ -30,7 +31,8 @@ public record SimulationSummary(
         Map<Integer, Long> checks,
         Map<FaultKind, Long> faults,
         Map<DataEvent, Long> data,
-        List<SimulationFailed> failures) {
+        List<SimulationFailed> failures,
+        PairCoverage pairs) {
     private static final double HOUR_NS = 3600e9;
 
     public SimulationSummary {
@@ -57,6 +59,7 @@ public record SimulationSummary(
         checks.forEach((number, n) -> row(out, "  of invariant " + number, n));
         row(out, "faults", faultCount());
         faults.forEach((kind, n) -> row(out, "  " + kind.label(), n));
+        pairs.print(out);
         row(out, "failures", failures.size());
         for (SimulationFailed failure : failures) {
             out.println("  seed " + failure.seed() + ": " + failure.what());
@@ -64,7 +67,7 @@ public record SimulationSummary(
         }
     }
 
-    private static void row(PrintWriter out, String name, long value) {
+    static void row(PrintWriter out, String name, long value) {
         out.printf(Locale.ROOT, "%-26s %,14d%n", name, value);
     }
 
@@ -74,6 +77,7 @@ public record SimulationSummary(
         private long seeds;
         private long simulatedNs;
         private long batches;
+        private PairCoverage pairs = PairCoverage.NONE;
         private final Map<Integer, Long> checks = new TreeMap<>();
         private final Map<FaultKind, Long> faults = new EnumMap<>(FaultKind.class);
         private final Map<DataEvent, Long> data = new EnumMap<>(DataEvent.class);
@@ -84,6 +88,7 @@ public record SimulationSummary(
             seeds += whole ? 1 : 0;
             simulatedNs += result.simulatedNs();
             batches += result.offsets();
+            pairs = pairs.with(result.occurred());
             result.checks().forEach((number, n) -> checks.merge(number, n, Long::sum));
             result.faults().forEach((kind, n) -> faults.merge(kind, n, Long::sum));
             result.data().forEach((event, n) -> data.merge(event, n, Long::sum));
@@ -103,7 +108,8 @@ public record SimulationSummary(
                     checks,
                     faults,
                     data,
-                    List.copyOf(failures.values()));
+                    List.copyOf(failures.values()),
+                    pairs);
         }
     }
 }

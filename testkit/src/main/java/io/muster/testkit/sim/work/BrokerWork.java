@@ -4,19 +4,21 @@ import io.muster.agent.Ownership;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.LocalData;
+import io.muster.agent.core.PreparationHandle;
 import java.io.IOException;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 
 /** The application on one broker, as the simulator calls it for the agent. Not thread-safe. */
 public abstract class BrokerWork {
     static final long MS = 1_000_000;
+    static final long BLOCKED_POLL_NS = 2000 * MS;
 
     final WorkHost host;
     final SplittableRandom random;
     final CallFaults faults;
     final LocalCopies copies;
+    private final CallJournal journal = new CallJournal();
     private boolean hanging;
 
     BrokerWork(WorkHost host, CallFaults faults, LocalCopies copies, SplittableRandom random) {
@@ -29,6 +31,7 @@ public abstract class BrokerWork {
     /** The agent makes a call. The call takes some time; its end is reported to {@link WorkHost#returned}. */
     public final void run(Callback callback) {
         copies.began(callback);
+        journal.began(callback);
         if (callback.kind() == CallbackKind.PREPARE && faults.failsPrepare(host.brokerId())) {
             host.process()
                     .after(MS, () -> host.returned(callback, new IOException("planted: the disk is not mounted")));
@@ -38,12 +41,13 @@ public abstract class BrokerWork {
     }
 
     private void runUnlessBlocked(Callback callback) {
-        if (callback.kind() == CallbackKind.PREPARE && faults.blocksPrepare(host.brokerId())) {
-            if (Objects.requireNonNull(callback.preparation()).isCancelled()) {
+        if (faults.blocks(host.brokerId(), CallFaults.Blocked.of(callback.kind()))) {
+            PreparationHandle preparation = callback.preparation();
+            if (preparation != null && !preparation.start()) {
                 host.process().after(0, () -> host.returned(callback, new CancellationException()));
                 return;
             }
-            host.process().after(2000 * MS, () -> runUnlessBlocked(callback));
+            host.process().after(BLOCKED_POLL_NS, () -> runUnlessBlocked(callback));
             return;
         }
         long takesNs =
@@ -82,6 +86,10 @@ public abstract class BrokerWork {
     /** What the application said about its data when it started. */
     public LocalData data() {
         return LocalData.UNKNOWN;
+    }
+
+    public final CallJournal journal() {
+        return journal;
     }
 
     /** Turns very slow calls on or off. */

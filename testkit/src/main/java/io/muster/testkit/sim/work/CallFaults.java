@@ -1,18 +1,47 @@
 package io.muster.testkit.sim.work;
 
 import io.muster.agent.Partition;
-import java.util.HashSet;
-import java.util.Set;
+import io.muster.agent.core.CallbackKind;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The faults of calls into the application, for all brokers of a cluster. The nemesis turns them on here, and the
  * brokers count the failed calls. Not thread-safe.
  */
 public final class CallFaults {
+    /** What a fault can keep from returning. */
+    public enum Blocked {
+        PREPARE,
+        LEAD,
+        RELEASE,
+        DROP,
+        REPLICAS_CHANGED,
+        GUARDED_ACTION;
+
+        static Blocked of(CallbackKind kind) {
+            return switch (kind) {
+                case PREPARE -> PREPARE;
+                case LEAD -> LEAD;
+                case RELEASE -> RELEASE;
+                case DROP -> DROP;
+                case REPLICAS_CHANGED -> REPLICAS_CHANGED;
+            };
+        }
+    }
+
+    private record Block(int broker, Blocked call) {}
+
     private Function<Partition, Poison> poison = partition -> Poison.NONE;
-    private final Set<Integer> failingPrepare = new HashSet<>();
-    private final Set<Integer> blockedPrepare = new HashSet<>();
+    // Each fault has an action that runs whenever it hits a call.
+    private final Map<Integer, Runnable> failingPrepare = new HashMap<>();
+    private final Map<Block, Runnable> blocked = new HashMap<>();
+    private final Map<BiPredicate<Integer, Partition>, Runnable> failingLead = new LinkedHashMap<>();
+
     private long refusedPrepares;
     private boolean throwing;
     private boolean slowRelease;
@@ -24,7 +53,13 @@ public final class CallFaults {
         poison = what;
     }
 
-    Poison poisonOf(Partition partition) {
+    Poison poisonOf(int broker, Partition partition) {
+        for (var fault : failingLead.entrySet()) {
+            if (fault.getKey().test(broker, partition)) {
+                fault.getValue().run();
+                return Poison.THROWS;
+            }
+        }
         return poison.apply(partition);
     }
 
@@ -33,18 +68,21 @@ public final class CallFaults {
         throwing = on;
     }
 
-    /** While on, every {@code prepare} of the broker throws, also in its next process. */
-    public void failPrepare(int broker, boolean on) {
-        if (on) {
-            failingPrepare.add(broker);
-        } else {
-            failingPrepare.remove(broker);
-        }
+    /** Every {@code prepare} of the broker throws, also in its next process. Returns the repair. */
+    public Runnable failPrepare(int broker, Runnable onHit) {
+        failingPrepare.put(broker, onHit);
+        return () -> failingPrepare.remove(broker);
     }
 
-    /** Until {@link #heal}, no {@code prepare} of the broker returns. */
-    public void blockPrepare(int broker) {
-        blockedPrepare.add(broker);
+    /** {@code lead} throws for these brokers and partitions. Returns the repair. */
+    public Runnable failLead(BiPredicate<Integer, Partition> where, Runnable onHit) {
+        failingLead.put(where, onHit);
+        return () -> failingLead.remove(where);
+    }
+
+    /** Until {@link #heal}, no such call of the broker returns. */
+    public void block(int broker, Blocked call, Runnable onHit) {
+        blocked.put(new Block(broker, call), onHit);
     }
 
     /** While on, every {@code release} takes six seconds longer, as a flush does. */
@@ -61,15 +99,23 @@ public final class CallFaults {
         throwing = false;
         slowRelease = false;
         failingPrepare.clear();
-        blockedPrepare.clear();
+        failingLead.clear();
+        blocked.clear();
     }
 
     boolean failsPrepare(int broker) {
-        return failingPrepare.contains(broker);
+        return hit(failingPrepare.get(broker));
     }
 
-    boolean blocksPrepare(int broker) {
-        return blockedPrepare.contains(broker);
+    boolean blocks(int broker, Blocked call) {
+        return hit(blocked.get(new Block(broker, call)));
+    }
+
+    private static boolean hit(@Nullable Runnable fault) {
+        if (fault != null) {
+            fault.run();
+        }
+        return fault != null;
     }
 
     void countRefusedPrepare() {

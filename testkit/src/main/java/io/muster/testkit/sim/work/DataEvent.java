@@ -13,7 +13,11 @@ public enum DataEvent {
     /** The metadata was restored from a backup or recovered from one disk. */
     RESTORES,
     /** A partition was given to a replica by an unclean election. */
-    UNCLEAN_ELECTIONS;
+    UNCLEAN_ELECTIONS,
+    /** The high watermark of a replicated partition has advanced. */
+    REPLICATED_WRITES,
+    /** A replicated partition was granted to an eligible replica that was not ready. */
+    ELIGIBLE_ELECTIONS;
 
     /** The name for people: "unclean elections". */
     public String label() {

@@ -5,8 +5,10 @@ import io.muster.agent.Partition;
 import io.muster.agent.RetryLater;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
+import io.muster.agent.core.LocalData;
 import io.muster.agent.core.OwnershipHandle;
 import io.muster.agent.core.UnfinishedLead;
+import io.muster.agent.work.Application;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -31,17 +33,21 @@ final class MadeUpWork extends BrokerWork {
     private final RetryLater noSource = new RetryLater(Duration.ofSeconds(1), "no leader to copy from");
     private final SimStore store;
     private final WorkBugs bugs;
+    private final LocalLogs logs;
+    private final LocalData data;
 
     MadeUpWork(
-            WorkHost host,
-            CallFaults faults,
-            LocalCopies copies,
-            SplittableRandom random,
-            SimStore store,
-            WorkBugs bugs) {
-        super(host, faults, copies, random);
-        this.store = store;
-        this.bugs = bugs;
+            WorkHost host, SimWork work, LocalCopies copies, LocalLogs logs, LocalData data, SplittableRandom random) {
+        super(host, work.faults(), copies, random);
+        this.store = work.store();
+        this.bugs = work.bugs();
+        this.logs = logs;
+        this.data = data;
+    }
+
+    @Override
+    public LocalData data() {
+        return data;
     }
 
     @Override
@@ -51,7 +57,7 @@ final class MadeUpWork extends BrokerWork {
                 ? null
                 : new UnfinishedLead(
                         callback.partition().resourceId(), callback.partition().number(), led.epoch());
-        Poison poison = led == null ? Poison.NONE : faults.poisonOf(callback.partition());
+        Poison poison = led == null ? Poison.NONE : faults.poisonOf(host.brokerId(), callback.partition());
         if (mark != null) {
             host.leadsUnderWay().add(mark);
         }
@@ -68,6 +74,10 @@ final class MadeUpWork extends BrokerWork {
             if (mark != null) {
                 host.leadsUnderWay().remove(mark);
             }
+            if (logs.isReplicated(callback.partition())
+                    && (failure == null || callback.kind() == CallbackKind.RELEASE)) {
+                callLog(callback);
+            }
             if (led != null && failure == null) {
                 copies.lead(led);
             } else if (callback.kind() == CallbackKind.DROP
@@ -78,6 +88,16 @@ final class MadeUpWork extends BrokerWork {
         });
     }
 
+    private void callLog(Callback callback) {
+        try {
+            var unused = Application.dispatch(logs, callback);
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     /** The copy is complete halfway through the call, so the leader may change before the call returns. */
     private void prepare(Callback callback, long takesNs) {
         if (!Objects.requireNonNull(callback.preparation()).start()) {
@@ -85,6 +105,9 @@ final class MadeUpWork extends BrokerWork {
             return;
         }
         host.process().after(takesNs / 2, () -> {
+            if (logs.isReplicated(callback.partition())) {
+                logs.prepare(callback.partition());
+            }
             boolean eager = callback.partition().resourceId() % 2 == 0;
             Throwable failure = copies.catchUp(callback.partition(), eager) ? null : noSource;
             host.process().after(takesNs / 2, () -> host.returned(callback, failure));
@@ -92,7 +115,10 @@ final class MadeUpWork extends BrokerWork {
     }
 
     private @Nullable Throwable failure(Callback callback, Poison poison) {
-        boolean fails = faults.isThrowing() && random.nextInt(200) == 0 && callback.kind() != CallbackKind.DROP;
+        boolean fails = faults.isThrowing()
+                && random.nextInt(200) == 0
+                && callback.kind() != CallbackKind.DROP
+                && callback.kind() != CallbackKind.REPLICAS_CHANGED;
         if (fails) {
             faults.countThrown();
         }
@@ -136,8 +162,18 @@ final class MadeUpWork extends BrokerWork {
     /** A long guarded action: it takes almost a lease, or now and then several. */
     private void act(OwnershipHandle ownership) {
         ownership.begin();
+        journal().actionBegan(ownership.partition());
         long longestNs = random.nextInt(8) == 0 ? 4 * host.leaseNs() : host.leaseNs() * 19 / 20;
-        host.process().after(random.nextLong(longest(longestNs)), () -> host.input(ownership::end));
+        host.process().after(random.nextLong(longest(longestNs)), () -> endAction(ownership));
+    }
+
+    private void endAction(OwnershipHandle ownership) {
+        if (faults.blocks(host.brokerId(), CallFaults.Blocked.GUARDED_ACTION)) {
+            host.process().after(BLOCKED_POLL_NS, () -> endAction(ownership));
+        } else {
+            journal().actionEnded(ownership.partition());
+            host.input(ownership::end);
+        }
     }
 
     private void write(Ownership ownership) {

@@ -2,6 +2,7 @@ package io.muster.testkit.sim.work;
 
 import io.muster.agent.Partition;
 import io.muster.testkit.sim.world.SimWorld;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,15 +20,15 @@ final class PartitionData {
     /** The followers that have joined the leader of {@link #joinedEpoch} and that it has not seen in the ready set. */
     private final Set<Integer> joined = new TreeSet<>();
 
+    /** Brokers whose copy a fault has deleted, until they have a complete one again. */
+    private final Set<Integer> missing = new HashSet<>();
+
     private long joinedEpoch;
     private long writes;
     /** The last acknowledged write; 0 if there is none, or an operator has given the data up. */
     private long acknowledged;
 
     private boolean damaged;
-
-    /** While the partition is unconfirmed: its ready set names only complete copies, according to the backup or to an operator. */
-    boolean located;
 
     /** The epoch of the latest successful {@code lead}. */
     long ledAtEpoch;
@@ -72,6 +73,23 @@ final class PartitionData {
         damaged |= isComplete(broker);
     }
 
+    /** A fault deletes the broker's copy, and nothing else on its disk. */
+    void loseFile(int broker) {
+        losing(broker);
+        missing.add(broker);
+        disk(broker).remove(file);
+    }
+
+    boolean isMissing(int broker) {
+        return missing.contains(broker);
+    }
+
+    /** A fault takes the last write from the broker's copy. */
+    void loseTail(int broker) {
+        losing(broker);
+        disk(broker).computeIfPresent(file, (name, last) -> Math.max(0, last - 1));
+    }
+
     String describe(int broker) {
         return "broker " + broker + " has " + (hasCopy(broker) ? disk(broker).get(file) + " of" : "no copy, so none of")
                 + " the " + acknowledged + " acknowledged writes";
@@ -85,6 +103,7 @@ final class PartitionData {
     /** Copies the partition to a follower. The leader of this epoch includes it in every later write. */
     void join(int follower, long leaderEpoch) {
         brokers.add(follower);
+        missing.remove(follower);
         disk(follower).put(file, acknowledged);
         joined(leaderEpoch).add(follower);
     }
@@ -103,6 +122,7 @@ final class PartitionData {
         acknowledged = ++writes;
         damaged = false;
         brokers.addAll(replicas);
+        missing.removeAll(replicas);
         replicas.forEach(id -> disk(id).put(file, acknowledged));
     }
 

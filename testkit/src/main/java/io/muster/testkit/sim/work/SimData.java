@@ -3,35 +3,42 @@ package io.muster.testkit.sim.work;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.agent.Partition;
-import io.muster.log.v1.Cause;
+import io.muster.agent.core.LocalData;
 import io.muster.log.v1.CauseKind;
-import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.testkit.invariant.Invariants;
+import io.muster.testkit.sim.world.SimMachine;
 import io.muster.testkit.sim.world.SimProcess;
 import io.muster.testkit.sim.world.SimWorld;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The data of all durable partitions of one cluster. It compares every committed batch with the contents of the disks: the last complete
- * copy is never forgotten (invariant 15), and no stale copy becomes ready without an unclean election (invariant 16). {@link LocalCopies}
+ * copy is never forgotten (invariant 15), and no stale copy becomes ready without an unclean election (invariant 16). No decision gives up an
+ * acknowledged write without consent (invariant 22). {@link SimLogs} has the replicated partitions, and {@link LocalCopies}
  * checks the callbacks. Not thread-safe.
  */
 public final class SimData {
-    /** What the cause of a batch says if it gives a partition to a replica that is not known to have the data. */
-    private static final String UNCLEAN = "unclean election";
 
     private final SimWorld world;
     private final Invariants invariants;
@@ -41,21 +48,34 @@ public final class SimData {
 
     private final Map<DataEvent, Long> events = new EnumMap<>(DataEvent.class);
 
-    public SimData(SimWorld world, Invariants invariants) {
+    private final SimFeatures features;
+    private final SimLogs logs;
+    /** The brokers of which a clone has started with another data id. */
+    private final Set<Integer> cloned = new HashSet<>();
+
+    public SimData(SimWorld world, Invariants invariants, SimFeatures features) {
+        this.features = features;
+        this.logs = new SimLogs(invariants, this::count);
         this.world = world;
         this.invariants = invariants;
     }
 
-    /** Null if the partition is not durable. */
+    public SimLogs logs() {
+        return logs;
+    }
+
+    public static Partition name(PartitionState state) {
+        return new Partition(state.resource().name(), state.resource().id(), state.partition());
+    }
+
+    /** Null if the partition is stateless or replicated. */
     @Nullable
     PartitionData find(Partition partition) {
         return partitions.get(partition);
     }
 
     private PartitionData of(PartitionState state) {
-        return partitions.computeIfAbsent(
-                new Partition(state.resource().name(), state.resource().id(), state.partition()),
-                partition -> new PartitionData(world, partition));
+        return partitions.computeIfAbsent(name(state), partition -> new PartitionData(world, partition));
     }
 
     void serve(int broker, SimProcess process) {
@@ -73,6 +93,8 @@ public final class SimData {
 
     void count(DataEvent event) {
         events.merge(event, 1L, Long::sum);
+        features.useIf(event == DataEvent.WRITES, SimFeature.DURABLE);
+        features.useIf(event == DataEvent.REPLICATED_WRITES, SimFeature.REPLICATED);
     }
 
     /** The events so far, without the kinds that did not occur. */
@@ -80,7 +102,50 @@ public final class SimData {
         return new EnumMap<>(events);
     }
 
+    /** What the generated application declares when it starts. A clone of a directory has a data id of its own, and declares no partitions. */
+    LocalData declare(SimMachine machine, int broker) {
+        if (!features.has(SimFeature.DATA_IDS)) {
+            return LocalData.UNKNOWN;
+        }
+        if (machine.id() != broker) {
+            cloned.add(broker);
+        }
+        boolean declares = features.has(SimFeature.STORED_PARTITIONS) && machine.id() == broker;
+        List<Partition> stored = declares ? stored(broker) : List.of();
+        for (Partition partition : stored) {
+            features.use(SimFeature.STORED_PARTITIONS);
+            features.useIf(
+                    invariants
+                            .image()
+                            .partition(partition.resourceId(), partition.number())
+                            .filter(state -> state.hasReplica(broker))
+                            .isEmpty(),
+                    SimFeature.ORPHANS);
+        }
+        OptionalLong logId = declares && stored.isEmpty()
+                ? OptionalLong.empty()
+                : machine.disk().dataLogId();
+        return new LocalData(machine.dataId(), stored, declares, true, logId, machine.disk()::setDataLogId);
+    }
+
     // ---- what operators see and do
+
+    /** The durable and replicated partitions on a broker's disk. */
+    public List<Partition> stored(int broker) {
+        return Stream.concat(
+                        partitions.entrySet().stream()
+                                .filter(entry -> entry.getValue().hasCopy(broker))
+                                .map(Map.Entry::getKey),
+                        logs.stored(broker))
+                .toList();
+    }
+
+    /** True if a broker that runs on this machine lacks no acknowledged write of the partition. */
+    public boolean isComplete(Partition partition, int broker, int machine) {
+        PartitionLog log = logs.find(partition);
+        PartitionData data = find(partition);
+        return log != null ? log.isComplete(machine) : data == null || data.isComplete(broker);
+    }
 
     /** The brokers whose disks have all acknowledged writes of a durable partition. */
     public List<Integer> completeCopies(PartitionState state) {
@@ -95,68 +160,139 @@ public final class SimData {
     /** Replaces the disk of a stopped broker with an empty one. */
     public void replaceDisk(int broker) {
         partitions.values().forEach(data -> data.losing(broker));
+        loseLogs(broker);
         world.machine(broker).disk().replace();
     }
 
-    /** The metadata is replaced by {@code first}, which may be older than the data. */
-    public void beginGeneration(MetadataImage first) {
-        count(DataEvent.RESTORES);
-        for (Resource resource : first.resources()) {
-            for (int p = 0; isDurable(resource) && p < resource.partitions(); p++) {
-                PartitionState state = first.partitionAt(resource.slotOf(p));
-                of(state).located = isReadySetComplete(state);
+    /** Deletes the replicated logs of a stopped machine. */
+    public void loseLogs(int machine) {
+        logs.damage(machine, (partition, log) -> log.lose(machine));
+    }
+
+    /** A stopped broker loses the last writes of every partition, and gets a new data id. */
+    public void loseTails(int broker, int writes) {
+        partitions.values().forEach(data -> data.loseTail(broker));
+        logs.damage(broker, (partition, log) -> log.loseTail(broker, writes));
+        world.machine(broker).disk().countDataLoss();
+    }
+
+    /** A stopped broker loses one partition, and keeps its data id. */
+    public void loseFile(int broker, Partition lost) {
+        Optional.ofNullable(find(lost)).ifPresent(data -> data.loseFile(broker));
+        logs.damage(broker, (partition, log) -> {
+            if (partition.equals(lost)) {
+                log.lose(broker);
             }
-        }
+        });
+    }
+
+    /** The metadata was restored or recovered. */
+    public void countRestore() {
+        count(DataEvent.RESTORES);
     }
 
     // ---- the log
 
     /** Checks the next committed batch. */
-    public void accepted(Applied applied) {
+    public void accepted(Applied applied, Circumstances circumstances) {
+        for (ImageDelta.BrokerChange change : applied.delta().brokers()) {
+            Optional.ofNullable(change.after()).filter(Broker::isUnfenced).ifPresent(logs::unfenced);
+        }
+        for (PartitionState state : circumstances.resumedWithLoss(applied)) {
+            if (state.resource().isReplicated() || !isReadySetComplete(state)) {
+                giveUp(state, applied.offset());
+            }
+        }
         for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
             PartitionState before = change.before();
             PartitionState after = change.after();
-            if (before != null && after == null && isDurable(before.resource())) {
-                of(before).giveUp();
-            }
-            if (after == null || !isDurable(after.resource())) {
+            PartitionState either = Objects.requireNonNull(after != null ? after : before);
+            if (either.resource().stateKind() != StateKind.STATE_DURABLE) {
                 continue;
             }
-            PartitionData data = of(after);
-            if (before == null) {
-                data.giveUp(); // after a restore, an operator may add a partition again that existed before
+            if (before == null || after == null) {
+                // A deletion; or a creation, which after a restore may repeat that of a forgotten partition.
+                giveUp(either, applied.offset());
             } else {
-                changed(data, before, after, applied);
+                changed(before, after, applied, circumstances);
             }
-            data.writeSoon.run();
+            if (after != null && isDurable(after.resource())) {
+                of(after).writeSoon.run();
+            }
         }
     }
 
-    /** The data of a replicated resource is the application's to check. */
+    private void giveUp(PartitionState state, long offset) {
+        if (state.resource().isReplicated()) {
+            logs.of(name(state)).giveUp(offset);
+        } else {
+            of(state).giveUp();
+        }
+    }
+
     private static boolean isDurable(Resource resource) {
         return resource.stateKind() == StateKind.STATE_DURABLE && !resource.isReplicated();
     }
 
-    private void changed(PartitionData data, PartitionState before, PartitionState after, Applied applied) {
-        Cause cause = applied.batch().getCause();
-        boolean byOperator = !cause.getRequestId().isEmpty() || cause.getKind() == CauseKind.OPERATOR;
-        boolean unclean = cause.getSentence().contains(UNCLEAN)
-                && ((after.leader() != NONE && !before.isReady(after.leader()))
-                        || (byOperator && !Arrays.equals(before.readyBrokers(), after.readyBrokers())));
-        if (unclean) {
+    private void changed(PartitionState before, PartitionState after, Applied applied, Circumstances circumstances) {
+        if (Circumstances.isUncleanElection(applied, before, after)) {
             count(DataEvent.UNCLEAN_ELECTIONS);
+        } else if (!Generation.isUnconfirmed(before, applied.offset())) {
+            checkRemoval(before, after, applied, circumstances);
         }
-        if (Generation.isUnconfirmed(before, applied.offset()) && (byOperator || unclean || !data.located)) {
-            // Only the operator knows where the data is. To resume with a wrong ready set is to give the data up.
-            data.located = isReadySetComplete(after);
-            if (after.leader() != NONE && !data.isComplete(after.leader())) {
+        if (after.resource().isReplicated()) {
+            logs.changed(before, after, applied, circumstances);
+        } else {
+            copiesChanged(before, after, applied, circumstances);
+        }
+    }
+
+    private void copiesChanged(
+            PartitionState before, PartitionState after, Applied applied, Circumstances circumstances) {
+        PartitionData data = of(after);
+        boolean isUnconfirmed = Generation.isUnconfirmed(before, applied.offset());
+        if (circumstances.acceptsLoss(applied, before, after) && !(isUnconfirmed && isReadySetComplete(after))) {
+            data.giveUp();
+        } else if (isUnconfirmed || Circumstances.isUncleanElection(applied, before, after)) {
+            if (after.leader() != NONE
+                    && !data.isComplete(after.leader())
+                    && !hasLostCopy(applied, data, after.leader())) {
+                invariants.judge(
+                        22, data.completeCopies().isEmpty(), () -> staleElection(after, data.completeCopies()));
+            }
+            if (after.leader() != NONE && data.completeCopies().isEmpty()) {
                 data.giveUp();
             }
-        } else if (unclean) {
-            data.giveUp();
         } else if (data.isWritten()) {
             checkRemembered(data, before, after, applied);
             checkNewlyReady(data, before, after, applied);
+        }
+    }
+
+    static String staleElection(PartitionState granted, List<Integer> better) {
+        return "a stale copy is elected, and no operator has accepted the loss: " + granted + "; brokers " + better
+                + " have acknowledged writes that it lacks";
+    }
+
+    /** Invariant 22: a reachable copy is removed only if enough reachable ones remain. */
+    private void checkRemoval(
+            PartitionState before, PartitionState after, Applied applied, Circumstances circumstances) {
+        IntPredicate isReachable = id -> !circumstances.silent().contains(id);
+        for (int id : before.readyBrokers()) {
+            if (!after.hasReplica(id)
+                    && isReachable.test(id)
+                    && world.machine(id).runs()
+                    && applied.after().broker(id).filter(Broker::isUnfenced).isPresent()) {
+                int needed = after.resource().isReplicated() ? after.resource().minReady() : 1;
+                long left =
+                        Arrays.stream(after.readyBrokers()).filter(isReachable).count();
+                invariants.judge(
+                        22,
+                        left >= needed,
+                        () -> "a healthy copy is removed, which leaves " + left + " reachable of the " + needed
+                                + " required: " + before + " became " + after + ", and brokers "
+                                + circumstances.silent() + " are silent");
+            }
         }
     }
 
@@ -174,10 +310,10 @@ public final class SimData {
         boolean forgotten = !beginsElection
                 && Arrays.stream(known)
                         .anyMatch(id -> data.isComplete(id)
-                                && !isLossAccepted(applied.before(), id)
-                                && !hasLostDisk(applied.before(), id))
+                                && !Circumstances.isGivenUp(applied.before(), id)
+                                && !hasLostCopy(applied, data, id))
                 && Arrays.stream(kept)
-                        .noneMatch(id -> data.isComplete(id) || (anyReady && hasLostDisk(applied.after(), id)));
+                        .noneMatch(id -> data.isComplete(id) || (anyReady && hasLostCopy(applied, data, id)));
         invariants.judge(
                 15,
                 !forgotten,
@@ -187,7 +323,7 @@ public final class SimData {
 
     private void checkNewlyReady(PartitionData data, PartitionState before, PartitionState after, Applied applied) {
         for (int id : after.readyBrokers()) {
-            if (!before.isReady(id) && !hasLostDisk(applied.after(), id)) {
+            if (!before.isReady(id) && !hasLostCopy(applied, data, id)) {
                 invariants.judge(
                         16,
                         data.isComplete(id),
@@ -197,18 +333,22 @@ public final class SimData {
         }
     }
 
-    private static boolean isLossAccepted(MetadataImage image, int broker) {
-        return image.operations()
-                .openOn(broker)
-                .filter(OperationRecord::getAcceptsLoss)
-                .isPresent();
+    /** True if the controller may not know yet that the broker has lost this copy, or learns it with this batch. */
+    private boolean hasLostCopy(Applied applied, PartitionData data, int broker) {
+        return data.isMissing(broker)
+                || (cloned.contains(broker) && applied.batch().getCause().getKind() == CauseKind.BROKER_REGISTERED)
+                || hasLostDisk(applied.before(), broker)
+                || hasLostDisk(applied.after(), broker);
     }
 
-    /** True if the image names a disk that the broker no longer has. */
+    /** True if the image names a disk or a data id that the broker no longer has. */
     private boolean hasLostDisk(MetadataImage image, int broker) {
         return image.broker(broker)
-                .filter(known ->
-                        !known.directoryId().equals(world.machine(broker).disk().id()))
+                .filter(known -> !known.directoryId()
+                                .equals(world.machine(broker).disk().id())
+                        || (features.has(SimFeature.DATA_IDS)
+                                && !known.dataId().isEmpty()
+                                && !known.dataId().equals(world.machine(broker).dataId())))
                 .isPresent();
     }
 }

@@ -4,6 +4,7 @@ import io.muster.agent.Workload;
 import io.muster.agent.core.LocalData;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.world.NodeClock;
+import io.muster.testkit.sim.world.SimMachine;
 import io.muster.testkit.sim.world.SimProcess;
 import io.muster.testkit.sim.world.SimWorld;
 import io.muster.testkit.sim.world.VirtualScheduler;
@@ -51,7 +52,11 @@ public record SimWork(
                 host.brokerId(),
                 world.machine(process.node()).disk().starts());
         if (application == null) {
-            return new MadeUpWork(host, faults, copies, random, store, bugs);
+            SimMachine machine = world.machine(process.node());
+            LocalLogs logs = new LocalLogs(data.logs(), process, world.network(), bugs, random);
+            data.logs().started(machine.incarnation(), logs);
+            return new MadeUpWork(
+                    host, this, copies, logs, bugs.declared(data.declare(machine, host.brokerId())), random);
         }
         AtomicReference<LocalData> found = new AtomicReference<>(LocalData.UNKNOWN);
         SimHost simulated = new SimHost(

@@ -1,6 +1,8 @@
 package io.muster.testkit.sim.work;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.ReplicationTracker;
+import io.muster.agent.core.LocalData;
 
 /** Hooks with which a test adds a bug to owners and their storage. By default there are no bugs. */
 public interface WorkBugs {
@@ -17,5 +19,20 @@ public interface WorkBugs {
     /** Whether the storage refuses lower tokens than it has seen. */
     default boolean storageChecksTokens() {
         return true;
+    }
+
+    /** Decides what the leader of a replicated partition acknowledges. Its log has {@code end} writes. */
+    default ReplicationTracker tracker(Ownership ownership, long end) {
+        return ownership.readySet().track(0, end, LocalLogs.MAX_LAG);
+    }
+
+    /** The test makes every write to replicated partitions, and no fetch arrives twice. */
+    default boolean scriptsReplication() {
+        return false;
+    }
+
+    /** Changes what a starting broker declares about its data. */
+    default LocalData declared(LocalData data) {
+        return data;
     }
 }

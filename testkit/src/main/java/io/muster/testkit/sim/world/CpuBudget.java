@@ -23,6 +23,10 @@ public final class CpuBudget {
         costNs = USUAL_COST_NS;
     }
 
+    public boolean isStarved() {
+        return costNs > USUAL_COST_NS;
+    }
+
     /** How long the next event must wait; 0 if it may run now. */
     long waitNs(long nowNs) {
         return busyUntilNs - nowNs > BURST_NS ? busyUntilNs - nowNs : 0;

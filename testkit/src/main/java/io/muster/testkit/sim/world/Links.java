@@ -1,25 +1,27 @@
 package io.muster.testkit.sim.world;
 
-import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
 
 /** A set of directed links between nodes. Not thread-safe. */
 final class Links {
-    private final List<BitSet> targets = new ArrayList<>();
+    private record Link(int from, int to) {}
+
+    private final Set<Link> links = new HashSet<>();
 
     void set(int from, int to, boolean isMember) {
-        while (targets.size() <= from) {
-            targets.add(new BitSet());
+        if (isMember) {
+            links.add(new Link(from, to));
+        } else {
+            links.remove(new Link(from, to));
         }
-        targets.get(from).set(to, isMember);
     }
 
     boolean contains(int from, int to) {
-        return from < targets.size() && targets.get(from).get(to);
+        return !links.isEmpty() && links.contains(new Link(from, to));
     }
 
     void clear() {
-        targets.clear();
+        links.clear();
     }
 }

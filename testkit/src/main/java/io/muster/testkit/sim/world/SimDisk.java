@@ -2,6 +2,7 @@ package io.muster.testkit.sim.world;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * The directory of one node, which survives its processes. It records how many processes were started on it, and, for a
@@ -12,6 +13,8 @@ public final class SimDisk {
     private final Map<String, Long> files = new HashMap<>();
     private DiskState state = DiskState.WHOLE;
     private int starts;
+    private int dataLosses;
+    private OptionalLong dataLogId = OptionalLong.empty();
     private int held;
     /** Its contents before the latest start. */
     private int heldBefore;
@@ -60,6 +63,26 @@ public final class SimDisk {
     public void replace() {
         id += "+";
         files.clear();
+        dataLogId = OptionalLong.empty();
+        countDataLoss();
+    }
+
+    /** The application has noticed that its data may lack writes. */
+    public void countDataLoss() {
+        dataLosses++;
+    }
+
+    int dataLosses() {
+        return dataLosses;
+    }
+
+    /** The metadata log that the application's data belongs to. */
+    public OptionalLong dataLogId() {
+        return dataLogId;
+    }
+
+    public void setDataLogId(long logId) {
+        dataLogId = OptionalLong.of(logId);
     }
 
     /** Its log is that of a new generation of the quorum, without entries. */

@@ -1,7 +1,9 @@
 package io.muster.testkit.sim.world;
 
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimWorld {
     private final EventQueue queue = new EventQueue();
     private final AddressBook addresses = new AddressBook();
-    private final List<SimMachine> machines = new ArrayList<>();
+    private final Map<Integer, SimMachine> machines = new HashMap<>();
     private final SimNetwork network;
     private final Trace trace;
 
@@ -22,13 +24,12 @@ public final class SimWorld {
     }
 
     /**
-     * Adds a machine. Machines are numbered from 1.
+     * Adds a machine.
      *
      * @param startNs what its monotonic clock shows when the run starts
      * @param driftPpm how much faster than true time its clocks run, in millionths
      */
-    public SimMachine add(long startNs, long driftPpm) {
-        int id = machines.size() + 1;
+    public SimMachine add(int id, long startNs, long driftPpm) {
         return add(id, new NodeClock(queue, startNs, driftPpm), new SimDisk("dir-" + id));
     }
 
@@ -42,12 +43,12 @@ public final class SimWorld {
 
     private SimMachine add(int id, NodeClock clock, SimDisk disk) {
         SimMachine machine = new SimMachine(queue, id, clock, disk);
-        machines.add(machine);
+        machines.put(id, machine);
         return machine;
     }
 
     public SimMachine machine(int id) {
-        return machines.get(id - 1);
+        return Objects.requireNonNull(machines.get(id));
     }
 
     public EventQueue queue() {

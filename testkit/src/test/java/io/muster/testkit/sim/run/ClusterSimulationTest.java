@@ -37,7 +37,9 @@ class ClusterSimulationTest {
     @Test
     @Tag("compute")
     void everyInvariantHoldsForMoreSeeds() {
-        assertCoversEverything(simulate(LAST_GATE_SEED + 1, LAST_SEED - LAST_GATE_SEED));
+        SimulationSummary summary = simulate(LAST_GATE_SEED + 1, LAST_SEED - LAST_GATE_SEED);
+        assertCoversEverything(summary);
+        assertThat(summary.pairs().neverMet()).isEmpty();
     }
 
     private static SimulationSummary simulate(int firstSeed, int seeds) {
@@ -60,7 +62,7 @@ class ClusterSimulationTest {
                 .contains(FaultKind.values());
         assertThat(summary.checks().keySet())
                 .as("every invariant was checked")
-                .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19);
+                .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22);
         assertThat(summary.data().keySet()).as("the runs had data to lose").contains(DataEvent.values());
     }
 

@@ -196,7 +196,7 @@ final class DecisionBugs {
                 PlacementRules rules = new PlacementRules(context.rules().rules().stream()
                         .map(rule -> (PlacementRule) new Deaf(rule, use))
                         .toList());
-                return command.decide(image, new DecisionContext(context.clockMs(), context.pieceBytes(), rules));
+                return command.decide(image, context.withRules(rules));
             }
         };
     }

@@ -50,11 +50,12 @@ class HindsightSimulationTest {
     }
 
     private static SimCluster brokenFor(long seconds, long seed) {
-        SimPlan plan = SimPlan.of(seed);
+        SimPlan plan = SimPlan.of(seed, FixedMix.MIX);
         SplittableRandom random = new SplittableRandom(seed);
-        SimCluster cluster = new SimCluster(plan.shape(), PlantedBugs.NONE);
-        Operator operator = new Operator(cluster, random.split(), plan.requestEveryMs(), true);
-        Nemesis nemesis = new Nemesis(cluster, plan.faultEveryMs(), random.split());
+        SimCluster cluster = new SimCluster(plan.shape(), plan.mix().features(), PlantedBugs.NONE, null, null);
+        Operator operator = new Operator(
+                cluster, random.split(), plan.requestEveryMs(), plan.mix().commands());
+        Nemesis nemesis = new Nemesis(cluster, plan.mix().faults(), plan.faultEveryMs(), random.split());
         cluster.runFor(10 * SECOND);
         operator.resources().create("orders", 60, 2, false);
         operator.start();

@@ -457,7 +457,7 @@ class MutantSimulationTest {
         @Nullable SimulationFailed caught = null;
         while (caught == null && seed < knownSeed + SEEDS) {
             try {
-                new Simulation(seed++, bugs).run(MINUTES);
+                new Simulation(SimPlan.of(seed++, FixedMix.MIX), bugs, null, null).run(MINUTES);
             } catch (SimulationFailed failed) {
                 caught = failed.what().startsWith(check) ? failed : null;
             }

@@ -1,0 +1,77 @@
+package io.muster.testkit.sim.node;
+
+import io.muster.rpc.v1.RefusalCode;
+import io.muster.rpc.v1.SessionDown;
+import io.muster.testkit.sim.world.EventQueue;
+import io.muster.testkit.sim.world.NodeClock;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The heartbeats that the network has delivered to one controller in its term. Silence is measured by its
+ * clock, which stops while its machine sleeps; everything else in true time. Not thread-safe. */
+public final class Heartbeats {
+    /** Longer than any heartbeat interval of a run. */
+    private static final long FRESH_NS = 1_200_000_000;
+    /** Around the end of a lease, a broker is neither steady nor silent. */
+    private static final long MARGIN_NS = 200_000_000;
+
+    /** @param steadyNs since when the controller has always had a fresh heartbeat of this session */
+    private record Last(SimSession session, long sentNs, long arrivedNs, long steadyNs) {}
+
+    private final EventQueue queue;
+    private final NodeClock clock;
+    private final long startNs;
+    private final Map<Integer, Last> byBroker = new HashMap<>();
+    private final Map<Integer, Long> rejectedNs = new HashMap<>();
+
+    private boolean hasRefused;
+
+    Heartbeats(EventQueue queue, NodeClock clock) {
+        this.clock = clock;
+        this.queue = queue;
+        this.startNs = clock.nowNs();
+    }
+
+    void arrived(int broker, SimSession session, long sentNs) {
+        Last last = byBroker.get(broker);
+        long nowNs = queue.nowNs();
+        long steadyNs = last != null && last.session() == session && nowNs - last.sentNs() <= FRESH_NS
+                ? last.steadyNs()
+                : nowNs;
+        byBroker.put(broker, new Last(session, sentNs, clock.nowNs(), steadyNs));
+    }
+
+    void answered(int broker, SessionDown message) {
+        hasRefused |= message.hasRefused();
+        if (message.hasRegistered()) {
+            rejectedNs.remove(broker);
+        } else if (message.getRefused().getCode() == RefusalCode.WRONG_CLUSTER) {
+            rejectedNs.put(broker, queue.nowNs());
+        }
+    }
+
+    /** True if the broker's heartbeats have arrived promptly for so long, in a session that is still open. */
+    public boolean isSteady(int broker, long forNs, long leaseNs) {
+        Last last = byBroker.get(broker);
+        return last != null
+                && last.session().isOpen()
+                && queue.nowNs() - last.sentNs() <= Math.min(FRESH_NS, leaseNs - MARGIN_NS)
+                && queue.nowNs() - last.steadyNs() >= forNs;
+    }
+
+    /** True if none has arrived for longer than a lease. */
+    public boolean isSilent(int broker, long leaseNs) {
+        Last last = byBroker.get(broker);
+        return clock.nowNs() - (last == null ? startNs : last.arrivedNs()) > leaseNs + MARGIN_NS;
+    }
+
+    /** True if a broker was rejected within this time, because it belongs to another log. */
+    public boolean hasRejected(long withinNs) {
+        return rejectedNs.values().stream().anyMatch(ns -> queue.nowNs() - ns < withinNs);
+    }
+
+    /** True if any session was refused in this term. */
+    public boolean hasRefused() {
+        return hasRefused;
+    }
+}

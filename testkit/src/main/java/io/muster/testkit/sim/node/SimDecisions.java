@@ -1,0 +1,76 @@
+package io.muster.testkit.sim.node;
+
+import io.muster.controller.decide.Command;
+import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.cluster.Bootstrap;
+import io.muster.controller.decide.request.AdminChange;
+import io.muster.controller.loop.DecisionMaker;
+import io.muster.log.v1.FormatLevelRecord;
+import io.muster.log.v1.Record;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.LogCodec;
+import io.muster.testkit.sim.work.Circumstances;
+import io.muster.testkit.sim.work.SimFeature;
+import io.muster.testkit.sim.work.SimFeatures;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Makes the decisions of all controllers, and keeps the circumstances of each until it is committed. Not thread-safe. */
+final class SimDecisions {
+    private record Position(long term, long offset) {}
+
+    private final DecisionMaker maker;
+    private final SimFeatures features;
+    private final Map<Position, Circumstances> uncommitted = new HashMap<>();
+    /** The format level of a new log. */
+    private int level;
+
+    SimDecisions(DecisionMaker maker, SimFeatures features, int level) {
+        this.maker = maker;
+        this.features = features;
+        this.level = level;
+    }
+
+    DecisionMaker of(SimVoter voter) {
+        return new DecisionMaker() {
+            @Override
+            public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+                Decision<R> decision = maker.decide(command, image, context);
+                if (!decision.isEmpty()) {
+                    features.useIf(decision.rest() != null, SimFeature.DECISIONS_IN_PIECES);
+                    uncommitted.put(
+                            new Position(voter.unit().epoch(), image.nextOffset()),
+                            new Circumstances(
+                                    command instanceof AdminChange<?> admin
+                                            ? admin.change().request()
+                                            : null,
+                                    voter.silentBrokers()));
+                }
+                return command instanceof Bootstrap ? atLevel(decision) : decision;
+            }
+        };
+    }
+
+    /** As if an earlier release had created the cluster. */
+    private <R> Decision<R> atLevel(Decision<R> bootstrap) {
+        List<Record> records = bootstrap.records().stream()
+                .map(record -> record.hasFormatLevel()
+                        ? Record.newBuilder()
+                                .setFormatLevel(FormatLevelRecord.newBuilder().setLevel(level))
+                                .build()
+                        : record)
+                .toList();
+        return new Decision<>(bootstrap.cause(), records, bootstrap.reply());
+    }
+
+    Circumstances committed(Applied applied) {
+        level = LogCodec.NEWEST_LEVEL; // only the first log of a run is that of an earlier release
+        return Objects.requireNonNullElse(
+                uncommitted.remove(new Position(applied.batch().getControllerEpoch(), applied.offset())),
+                Circumstances.NONE);
+    }
+}

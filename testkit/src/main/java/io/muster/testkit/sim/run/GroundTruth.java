@@ -1,0 +1,285 @@
+package io.muster.testkit.sim.run;
+
+import static io.muster.metadata.image.PartitionState.NONE;
+
+import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
+import io.muster.agent.core.Callback;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.testkit.sim.node.SimBroker;
+import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.node.SimNode;
+import io.muster.testkit.sim.node.SimVoter;
+import io.muster.testkit.sim.work.CallJournal;
+import io.muster.testkit.sim.work.SimData;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the applications really serve and store, and for how long they have. It reads their calls, their disks and the network; the image
+ * only says which replicas should exist. One instance lasts as long as one undisturbed controller. Not thread-safe.
+ */
+final class GroundTruth {
+    static final long SECOND = 1_000_000_000;
+    /** The controller must know a condition that has lasted this long, if the broker's heartbeats arrive. */
+    static final long REPORTED_NS = 2 * SECOND;
+
+    private static final long STUCK_NS = 11 * SECOND + REPORTED_NS;
+
+    /** A sampled value, and since when it has been the same. */
+    static final class Lasting {
+        private @Nullable Object value;
+        private long sinceNs;
+
+        /** Returns how long the value has lasted; -1 for null. */
+        long sample(@Nullable Object now, long nowNs) {
+            if (!Objects.equals(now, value)) {
+                value = now;
+                sinceNs = nowNs;
+            }
+            return now == null ? -1 : nowNs - sinceNs;
+        }
+    }
+
+    /**
+     * A broker. If it is neither steady nor silent, the controller may know either its old or its new state.
+     *
+     * @param process its registered process; null if that is dead
+     * @param isSteady its heartbeats have arrived promptly for {@link #REPORTED_NS}
+     * @param isSilent none has arrived for a lease
+     */
+    record BrokerFacts(
+            Broker registered, @Nullable SimBroker process, int machine, boolean isSteady, boolean isSilent) {
+        boolean isUp() {
+            return isSteady && registered.isUnfenced();
+        }
+
+        boolean isWell() {
+            return isUp() && process != null && !process.isUnhealthy();
+        }
+    }
+
+    /** The conditions of a replica that have lasted long enough. During a change, none is true. */
+    static final class ReplicaFacts {
+        private final Lasting good = new Lasting();
+        private final Lasting lacking = new Lasting();
+        private final Lasting failure = new Lasting();
+        private final Lasting call = new Lasting();
+        /** It is reachable, prepared and complete, and no call runs. */
+        boolean isGood;
+        /** It is unreachable, or lacks the data. */
+        boolean isLost;
+
+        boolean isFailing;
+        boolean isStuck;
+
+        private void reset(boolean isUnreachable) {
+            List.of(good, lacking, failure, call).forEach(each -> each.sample(null, 0));
+            isGood = false;
+            isLost = isUnreachable;
+            isFailing = false;
+            isStuck = false;
+        }
+    }
+
+    /** The conditions of a partition. */
+    static final class PartitionFacts {
+        private final Lasting served = new Lasting();
+        private final Lasting unserved = new Lasting();
+        final Map<Integer, ReplicaFacts> replicas = new TreeMap<>();
+        PartitionState state;
+        boolean isServed;
+        /** How long nobody has served it although somebody should; -1 if that is not so. */
+        long unservedNs;
+        /** Its leader needs no lease and is unreachable, so the controller cannot know whether it serves. */
+        boolean isUnknowable;
+
+        PartitionFacts(PartitionState state) {
+            this.state = state;
+        }
+
+        /** The replicas that match, apart from the one on broker {@code without}. */
+        int count(Predicate<ReplicaFacts> matches, int without) {
+            int count = 0;
+            for (Map.Entry<Integer, ReplicaFacts> replica : replicas.entrySet()) {
+                count += replica.getKey() != without && matches.test(replica.getValue()) ? 1 : 0;
+            }
+            return count;
+        }
+
+        boolean has(Predicate<ReplicaFacts> matches) {
+            return count(matches, NONE) > 0;
+        }
+
+        boolean isUnserved() {
+            return unservedNs >= REPORTED_NS && !isUnknowable;
+        }
+
+        boolean isUnderReplicated() {
+            return count(replica -> !replica.isLost, NONE) < state.resource().replicationFactor();
+        }
+
+        boolean isFullyReplicated() {
+            return count(replica -> replica.isGood, NONE) >= state.resource().replicationFactor();
+        }
+
+        /** Nothing about it deserves a finding. */
+        boolean isHealthy() {
+            return isServed && isFullyReplicated() && !has(replica -> !replica.isGood);
+        }
+    }
+
+    /** Changes whenever a replica may have changed between two samples. */
+    private record Version(SimBroker process, long calls, long leaseGaps, long leaderEpoch) {}
+
+    private final SimCluster cluster;
+    private final SimVoter controller;
+    private final Map<Integer, BrokerFacts> brokers = new TreeMap<>();
+    private Map<Partition, PartitionFacts> partitions = Map.of();
+    private final Lasting allWell = new Lasting();
+    private final Lasting allHealthy = new Lasting();
+    private long allWellNs;
+    private long allHealthyNs;
+    private long nowNs;
+
+    GroundTruth(SimCluster cluster, SimVoter controller) {
+        this.cluster = cluster;
+        this.controller = controller;
+    }
+
+    Collection<BrokerFacts> brokers() {
+        return brokers.values();
+    }
+
+    Collection<PartitionFacts> partitions() {
+        return partitions.values();
+    }
+
+    /** True if every broker has been well for a session timeout, after which a fencing hold ends. */
+    boolean haveAllBrokersRecovered() {
+        return allWellNs > controller.unit().settings().liveness().sessionTimeoutNs() + REPORTED_NS;
+    }
+
+    /** How long every partition has been healthy; -1 if one is not. */
+    long allHealthyNs() {
+        return allHealthyNs;
+    }
+
+    void sample() {
+        nowNs = cluster.queue().nowNs();
+        MetadataImage image = controller.image();
+        sampleBrokers(image);
+        allWellNs = allWell.sample(brokers().stream().allMatch(BrokerFacts::isWell) ? true : null, nowNs);
+        Map<Partition, PartitionFacts> existing = new LinkedHashMap<>();
+        for (Resource resource : image.resources()) {
+            for (int p = 0; p < resource.partitions(); p++) {
+                PartitionState state = image.partitionAt(resource.slotOf(p));
+                Partition name = SimData.name(state);
+                PartitionFacts facts =
+                        Objects.requireNonNullElseGet(partitions.get(name), () -> new PartitionFacts(state));
+                existing.put(name, facts);
+                facts.state = state;
+                facts.replicas.keySet().removeIf(id -> !state.hasReplica(id));
+                for (int id : state.replicas()) {
+                    sampleReplica(
+                            name, state, broker(id), facts.replicas.computeIfAbsent(id, unused -> new ReplicaFacts()));
+                }
+                sampleService(name, facts, !resource.isPaused() && !resource.isShrinking());
+            }
+        }
+        partitions = existing;
+        allHealthyNs =
+                allHealthy.sample(partitions().stream().allMatch(PartitionFacts::isHealthy) ? true : null, nowNs);
+    }
+
+    private BrokerFacts broker(int id) {
+        return Objects.requireNonNull(brokers.get(id));
+    }
+
+    private void sampleBrokers(MetadataImage image) {
+        Map<String, SimNode> byIncarnation = new HashMap<>();
+        cluster.nodes().forEach(node -> byIncarnation.put(node.machine().incarnation(), node));
+        Set<Integer> silent = controller.silentBrokers();
+        long leaseNs = controller.unit().settings().liveness().leaseNs();
+        brokers.clear();
+        for (Broker broker : image.brokers()) {
+            int id = broker.id();
+            SimNode node = byIncarnation.get(broker.incarnation());
+            SimBroker process = node == null ? null : node.broker();
+            brokers.put(
+                    id,
+                    new BrokerFacts(
+                            broker,
+                            process,
+                            node == null ? id : node.id(),
+                            process != null && controller.heartbeats().isSteady(id, REPORTED_NS, leaseNs),
+                            silent.contains(id)));
+        }
+    }
+
+    private void sampleService(Partition name, PartitionFacts facts, boolean isWanted) {
+        PartitionState state = facts.state;
+        BrokerFacts leader = brokers.get(state.leader());
+        SimBroker process = leader == null ? null : leader.process();
+        CallJournal.Entry calls = process == null ? null : process.journal().of(name);
+        Ownership led = calls == null ? null : calls.led();
+        boolean serves = led != null && led.isValid() && led.epoch() == state.leaderEpoch();
+        Version version = process == null || calls == null ? null : version(process, calls, state);
+        boolean isSteady = leader != null && leader.isSteady();
+        facts.isServed = facts.served.sample(isWanted && serves ? version : null, nowNs) >= REPORTED_NS
+                && isSteady
+                && leader != null
+                && !leader.registered().isFencing();
+        boolean isKnown = leader == null || isSteady || leader.isSilent();
+        facts.unservedNs = facts.unserved.sample(
+                isWanted && !serves && isKnown
+                        ? Objects.<Object>requireNonNullElse(version, state.leaderEpoch())
+                        : null,
+                nowNs);
+        facts.isUnknowable = leader != null && !isSteady && state.resource().servesWithoutQuorum();
+    }
+
+    private static Version version(SimBroker process, CallJournal.Entry calls, PartitionState state) {
+        return new Version(process, calls.changes(), process.lapses() + process.suspensions(), state.leaderEpoch());
+    }
+
+    private void sampleReplica(Partition name, PartitionState state, BrokerFacts broker, ReplicaFacts facts) {
+        SimBroker process = broker.process();
+        if (process == null || !broker.isSteady()) {
+            facts.reset(broker.isSilent());
+            return;
+        }
+        int id = broker.registered().id();
+        CallJournal.Entry calls = process.journal().of(name);
+        Version version = version(process, calls, state);
+        Callback running = calls.running();
+        Ownership led = calls.led();
+        boolean isComplete = cluster.data().isComplete(name, id, broker.machine());
+        boolean isDurable = state.resource().stateKind() == StateKind.STATE_DURABLE;
+        boolean isIdle = running == null && (led == null ? !calls.isActing() : led.isValid());
+        boolean isGood = broker.isUp() && calls.isPrepared() && isComplete && isIdle && state.isReady(id);
+        // After a restore, nobody knows which copies are complete until the resource is resumed.
+        boolean lacksData = isDurable
+                ? !isComplete
+                        && !Generation.isUnconfirmed(state, controller.image().nextOffset())
+                : !calls.isPrepared() && (running != null || calls.hasFailed(NONE));
+        boolean fails = calls.hasFailed(state.leader() == id ? state.leaderEpoch() : NONE);
+        facts.isGood = facts.good.sample(isGood ? version : null, nowNs) >= REPORTED_NS;
+        facts.isLost = facts.lacking.sample(lacksData ? version : null, nowNs) >= REPORTED_NS;
+        facts.isFailing = facts.failure.sample(fails ? version : null, nowNs) >= REPORTED_NS;
+        facts.isStuck = facts.call.sample(led == null ? running : null, nowNs) >= STUCK_NS;
+    }
+}

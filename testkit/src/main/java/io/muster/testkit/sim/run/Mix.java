@@ -1,0 +1,79 @@
+package io.muster.testkit.sim.run;
+
+import io.muster.testkit.sim.nemesis.FaultKind;
+import io.muster.testkit.sim.work.SimFeature;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * What is enabled in one run. Each seed draws its own subset (swarm testing): a run with few kinds of fault repeats them often, and no other
+ * fault hides their consequences.
+ *
+ * @param commands for each request, the operator draws a group and then one of its commands
+ */
+record Mix(Set<SimFeature> features, Set<FaultKind> faults, List<List<OperatorCommand>> commands) {
+    /** For a user's workload: nothing that deletes its data, or needs the generated application. */
+    static final Mix REHEARSAL = new Mix(
+            Set.of(),
+            EnumSet.range(FaultKind.KILL, FaultKind.RECOVERY),
+            List.of(
+                    List.of(OperatorCommand.MOVE),
+                    List.of(OperatorCommand.MOVE),
+                    List.of(OperatorCommand.MOVE),
+                    List.of(OperatorCommand.FENCE),
+                    List.of(
+                            OperatorCommand.DRAIN,
+                            OperatorCommand.DRAIN_LEADERS,
+                            OperatorCommand.REPLACE,
+                            OperatorCommand.REPLACE_NOW,
+                            OperatorCommand.MAINTENANCE),
+                    List.of(OperatorCommand.CHANGE_OPERATION),
+                    List.of(OperatorCommand.CORDON),
+                    List.of(OperatorCommand.PAUSE_BALANCE),
+                    List.of(OperatorCommand.SET_CAPACITY),
+                    List.of(OperatorCommand.REASSIGN),
+                    List.of(OperatorCommand.CHANGE_SETTING),
+                    List.of(OperatorCommand.ALTER),
+                    List.of(OperatorCommand.ELECT),
+                    List.of(OperatorCommand.CHANGE_TIMING),
+                    List.of(OperatorCommand.MISTAKE)));
+
+    static Mix draw(long seed) {
+        SplittableRandom random = new SplittableRandom(seed).split();
+        Set<SimFeature> features = subset(SimFeature.class, 0.55, random);
+        Set<FaultKind> faults = subset(FaultKind.class, random.nextDouble(0.1, 0.9), random);
+        Set<OperatorCommand> commands = subset(OperatorCommand.class, random.nextDouble(0.2, 1), random);
+        if (features.contains(SimFeature.AUTOMATIC_IDS)) {
+            commands.add(OperatorCommand.ADD_BROKER);
+        }
+        if (features.contains(SimFeature.EARLIER_LEVEL) && random.nextBoolean()) {
+            commands.add(OperatorCommand.FINALIZE_LEVEL);
+        }
+        if (features.contains(SimFeature.PARKING)) {
+            faults.add(FaultKind.POISON);
+        }
+        if (features.contains(SimFeature.FENCING_HOLD)) {
+            faults.add(FaultKind.MASS_ISOLATION);
+        }
+        // Partitions are declared with a data directory. A clone has no logs, and only its data id reveals that.
+        if (features.contains(SimFeature.STORED_PARTITIONS)
+                || (features.contains(SimFeature.REPLICATED) && faults.contains(FaultKind.CLONED_DIRECTORY))) {
+            features.add(SimFeature.DATA_IDS);
+        }
+        return of(features, faults, commands);
+    }
+
+    /** All commands are equally likely. */
+    static Mix of(Set<SimFeature> features, Set<FaultKind> faults, Set<OperatorCommand> commands) {
+        return new Mix(
+                features, faults, commands.stream().sorted().map(List::of).toList());
+    }
+
+    private static <E extends Enum<E>> Set<E> subset(Class<E> type, double share, SplittableRandom random) {
+        Set<E> subset = EnumSet.allOf(type);
+        subset.removeIf(each -> random.nextDouble() >= share);
+        return subset;
+    }
+}

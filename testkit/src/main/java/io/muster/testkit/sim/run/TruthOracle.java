@@ -1,0 +1,245 @@
+package io.muster.testkit.sim.run;
+
+import static io.muster.testkit.sim.run.GroundTruth.REPORTED_NS;
+import static io.muster.testkit.sim.run.GroundTruth.SECOND;
+
+import com.google.protobuf.TextFormat;
+import io.muster.client.status.Findings;
+import io.muster.controller.decide.Voters;
+import io.muster.controller.decide.operation.StopCheck;
+import io.muster.controller.observed.Observation;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.Finding;
+import io.muster.rpc.v1.PartitionStatus.Service;
+import io.muster.rpc.v1.ServiceCounts;
+import io.muster.rpc.v1.StatusReport;
+import io.muster.testkit.sim.node.Heartbeats;
+import io.muster.testkit.sim.node.SimBroker;
+import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.node.SimVoter;
+import io.muster.testkit.sim.run.GroundTruth.BrokerFacts;
+import io.muster.testkit.sim.run.GroundTruth.PartitionFacts;
+import io.muster.testkit.sim.work.SimFeature;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Invariant 21: once a second, compares the real status, findings and stop check with the {@link GroundTruth}. They may neither miss a condition
+ * that has lasted, nor report one that has been over as long. Not thread-safe.
+ */
+final class TruthOracle {
+    /** A finding about unserved partitions waits for four more samples of the controller. */
+    private static final long FINDING_NS = REPORTED_NS + 5 * SECOND;
+
+    private static final long REJECTION_NS = 50 * SECOND;
+    private static final long LAPSE_WINDOW_NS = 290 * SECOND;
+    private static final long GIVE_UP_WINDOW_NS = 60 * SECOND + REPORTED_NS;
+    private static final int LAPSES_MIN = 3;
+
+    private final SimCluster cluster;
+    private @Nullable Heartbeats term;
+    private @Nullable GroundTruth truth;
+    private int samples;
+
+    TruthOracle(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Checks now, and periodically from now on. A controller that could not answer a request is not asked. */
+    void start() {
+        cluster.queue().after(SECOND, this::start);
+        SimVoter controller = cluster.controller();
+        if (controller == null
+                || controller.isStalled()
+                || controller.process().isPaused()
+                || controller.process().cpu().isStarved()) {
+            truth = null;
+            return;
+        }
+        if (truth == null || term != controller.heartbeats()) {
+            term = controller.heartbeats();
+            truth = new GroundTruth(cluster, controller);
+        }
+        check(controller, truth);
+    }
+
+    private void check(SimVoter controller, GroundTruth world) {
+        world.sample();
+        ClusterStatus status = cluster.bugs().status(controller.status());
+        StatusReport report = Findings.judge(StatusReport.newBuilder().setCluster(status), null, status.getNowMs());
+        Observation observation = controller.unit().observe(controller.image());
+        cluster.features().useIf(!status.getFencingHold().isEmpty(), SimFeature.FENCING_HOLD);
+        world.partitions().forEach(partition -> checkPartition(partition, observation, report));
+        checkCounts(world, status.getObserved());
+        world.brokers().forEach(broker -> checkBroker(broker, report));
+        require(
+                !controller.heartbeats().hasRejected(REJECTION_NS) || has(report, "MusterBrokersRefused"),
+                () -> "health omits a rejected broker");
+        for (Finding finding : report.getFindingsList()) {
+            require(hasCause(finding, world), () -> "health raises a false alarm: " + finding.getSentence());
+        }
+        if (!world.brokers().isEmpty()) {
+            checkCanStop(
+                    world,
+                    observation,
+                    List.copyOf(world.brokers())
+                            .get(samples++ % world.brokers().size())
+                            .registered()
+                            .id());
+        }
+    }
+
+    private void checkPartition(PartitionFacts facts, Observation observation, StatusReport report) {
+        PartitionState state = facts.state;
+        Supplier<String> shown = () -> state + " is shown as "
+                + TextFormat.printer().emittingSingleLine(true).printToString(observation.status(state))
+                + "; health is " + report.getHealth();
+        if (facts.isServed) {
+            require(observation.service(state) == Service.SERVED, () -> "a served partition: " + shown.get());
+        } else if (facts.unservedNs >= REPORTED_NS) {
+            Service service = observation.service(state);
+            require(
+                    service == Service.UNSERVED || (service == Service.UNKNOWN && facts.isUnknowable),
+                    () -> "an unserved partition: " + shown.get());
+            require(
+                    facts.unservedNs < FINDING_NS
+                            || has(
+                                    report,
+                                    "MusterPartitionsUnserved",
+                                    "MusterPartitionsLeaderless",
+                                    "MusterPartitionsParked"),
+                    () -> "health omits an unserved partition: " + shown.get());
+            require(
+                    facts.unservedNs < FINDING_NS
+                            || facts.isUnknowable
+                            || report.getHealth() == Finding.Severity.CRITICAL,
+                    () -> "health understates an unserved partition: " + shown.get());
+        }
+        if (facts.isFullyReplicated()) {
+            require(!observation.isUnderReplicated(state), () -> "a fully replicated partition: " + shown.get());
+        } else if (facts.isUnderReplicated()) {
+            require(observation.isUnderReplicated(state), () -> "an under-replicated partition: " + shown.get());
+            require(
+                    state.resource().stateKind() != StateKind.STATE_DURABLE || has(report, "MusterUnderReplicated"),
+                    () -> "health omits an under-replicated partition: " + shown.get());
+        }
+        if (facts.has(replica -> replica.isFailing || replica.isStuck)) {
+            require(
+                    observation.sets().hasFault(state.slot())
+                            && has(report, "MusterCallbacksFail", "MusterCallbacksHung"),
+                    () -> "health omits a failing or stuck replica: " + shown.get());
+        }
+    }
+
+    private void checkCounts(GroundTruth world, ServiceCounts counts) {
+        checkCount(
+                world, "served", counts.getServed(), facts -> facts.isServed, facts -> facts.unservedNs >= REPORTED_NS);
+        checkCount(
+                world,
+                "unserved",
+                counts.getUnserved(),
+                PartitionFacts::isUnserved,
+                facts -> facts.isServed || facts.state.resource().isPaused());
+        checkCount(
+                world,
+                "under-replicated",
+                counts.getUnderReplicated(),
+                PartitionFacts::isUnderReplicated,
+                PartitionFacts::isFullyReplicated);
+        checkCount(
+                world,
+                "failing or stuck",
+                Math.max(counts.getFailing(), counts.getStuck()),
+                facts -> false,
+                PartitionFacts::isHealthy);
+    }
+
+    private void checkCount(
+            GroundTruth world,
+            String name,
+            int shown,
+            Predicate<PartitionFacts> surely,
+            Predicate<PartitionFacts> surelyNot) {
+        long least = world.partitions().stream().filter(surely).count();
+        long most = world.partitions().stream().filter(surelyNot.negate()).count();
+        require(
+                shown >= least && shown <= most,
+                () -> "the count of " + name + " partitions is " + shown + ", and there are " + least + " to " + most);
+    }
+
+    private void checkBroker(BrokerFacts broker, StatusReport report) {
+        int id = broker.registered().id();
+        boolean isShownUp = report.getCluster().getBrokersList().stream()
+                .anyMatch(info -> info.getId() == id && info.getObserved().getUp());
+        require(
+                isShownUp ? !broker.isSilent() : !broker.isUp(),
+                () -> "a broker is wrongly shown as " + (isShownUp ? "up: " : "down: ") + id);
+        require(
+                !broker.isSilent() || !broker.registered().isUnfenced() || has(report, "MusterBrokersFenced"),
+                () -> "health omits the silent broker " + id);
+        SimBroker process = broker.process();
+
+        if (process != null && broker.isSteady() && process.outagesAged(REPORTED_NS, LAPSE_WINDOW_NS) >= LAPSES_MIN) {
+            require(has(report, "MusterLeasesLapse"), () -> "health omits the repeated lapses of broker " + id);
+        }
+    }
+
+    private boolean hasCause(Finding finding, GroundTruth world) {
+        Stream<PartitionFacts> partitions = world.partitions().stream();
+        Stream<BrokerFacts> brokers = world.brokers().stream();
+        return switch (finding.getRunbook()) {
+            case "MusterPartitionsUnserved", "MusterPartitionsLeaderless" ->
+                partitions.anyMatch(
+                        facts -> !facts.isServed && !facts.state.resource().isPaused());
+            case "MusterUnderReplicated", "MusterBelowMinReady" ->
+                partitions.anyMatch(facts -> !facts.isFullyReplicated());
+            case "MusterCallbacksFail" -> world.allHealthyNs() <= GIVE_UP_WINDOW_NS;
+            case "MusterFencingHeld" -> !world.haveAllBrokersRecovered();
+            case "MusterBrokersFenced" -> brokers.anyMatch(broker -> !broker.isUp());
+            case "MusterLeasesLapse" ->
+                brokers.map(BrokerFacts::process)
+                        .anyMatch(process -> process == null || process.lapses() + process.suspensions() >= LAPSES_MIN);
+            case "MusterVotersDown", "MusterQuorumAtRisk" ->
+                cluster.voterIds().stream().anyMatch(id -> cluster.node(id).voter() == null);
+            case "MusterBrokersRefused" -> Objects.requireNonNull(term).hasRefused();
+            case "MusterOwnershipOverlap", "MusterDiskFull" -> false;
+            default -> partitions.anyMatch(facts -> !facts.isHealthy() || facts.state.isMoving());
+        };
+    }
+
+    private void checkCanStop(GroundTruth world, Observation observation, int id) {
+        StopCheck check = new StopCheck(
+                observation.image(), Voters.NONE, List.of(id), cluster.bugs().evidence(observation));
+        boolean isSafe = true;
+        for (PartitionFacts facts : world.partitions()) {
+            PartitionState state = facts.state;
+            if (state.hasReplica(id) || state.releasing() == id) {
+                int needed = state.resource().minReady();
+                require(
+                        check.count() > 0 || facts.count(replica -> !replica.isLost, id) >= needed,
+                        () -> "can-stop approves broker " + id + ", without which " + state + " has fewer than "
+                                + needed + " reachable copies");
+                isSafe &= !state.isMoving()
+                        && facts.isServed
+                        && facts.count(replica -> replica.isGood, id) >= Math.max(1, needed);
+            }
+        }
+        require(
+                !isSafe || check.count() == 0,
+                () -> "can-stop objects to broker " + id + " without a cause: " + check.reasons());
+    }
+
+    private static boolean has(StatusReport report, String... runbooks) {
+        return report.getFindingsList().stream().map(Finding::getRunbook).anyMatch(List.of(runbooks)::contains);
+    }
+
+    private void require(boolean holds, Supplier<String> otherwise) {
+        cluster.invariants().judge(21, holds, otherwise);
+    }
+}

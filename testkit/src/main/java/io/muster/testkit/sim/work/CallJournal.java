@@ -1,0 +1,95 @@
+package io.muster.testkit.sim.work;
+
+import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
+import io.muster.agent.RetryLater;
+import io.muster.agent.core.Callback;
+import io.muster.agent.core.CallbackKind;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
+
+/** What the application of one process knows about its replicas, from its own calls alone. Not thread-safe. */
+public final class CallJournal {
+    /** One replica. */
+    public static final class Entry {
+        private @Nullable Callback running;
+        private @Nullable Ownership led;
+        private boolean prepared;
+        private @Nullable Callback failed;
+        private int actions;
+        private long changes;
+
+        /** The call that has not returned yet. */
+        public @Nullable Callback running() {
+            return running;
+        }
+
+        /** The ownership whose {@code lead} has succeeded, until its {@code release} begins. */
+        public @Nullable Ownership led() {
+            return led;
+        }
+
+        public boolean isPrepared() {
+            return prepared;
+        }
+
+        /** True if the last call was a {@code prepare} that failed, or a {@code lead} at this epoch that did. */
+        public boolean hasFailed(long leaderEpoch) {
+            Ownership ownership = failed == null ? null : failed.ownership();
+            return failed != null && (ownership == null || ownership.epoch() == leaderEpoch);
+        }
+
+        /** True while a guarded action runs. */
+        public boolean isActing() {
+            return actions > 0;
+        }
+
+        /** Rises with every call that succeeds, except {@code replicasChanged}. */
+        public long changes() {
+            return changes;
+        }
+    }
+
+    private final Map<Partition, Entry> entries = new HashMap<>();
+
+    public Entry of(Partition partition) {
+        return entries.computeIfAbsent(partition, unused -> new Entry());
+    }
+
+    void began(Callback callback) {
+        Entry entry = of(callback.partition());
+        entry.running = callback;
+        switch (callback.kind()) {
+            case PREPARE, DROP -> entry.prepared = false;
+            case RELEASE -> entry.led = null;
+            case LEAD, REPLICAS_CHANGED -> {}
+        }
+    }
+
+    public void returned(Callback callback, @Nullable Throwable failure) {
+        Entry entry = of(callback.partition());
+        CallbackKind kind = callback.kind();
+        entry.running = null;
+        if (kind == CallbackKind.REPLICAS_CHANGED) {
+            return;
+        }
+        boolean isError =
+                failure != null && !(failure instanceof RetryLater) && !(failure instanceof CancellationException);
+        entry.failed = isError && (kind == CallbackKind.PREPARE || kind == CallbackKind.LEAD) ? callback : null;
+        if (failure == null) {
+            entry.changes++;
+            entry.prepared |= kind == CallbackKind.PREPARE;
+            entry.led = kind == CallbackKind.LEAD ? callback.ownership() : null;
+        }
+    }
+
+    void actionBegan(Partition partition) {
+        of(partition).actions++;
+    }
+
+    void actionEnded(Partition partition) {
+        of(partition).actions--;
+    }
+}

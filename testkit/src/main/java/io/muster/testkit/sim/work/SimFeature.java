@@ -1,0 +1,43 @@
+package io.muster.testkit.sim.work;
+
+/** The features of Muster that a run may use. Each comment says when the feature counts as used. */
+public enum SimFeature {
+    /** A write to a durable partition was acknowledged. */
+    DURABLE,
+    /** A write to a replicated partition was acknowledged. */
+    REPLICATED,
+    /** A token-fenced partition was granted. */
+    TOKEN_FENCED,
+    /** A partition that is served without a quorum was granted. */
+    SERVED_WITHOUT_QUORUM,
+    /** A partition of a resource that allows unclean elections was granted. */
+    UNCLEAN_POLICY,
+    /** A partition that is co-located with another, or kept apart from it, was granted. */
+    AFFINITY,
+    /** A partition that requires a tag was granted. */
+    TAGS,
+    /** A partition was granted to a broker in a rack. */
+    RACKS,
+    /** The log has recorded a data id. */
+    DATA_IDS,
+    /** A broker has declared stored partitions at its start. */
+    STORED_PARTITIONS,
+    /** One of them was not assigned to it. */
+    ORPHANS,
+    /** A broker has registered with an id that the controller assigned. */
+    AUTOMATIC_IDS,
+    /** A partition was granted at an earlier format level. */
+    EARLIER_LEVEL,
+    /** A broker has suspended its partitions for a grace period. */
+    GRACE,
+    /** A partition was parked. */
+    PARKING,
+    /** The controller has held fencing. */
+    FENCING_HOLD,
+    /** A decision was split into pieces. */
+    DECISIONS_IN_PIECES,
+    /** A partition was granted in a cluster whose voters are brokers too. */
+    COMBINED_VOTERS,
+    /** A partition was granted in a cluster whose voters are not brokers. */
+    DEDICATED_VOTERS
+}

@@ -1,0 +1,153 @@
+package io.muster.testkit.sim.work;
+
+import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.testkit.invariant.Invariants;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The logs of all replicated partitions of one cluster. Compares every committed batch and every acknowledgement with the disks (invariants 20
+ * and 22). Not thread-safe.
+ */
+public final class SimLogs {
+    private final Invariants invariants;
+    private final Consumer<DataEvent> events;
+    private final Map<Partition, PartitionLog> partitions = new LinkedHashMap<>();
+    /** By incarnation, the processes that have not been unfenced yet. */
+    private final Map<String, LocalLogs> joining = new HashMap<>();
+    /** By incarnation, the other processes whose disks have lost nothing since they started. */
+    private final Map<String, LocalLogs> intact = new HashMap<>();
+    /** By broker id, the process that has last received a view. */
+    private final Map<Integer, LocalLogs> servers = new HashMap<>();
+
+    SimLogs(Invariants invariants, Consumer<DataEvent> events) {
+        this.invariants = invariants;
+        this.events = events;
+    }
+
+    /** Null if the partition is not replicated. */
+    @Nullable
+    PartitionLog find(Partition partition) {
+        return partitions.get(partition);
+    }
+
+    PartitionLog of(Partition partition) {
+        return partitions.computeIfAbsent(partition, unused -> new PartitionLog(partition, invariants));
+    }
+
+    void started(String incarnation, LocalLogs process) {
+        joining.put(incarnation, process);
+    }
+
+    void unfenced(Broker broker) {
+        LocalLogs process = joining.remove(broker.incarnation());
+        if (process != null) {
+            intact.put(broker.incarnation(), process);
+        }
+    }
+
+    void serve(int broker, LocalLogs process) {
+        servers.put(broker, process);
+    }
+
+    /** The process that answers for a broker, dead or alive. */
+    public @Nullable LocalLogs server(int broker) {
+        return servers.get(broker);
+    }
+
+    Stream<Partition> stored(int machine) {
+        return partitions.keySet().stream().filter(partition -> of(partition).hasCopy(machine));
+    }
+
+    /** Applies a fault to each log of a stopped machine. */
+    void damage(int machine, BiConsumer<Partition, PartitionLog> fault) {
+        joining.values().removeIf(process -> process.machine() == machine);
+        intact.values().removeIf(process -> process.machine() == machine);
+        partitions.forEach(fault);
+    }
+
+    void acknowledge(Ownership ownership, int machine, int end) {
+        Partition partition = ownership.partition();
+        of(partition).acknowledge(machine, end, ownership.epoch());
+        events.accept(DataEvent.REPLICATED_WRITES);
+        invariants.image().partition(partition.resourceId(), partition.number()).ifPresent(this::checkReadySet);
+    }
+
+    void checkLeader(Ownership ownership, int machine) {
+        PartitionLog log = of(ownership.partition());
+        Optional<PartitionLog.Write> lacking = log.lacking(machine, ownership.epoch());
+        invariants.judge(
+                20,
+                lacking.isEmpty(),
+                () -> "the new leader " + ownership + " lacks the acknowledged " + lacking.orElseThrow());
+    }
+
+    void changed(PartitionState before, PartitionState after, Applied applied, Circumstances circumstances) {
+        PartitionLog log = of(SimData.name(after));
+        boolean isUnclean = Circumstances.isUncleanElection(applied, before, after);
+        boolean isGranted = after.leaderEpoch() > before.leaderEpoch();
+        if (circumstances.acceptsLoss(applied, before, after)) {
+            log.giveUp(applied.offset());
+        } else if (isGranted && (isUnclean || Generation.isUnconfirmed(before, applied.offset()))) {
+            checkBestCopy(log, after);
+        } else if (isGranted && before.leaderEpoch() > 0) {
+            invariants.judge(
+                    20, before.isComplete(after.leader()), () -> after + " was granted without an unclean election");
+            if (!before.isReady(after.leader())) {
+                events.accept(DataEvent.ELIGIBLE_ELECTIONS);
+            }
+        }
+        checkReadySet(after);
+    }
+
+    /** Without an operator's consent, a leader may lack only the writes that faults have destroyed on every disk. */
+    private void checkBestCopy(PartitionLog log, PartitionState granted) {
+        LocalLogs leader = registered(granted.leader());
+        if (leader != null && !log.isComplete(leader.machine())) {
+            List<Integer> better = log.betterThan(leader.machine());
+            invariants.judge(22, better.isEmpty(), () -> SimData.staleElection(granted, better));
+            log.giveUp(granted.leaderEpoch());
+        }
+    }
+
+    /** A broker that has lost data is checked again once its next process is unfenced. Until then it cannot lead. */
+    private void checkReadySet(PartitionState state) {
+        MetadataImage image = invariants.image();
+        if (Generation.isUnconfirmed(state, image.nextOffset())) {
+            return;
+        }
+        PartitionLog log = of(SimData.name(state));
+        for (int id : state.brokersIn(state.readyMask() | state.eligibleMask())) {
+            LocalLogs process = registered(id);
+            if (process != null) {
+                Optional<PartitionLog.Write> lacking = log.lacking(process.machine(), Long.MAX_VALUE);
+                invariants.judge(
+                        20,
+                        lacking.isEmpty(),
+                        () -> "broker " + id + " of " + state + " lacks the acknowledged " + lacking.orElseThrow());
+            }
+        }
+    }
+
+    /** Null if the disk of the broker's registered process has lost data since. */
+    private @Nullable LocalLogs registered(int broker) {
+        return invariants
+                .image()
+                .broker(broker)
+                .map(known -> intact.get(known.incarnation()))
+                .orElse(null);
+    }
+}

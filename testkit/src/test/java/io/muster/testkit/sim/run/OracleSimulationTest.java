@@ -1,0 +1,242 @@
+package io.muster.testkit.sim.run;
+
+import io.muster.agent.core.LocalData;
+import io.muster.controller.decide.Command;
+import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.loop.DecisionMaker;
+import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.Evidence;
+import io.muster.log.v1.BrokerState;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.PartitionTrouble;
+import io.muster.rpc.v1.ReplicaStatus;
+import io.muster.rpc.v1.ReplicaUpdate;
+import io.muster.rpc.v1.SessionUp;
+import io.muster.testkit.sim.nemesis.FaultKind;
+import io.muster.testkit.sim.node.ClusterShape;
+import io.muster.testkit.sim.node.PlantedBugs;
+import io.muster.testkit.sim.work.SimFeature;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Each oracle finds planted bugs. The runs enable only what the bug needs, so a few seeds are enough, and pass without it. */
+@Tag("compute")
+class OracleSimulationTest {
+    private static final int SEEDS = 40;
+    private static final Set<SimFeature> DURABLE = Set.of(SimFeature.DURABLE);
+    private static final Set<SimFeature> STORE =
+            Set.of(SimFeature.REPLICATED, SimFeature.DATA_IDS, SimFeature.STORED_PARTITIONS);
+
+    @Test
+    void assignedCountsAsServed() {
+        assertCaught(
+                "21: an unserved partition",
+                mix(DURABLE, FaultKind.LEAD_FAILS),
+                heartbeats(heartbeat -> heartbeat.getStatusBuilder().clearReplicas()));
+    }
+
+    @Test
+    void aReplicaThatRecoversIsNotReported() {
+        assertCaught(
+                "21: a served partition",
+                mix(DURABLE, FaultKind.LEAD_FAILS),
+                heartbeats(heartbeat -> heartbeat.getStatusBuilder().getReplicasBuilderList().stream()
+                        .filter(update -> !update.hasState())
+                        .forEach(ReplicaUpdate.Builder::clearPartitions)));
+    }
+
+    @Test
+    void aCallThatNeverReturnsIsNotReported() {
+        assertCaught(
+                "21: health omits a failing or stuck",
+                mix(DURABLE, FaultKind.ENDLESS_PREPARE, OperatorCommand.REASSIGN),
+                heartbeats(heartbeat -> heartbeat.getStatusBuilder().getReplicasBuilderList().stream()
+                        .filter(update -> update.getState() == ReplicaStatus.State.STUCK)
+                        .forEach(update -> update.setState(ReplicaStatus.State.PREPARING))));
+    }
+
+    @Test
+    void lapsesAreNotReported() {
+        assertCaught(
+                "21: health omits the repeated lapses",
+                mix(DURABLE, FaultKind.FLAPPING_LINK),
+                heartbeats(heartbeat -> heartbeat.getStatusBuilder().clearVitals()));
+    }
+
+    @Test
+    void healthLooksOnlyForLeaderlessPartitions() {
+        assertCaught(
+                "21: health omits an unserved",
+                mix(DURABLE, FaultKind.MASS_ISOLATION),
+                status(ClusterStatus.Builder::clearObservedTroubles));
+    }
+
+    @Test
+    void unfencedCountsAsUp() {
+        assertCaught(
+                "21: a broker is wrongly shown as up",
+                mix(DURABLE, FaultKind.MASS_ISOLATION),
+                status(status -> status.getBrokersBuilderList()
+                        .forEach(broker ->
+                                broker.getObservedBuilder().setUp(broker.getState() == BrokerState.UNFENCED))));
+    }
+
+    @Test
+    void rejectedBrokersAreOmitted() {
+        assertCaught(
+                "21: health omits a rejected broker",
+                mix(STORE, FaultKind.REFORMAT),
+                status(ClusterStatus.Builder::clearRefusedBrokers));
+    }
+
+    @Test
+    void lostCopiesAreNotCounted() {
+        assertCaught(
+                "21: the count of under-replicated",
+                mix(DURABLE, FaultKind.KILL),
+                status(status -> status.getObservedBuilder().clearUnderReplicated()));
+    }
+
+    @Test
+    void healthWarnsWithoutACause() {
+        assertCaught(
+                "21: health raises a false alarm",
+                mix(DURABLE, FaultKind.RESET),
+                status(status -> status.addObservedTroublesBuilder()
+                        .setKind(PartitionTrouble.Kind.STUCK)
+                        .setCount(1)));
+    }
+
+    @Test
+    void canStopCountsSilentBrokers() {
+        assertCaught("21: can-stop approves", mix(DURABLE, FaultKind.MASS_ISOLATION), new PlantedBugs() {
+            @Override
+            public Evidence evidence(Evidence observed) {
+                return Evidence.ASSUMED;
+            }
+        });
+    }
+
+    @Test
+    void dropsCountSilentBrokers() {
+        assertCaught(
+                "22: a healthy copy is removed",
+                mix(DURABLE, FaultKind.MASS_ISOLATION, OperatorCommand.SET_REPLICAS),
+                contexts(context -> context.withReports(Evidence.ASSUMED, context.copies())));
+    }
+
+    @Test
+    void aResumeBelievesTheBackup() {
+        assertCaught(
+                "22: a stale copy is elected",
+                mix(DURABLE, FaultKind.RESTORE, OperatorCommand.REASSIGN),
+                contexts(context -> context.withReports(context.evidence(), CopyReports.ASSUMED)));
+    }
+
+    @Test
+    void aResumeElectsTheLowestPosition() {
+        assertCaught(
+                "22: a stale copy is elected, and no operator has accepted the loss: log/",
+                Mix.of(STORE, Set.of(FaultKind.RESTORE, FaultKind.ISOLATION), Set.of()),
+                heartbeats(heartbeat -> heartbeat
+                        .getPositionsBuilderList()
+                        .forEach(end -> end.setLastEpoch(1).setPosition(Integer.MAX_VALUE - end.getPosition()))));
+    }
+
+    @Test
+    void dataIsNotBoundToItsLog() {
+        assertCaught(
+                "22: broker . drops the last copy",
+                mix(STORE, FaultKind.REFORMAT),
+                declarations(data -> new LocalData(data.id(), data.stored())));
+    }
+
+    @Test
+    void aMissingPartitionIsIgnored() {
+        assertCaught(
+                "20: .* lacks the acknowledged write",
+                mix(STORE, FaultKind.MISSING_PARTITION),
+                declarations(
+                        data -> new LocalData(data.id(), data.stored(), false, true, data.logId(), data.storeLogId())));
+    }
+
+    /** @param message a regular expression for the start of the violation */
+    private static void assertCaught(String message, Mix mix, PlantedBugs bug) {
+        Pattern expected = Pattern.compile("invariant " + message);
+        for (int seed = 1; seed <= SEEDS; seed++) {
+            try {
+                run(seed, mix, bug);
+            } catch (SimulationFailed failed) {
+                if (expected.matcher(failed.what()).lookingAt()) {
+                    System.out.println("seed " + seed + ": " + failed.what());
+                    run(seed, mix, PlantedBugs.NONE);
+                    return;
+                }
+            }
+        }
+        throw new AssertionError("none of " + SEEDS + " seeds fails with " + expected);
+    }
+
+    private static void run(long seed, Mix mix, PlantedBugs bugs) {
+        new Simulation(new SimPlan(new ClusterShape(seed, 3, 5, false, 500, 10_000), mix, 5000, 2000), bugs, null, null)
+                .run(1);
+    }
+
+    private static Mix mix(Set<SimFeature> features, FaultKind fault, OperatorCommand... commands) {
+        return Mix.of(features, Set.of(fault), Set.of(commands));
+    }
+
+    private static PlantedBugs heartbeats(Consumer<Heartbeat.Builder> edit) {
+        return new PlantedBugs() {
+            @Override
+            public SessionUp up(SessionUp message) {
+                SessionUp.Builder edited = message.toBuilder();
+                if (message.getHeartbeat().hasStatus()) {
+                    edit.accept(edited.getHeartbeatBuilder());
+                }
+                return edited.build();
+            }
+        };
+    }
+
+    private static PlantedBugs status(Consumer<ClusterStatus.Builder> edit) {
+        return new PlantedBugs() {
+            @Override
+            public ClusterStatus status(ClusterStatus status) {
+                ClusterStatus.Builder edited = status.toBuilder();
+                edit.accept(edited);
+                return edited.build();
+            }
+        };
+    }
+
+    private static PlantedBugs declarations(UnaryOperator<LocalData> edit) {
+        return new PlantedBugs() {
+            @Override
+            public LocalData declared(LocalData data) {
+                return edit.apply(data);
+            }
+        };
+    }
+
+    private static PlantedBugs contexts(UnaryOperator<DecisionContext> edit) {
+        return new PlantedBugs() {
+            @Override
+            public DecisionMaker maker() {
+                return new DecisionMaker() {
+                    @Override
+                    public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+                        return command.decide(image, edit.apply(context));
+                    }
+                };
+            }
+        };
+    }
+}
