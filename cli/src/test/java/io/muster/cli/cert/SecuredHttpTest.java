@@ -119,7 +119,7 @@ class SecuredHttpTest {
                   / max by (job) (avg_over_time(muster_partitions{state="all"}[30d]))
                 ```
 
-                Paused and unknown partitions do not count as unserved. The counter does not advance without a controller, so track
+                Paused and unknown partitions do not count as unserved. An outage of the quorum is added when it ends, and only for brokers that kept running, so track
                 [MusterNoController](runbooks/MusterNoController.md) too.
 
                 ## Reference

@@ -32,7 +32,10 @@ public final class ServiceHistory {
         }
         Set<Kind> kinds = affected(sets).keySet();
         sinceMs.keySet().retainAll(kinds);
-        kinds.forEach(kind -> sinceMs.putIfAbsent(kind, nowMs));
+        for (Kind kind : kinds) {
+            boolean hasLasted = kind == Kind.NOT_SERVING || kind == Kind.NOT_REPORTED;
+            sinceMs.putIfAbsent(kind, hasLasted ? nowMs - (SAMPLES - 1) * 1_000L : nowMs);
+        }
     }
 
     synchronized List<Trouble> troubles(ServiceSets sets, long nowMs) {

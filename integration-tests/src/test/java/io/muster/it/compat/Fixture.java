@@ -64,7 +64,10 @@ record Fixture(int level, String directory) {
             for (Path answer : files.sorted().toList()) {
                 String command =
                         answer.getFileName().toString().replace(".json", "").replace('_', ' ');
-                found.addAll(differences(answer, nodes.ask(command)));
+                // No broker runs, so every partition is under-replicated. The releases counted copies on stopped
+                // brokers.
+                Path expected = command.endsWith("--under-replicated") ? file("answers/partitions_list.json") : answer;
+                found.addAll(differences(expected, nodes.ask(command)));
             }
         }
         return found;
@@ -82,6 +85,8 @@ record Fixture(int level, String directory) {
             before.asMap().forEach((name, value) -> {
                 if (!now.has(name)) {
                     found.add(path + "." + name + " is missing");
+                } else if (name.equals("underReplicated") && path.startsWith(".resources[")) {
+                    compare(path + "." + name, before.get("partitions"), now.get(name), found);
                 } else if (!TRANSIENT.contains(name)) {
                     compare(path + "." + name, value, now.get(name), found);
                 }

@@ -9,6 +9,7 @@ import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
 import io.muster.rpc.v1.PartitionTrouble.Kind;
 import io.muster.rpc.v1.TimelineSample;
+import java.util.stream.StreamSupport;
 
 /** Collects peaks and events between two samples of the timeline, so that a short outage is not missed. Thread-safe. */
 public final class ClusterSampler implements LogListener {
@@ -55,9 +56,15 @@ public final class ClusterSampler implements LogListener {
         if (hasLeader) {
             addPeaks(controller.image());
             interval.setUnserved(Math.max(interval.getUnserved(), unserved));
-        }
-        if (controller.isActive()) {
-            interval.setBrokersUp(controller.observe(controller.image()).brokersUp());
+            // A follower's count is an upper bound, which keeps the chart when the controller's samples are lost with
+            // it.
+            interval.setBrokersUp(
+                    controller.isActive()
+                            ? controller.observe(controller.image()).brokersUp()
+                            : (int) StreamSupport.stream(
+                                            controller.image().brokers().spliterator(), false)
+                                    .filter(Broker::isUnfenced)
+                                    .count());
         }
         TimelineSample sample = interval.build();
         interval.clear();
