@@ -69,6 +69,9 @@ final class LocalReplica {
     /** Null unless the resource is durable. */
     private @Nullable LocalCopy copy;
 
+    /** Null while the replica is steady. */
+    private StatusReports.@Nullable Entry status;
+
     LocalReplica(Partition partition) {
         this.partition = partition;
     }
@@ -425,6 +428,14 @@ final class LocalReplica {
 
     Partition partition() {
         return partition;
+    }
+
+    StatusReports.@Nullable Entry status() {
+        return status;
+    }
+
+    void status(StatusReports.@Nullable Entry entry) {
+        status = entry;
     }
 
     Attempts attempts() {

@@ -1,6 +1,9 @@
 package io.muster.agent.core;
 
 import io.muster.rpc.v1.ReplicaStatus.State;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +13,16 @@ import org.jspecify.annotations.Nullable;
  * @param lacksCopy the application does not confirm that it has the data
  */
 record ReplicaCondition(State state, String error, boolean lacksCopy) {
+    private static final List<ReplicaCondition> WITHOUT_ERROR = Arrays.stream(State.values())
+            .flatMap(state -> Stream.of(new ReplicaCondition(state, "", false), new ReplicaCondition(state, "", true)))
+            .toList();
+
+    private static ReplicaCondition shared(State state, String error, boolean lacksCopy) {
+        return error.isEmpty()
+                ? WITHOUT_ERROR.get(2 * state.ordinal() + (lacksCopy ? 1 : 0))
+                : new ReplicaCondition(state, error, lacksCopy);
+    }
+
     /** Null if the replica is steady, or is only waiting to be dropped. */
     static @Nullable ReplicaCondition of(LocalReplica replica, Standing standing) {
         OwnershipHandle ownership = replica.ownership();
@@ -21,22 +34,22 @@ record ReplicaCondition(State state, String error, boolean lacksCopy) {
         boolean isLeader = replica.leadEpoch() != LocalReplica.NONE;
         boolean lacksCopy = !replica.hasCopy();
         if (attempts.failures() > 0 && (isLeader || (!isReleasing && !replica.isPrepared()))) {
-            return new ReplicaCondition(State.FAILING, ApplicationText.line(attempts.lastFailure()), lacksCopy);
+            return shared(State.FAILING, ApplicationText.line(attempts.lastFailure()), lacksCopy);
         }
         if (isReleasing) {
-            return new ReplicaCondition(State.RELEASING, "", lacksCopy);
+            return shared(State.RELEASING, "", lacksCopy);
         }
         String reason = attempts.isWaiting() ? ApplicationText.line(attempts.waitReason()) : "";
         if (!replica.isPrepared()) {
-            return new ReplicaCondition(State.PREPARING, reason, lacksCopy);
+            return shared(State.PREPARING, reason, lacksCopy);
         }
         if (!isLeader) {
             Replication replication = replica.replication();
             return replication == null || replication.viewFailure().isEmpty()
                     ? null
-                    : new ReplicaCondition(State.FAILING, ApplicationText.line(replication.viewFailure()), lacksCopy);
+                    : shared(State.FAILING, ApplicationText.line(replication.viewFailure()), lacksCopy);
         }
         boolean awaitsLease = replica.waitsToLead() && !standing.tenure().holds();
-        return new ReplicaCondition(awaitsLease ? State.SUSPENDED : State.STARTING, reason, lacksCopy);
+        return shared(awaitsLease ? State.SUSPENDED : State.STARTING, reason, lacksCopy);
     }
 }

@@ -4,12 +4,13 @@ import io.muster.agent.Partition;
 import io.muster.rpc.v1.ReplicaStatus.State;
 import io.muster.rpc.v1.ReplicaUpdate;
 import io.muster.rpc.v1.StatusUpdate;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,14 +23,17 @@ final class StatusReports {
     /** No further group is added to an update beyond this; each may carry an error message. */
     private static final int GROUP_BYTES_MAX = 1 << 16;
 
-    private static final class Entry {
-        private LocalReplica replica;
+    /** A large creation makes hundreds of thousands, so the replica holds its entry and no step needs a hash lookup. */
+    static final class Entry {
+        private final LocalReplica replica;
         /** Null while the replica is steady. */
         private @Nullable ReplicaCondition condition;
 
         private long sinceNs;
         /** The controller of this session has a condition of the replica. */
         private boolean isKnown;
+
+        private boolean isQueued;
         /** See {@link LocalReplica#awaitedCall}. */
         private String call = "";
 
@@ -41,10 +45,14 @@ final class StatusReports {
         }
     }
 
-    private record Group(long resourceId, @Nullable ReplicaCondition condition, long ageSeconds) {}
+    private record Group(long resourceId, @Nullable ReplicaCondition condition, long ageSeconds) {
+        boolean is(long otherResourceId, @Nullable ReplicaCondition other, long otherAge) {
+            return resourceId == otherResourceId && ageSeconds == otherAge && Objects.equals(condition, other);
+        }
+    }
 
-    private final Map<Partition, Entry> entries = new LinkedHashMap<>();
-    private final Set<Entry> unsent = new LinkedHashSet<>();
+    private final Deque<Entry> entries = new ArrayDeque<>();
+    private final Deque<Entry> unsent = new ArrayDeque<>();
     private final LagReports lags = new LagReports();
     private long nextScanNs = Long.MIN_VALUE;
     private boolean hasBacklog;
@@ -52,21 +60,21 @@ final class StatusReports {
     /** The replica has taken a step. */
     void update(LocalReplica replica, Standing standing, long nowNs) {
         lags.update(replica);
-        Entry entry = entries.get(replica.partition());
+        Entry entry = replica.status();
         if (entry == null) {
             if (replica.awaitedCall().isEmpty() && ReplicaCondition.of(replica, standing) == null) {
                 return;
             }
             entry = new Entry(replica);
-            entries.put(replica.partition(), entry);
+            replica.status(entry);
+            entries.add(entry);
         }
-        entry.replica = replica;
         refresh(entry, standing, nowNs);
     }
 
     /** A call has returned, so the next one has its own timeout. */
     void callReturned(LocalReplica replica) {
-        Entry entry = entries.get(replica.partition());
+        Entry entry = replica.status();
         if (entry != null) {
             entry.call = "";
         }
@@ -90,26 +98,37 @@ final class StatusReports {
                 entry.sinceNs = isStuck ? entry.progressNs : nowNs;
             }
             entry.condition = condition;
-            unsent.add(entry);
+            enqueue(entry);
         }
-        forgetIfSteady(entry);
     }
 
-    private void forgetIfSteady(Entry entry) {
-        if (entry.condition == null && !entry.isKnown) {
-            unsent.remove(entry);
-            if (entry.call.isEmpty()) {
-                entries.remove(entry.replica.partition());
-            }
+    private void enqueue(Entry entry) {
+        if (!entry.isQueued) {
+            entry.isQueued = true;
+            unsent.add(entry);
         }
     }
 
     /** A new session starts without any condition. */
     void repeatAll() {
-        for (Entry entry : List.copyOf(entries.values())) {
+        for (Entry entry : entries) {
             entry.isKnown = false;
-            unsent.add(entry);
-            forgetIfSteady(entry);
+            enqueue(entry);
+        }
+    }
+
+    /** Frees the entries of steady replicas, and checks a slice of the others for stuck calls. */
+    private void scan(Standing standing, long nowNs) {
+        int checked = 0;
+        for (int left = entries.size(); left > 0 && checked < Reports.MAX_PER_HEARTBEAT; left--) {
+            Entry entry = entries.remove();
+            if (entry.condition == null && !entry.isQueued && entry.call.isEmpty()) {
+                entry.replica.status(null);
+            } else {
+                checked++;
+                refresh(entry, standing, nowNs);
+                entries.add(entry);
+            }
         }
     }
 
@@ -117,25 +136,41 @@ final class StatusReports {
     boolean fill(StatusUpdate.Builder update, Standing standing, long nowNs) {
         if (nowNs >= nextScanNs) {
             nextScanNs = nowNs + SECOND_NS;
-            List.copyOf(entries.values()).forEach(entry -> refresh(entry, standing, nowNs));
+            scan(standing, nowNs);
             lags.fill(update);
         }
-        Map<Group, ReplicaUpdate.Builder> groups = new LinkedHashMap<>();
-        int bytes = 0;
-        for (int i = 0; i < Reports.MAX_PER_HEARTBEAT && bytes < GROUP_BYTES_MAX && !unsent.isEmpty(); i++) {
-            Entry entry = unsent.iterator().next();
-            Partition partition = entry.replica.partition();
-            Group group = new Group(partition.resourceId(), entry.condition, (nowNs - entry.sinceNs) / SECOND_NS);
-            ReplicaUpdate.Builder same =
-                    groups.computeIfAbsent(group, StatusReports::encode).addPartitions(partition.number());
-            bytes += same.getPartitionsCount() == 1 ? same.build().getSerializedSize() : 0;
-            entry.isKnown = entry.condition != null;
-            unsent.remove(entry);
-            forgetIfSteady(entry);
-        }
-        groups.values().forEach(update::addReplicas);
+        // Withdrawals go first: a partition may have left this broker and returned as another replica.
+        takeGroups(nowNs).stream()
+                .sorted(Comparator.comparing(ReplicaUpdate.Builder::hasState))
+                .forEach(update::addReplicas);
         hasBacklog = !unsent.isEmpty();
         return !hasBacklog;
+    }
+
+    private Collection<ReplicaUpdate.Builder> takeGroups(long nowNs) {
+        Map<Group, ReplicaUpdate.Builder> groups = new LinkedHashMap<>();
+        Group group = null;
+        ReplicaUpdate.Builder members = null;
+        int bytes = 0;
+        int count = 0;
+        while (count < Reports.MAX_PER_HEARTBEAT && bytes < GROUP_BYTES_MAX && !unsent.isEmpty()) {
+            Entry entry = unsent.remove();
+            entry.isQueued = false;
+            if (entry.condition == null && !entry.isKnown) {
+                continue;
+            }
+            entry.isKnown = entry.condition != null;
+            Partition partition = entry.replica.partition();
+            long age = (nowNs - entry.sinceNs) / SECOND_NS;
+            if (group == null || members == null || !group.is(partition.resourceId(), entry.condition, age)) {
+                group = new Group(partition.resourceId(), entry.condition, age);
+                members = groups.computeIfAbsent(group, StatusReports::encode);
+                bytes += members.getPartitionsCount() == 0 ? members.build().getSerializedSize() : 0;
+            }
+            members.addPartitions(partition.number());
+            count++;
+        }
+        return groups.values();
     }
 
     /** True if the last update was full. Other changes wait for the next regular heartbeat. */

@@ -5,11 +5,11 @@ import io.muster.rpc.v1.ReplicaStatus.State;
 import io.muster.rpc.v1.ReplicaUpdate;
 import io.muster.text.OneLine;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.organicdesign.fp.collections.PersistentTreeMap;
 import org.roaringbitmap.RoaringBitmap;
 
 /** The replicas of one resource that one broker has reported as not steady, in a few bits each. Immutable once it is published. */
@@ -24,13 +24,13 @@ final class ReplicaConditions {
 
     private final Map<State, RoaringBitmap> byState = new EnumMap<>(State.class);
     private final RoaringBitmap withoutCopy = new RoaringBitmap();
-    private PersistentTreeMap<Integer, Detail> details = PersistentTreeMap.empty();
+    private final Map<Integer, Detail> details = new HashMap<>();
 
     ReplicaConditions copy() {
         ReplicaConditions copy = new ReplicaConditions();
         byState.forEach((state, partitions) -> copy.byState.put(state, partitions.clone()));
         copy.withoutCopy.or(withoutCopy);
-        copy.details = details;
+        copy.details.putAll(details);
         return copy;
     }
 
@@ -41,12 +41,16 @@ final class ReplicaConditions {
         Detail detail = new Detail(
                 nowNs - TimeUnit.SECONDS.toNanos(update.getAgeSeconds()),
                 OneLine.of(update.getError(), ERROR_CHARS_MAX));
-        for (int partition : update.getPartitionsList()) {
-            changed.add(partition);
-            details = details.without(partition);
-            if (update.hasState() && details.size() < detailsMax) {
-                details = details.assoc(partition, detail);
-            }
+        for (int i = 0; i < update.getPartitionsCount(); i++) {
+            changed.add(update.getPartitions(i));
+        }
+        if (update.getPartitionsCount() < details.size()) {
+            update.getPartitionsList().forEach(details::remove);
+        } else {
+            details.keySet().removeIf(changed::contains);
+        }
+        for (int i = 0; update.hasState() && i < update.getPartitionsCount() && details.size() < detailsMax; i++) {
+            details.put(update.getPartitions(i), detail);
         }
         byState.values().forEach(partitions -> partitions.andNot(changed));
         withoutCopy.andNot(changed);
