@@ -270,11 +270,13 @@ final class GroundTruth {
         boolean isComplete = cluster.data().isComplete(name, id, broker.machine());
         boolean isDurable = state.resource().stateKind() == StateKind.STATE_DURABLE;
         boolean isIdle = running == null && (led == null ? !calls.isActing() : led.isValid());
-        boolean isGood = broker.isUp() && calls.isPrepared() && isComplete && isIdle && state.isReady(id);
         // After a restore, nobody knows which copies are complete until the resource is resumed.
+        boolean isConfirmed =
+                !Generation.isUnconfirmed(state, controller.image().nextOffset());
+        boolean isGood =
+                broker.isUp() && isConfirmed && calls.isPrepared() && isComplete && isIdle && state.isReady(id);
         boolean lacksData = isDurable
-                ? !isComplete
-                        && !Generation.isUnconfirmed(state, controller.image().nextOffset())
+                ? !isComplete && isConfirmed
                 : !calls.isPrepared() && (running != null || calls.hasFailed(NONE));
         boolean fails = calls.hasFailed(state.leader() == id ? state.leaderEpoch() : NONE);
         facts.isGood = facts.good.sample(isGood ? version : null, nowNs) >= REPORTED_NS;
