@@ -474,7 +474,9 @@ class CommandLineTest {
         assertThat(json.get("seeds").getAsInt()).isEqualTo(2);
         assertThat(json.get("simulatedHours").getAsDouble()).isGreaterThanOrEqualTo(0.1);
         assertThat(json.getAsJsonObject("faults").keySet()).isNotEmpty();
-        assertThat(json.getAsJsonObject("invariantChecks").keySet()).contains("1", "5", "7", "12");
+        assertThat(json.getAsJsonObject("invariantChecks").keySet()).contains("1", "5", "7", "12", "21");
+        assertThat(json.getAsJsonObject("pairs").get("met").getAsInt()).isPositive();
+        assertThat(json.getAsJsonObject("pairs").getAsJsonArray("neverMet")).isNotEmpty();
         assertThat(json.getAsJsonArray("failures")).isEmpty();
     }
 

@@ -62,11 +62,6 @@ public final class Reconfiguration {
         this.plan = new VoterPlan(current, "");
     }
 
-    /** Polls by the log alone, without the brokers' reports. */
-    public Step poll(MetadataImage image, List<VoterStatus> statuses, long elapsedMs) {
-        return poll(image, Evidence.ASSUMED, statuses, elapsedMs);
-    }
-
     /**
      * Plans the change. Only voters that have responded since the request count as running, because one may just have crashed.
      *

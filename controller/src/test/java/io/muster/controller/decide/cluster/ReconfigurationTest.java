@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.cluster.Reconfiguration.Step;
+import io.muster.controller.placement.Evidence;
 import io.muster.error.ErrorCode;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
@@ -35,7 +36,7 @@ class ReconfigurationTest {
         List<VoterStatus> statuses = IntStream.of(1, 2, 3)
                 .mapToObj(id -> new VoterStatus(id, "", "", 9, id == 2 ? silenceOfVoter2Ms : 0))
                 .toList();
-        return change.poll(MetadataImage.EMPTY, statuses, elapsedMs);
+        return change.poll(MetadataImage.EMPTY, Evidence.ASSUMED, statuses, elapsedMs);
     }
 
     @Test

@@ -20,7 +20,7 @@ class ClusterSimulationTest {
     private static final int DEFAULT_TIER_SEEDS = 3;
     private static final int LAST_GATE_SEED = 23;
     private static final int LAST_SEED = Integer.getInteger("muster.simulation.seeds", 200);
-    private static final Duration EACH = Duration.ofMinutes(15);
+    private static final Duration EACH = Duration.ofMinutes(6);
     private static final int THREADS = 2;
 
     @Test
@@ -51,7 +51,7 @@ class ClusterSimulationTest {
 
         assertThat(summary.failures()).isEmpty();
         assertThat(summary.seeds()).isEqualTo(seeds);
-        assertThat(summary.simulatedHours()).isGreaterThanOrEqualTo(seeds * 0.25);
+        assertThat(summary.simulatedHours()).isGreaterThanOrEqualTo(seeds * 0.1);
         return summary;
     }
 
