@@ -34,6 +34,7 @@ import io.muster.rpc.v1.SetBrokerTraitsRequest;
 import io.muster.rpc.v1.SettingChange;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.node.SimVoter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -152,6 +153,22 @@ final class Operator {
         orders.set(
                 SettingChange.newBuilder().setKey("moves.in.flight.max").setValue(Integer.toString(moves)),
                 requests.options().setDryRun(false));
+    }
+
+    /** Lifts a fencing hold that keeps a broker with a new directory from registering. Such a hold does not end by itself. */
+    void admitNewDisks() {
+        SimVoter controller = cluster.controller();
+        if (controller == null || controller.unit().liveness().failures().hold().isEmpty()) {
+            return;
+        }
+        for (Broker broker : controller.image().brokers()) {
+            if (!broker.isFenced()
+                    && !broker.directoryId()
+                            .equals(cluster.node(broker.id()).machine().disk().id())) {
+                liftHold(LIFT_MS);
+                return;
+            }
+        }
     }
 
     Runbook runbook() {

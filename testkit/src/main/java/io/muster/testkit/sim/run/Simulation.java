@@ -242,6 +242,9 @@ public final class Simulation {
             if (missing.isEmpty()) {
                 return;
             }
+            if (deadline - cluster.queue().nowNs() < CONVERGE_SECONDS * SECOND / 2) {
+                operator.admitNewDisks();
+            }
         }
         cluster.invariants()
                 .judge(
@@ -282,12 +285,20 @@ public final class Simulation {
                 return Optional.of("voter " + voter + " has not caught up after its disk was replaced");
             }
         }
-        if (cluster.invariants().image().parkedCount() > 0
-                && !Collections.disjoint(nemesis.faults().keySet(), PARKING_FAULTS)) {
-            operator.runbook().releaseParked();
+        if (releaseParked()) {
             return Optional.of("partitions are still parked");
         }
         return cluster.invariants().notConverged(brokers).or(operator.runbook()::pending);
+    }
+
+    /** True if there was something to release. A broker that waits to retry a {@code lead} may report its old failures after the repair. */
+    private boolean releaseParked() {
+        boolean isExplained = cluster.invariants().image().parkedCount() > 0
+                && !Collections.disjoint(nemesis.faults().keySet(), PARKING_FAULTS);
+        if (isExplained) {
+            operator.runbook().releaseParked();
+        }
+        return isExplained;
     }
 
     /** Just after a restart the image still shows the previous process, with all its work. */
@@ -305,6 +316,7 @@ public final class Simulation {
         MetadataImage before = cluster.invariants().image();
         long since = cluster.queue().nowNs();
         while (cluster.queue().nowNs() - since < QUIET_SECONDS * SECOND) {
+            releaseParked();
             cluster.runFor(SECOND);
             MetadataImage now = cluster.invariants().image();
             if (now.suspectCount() < before.suspectCount()) {
