@@ -1,6 +1,7 @@
 package io.muster.controller.placement;
 
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.LastSeenState;
 import io.muster.rpc.v1.ReplicaPosition;
@@ -13,6 +14,11 @@ import java.util.TreeMap;
 public interface CopyReports {
     /** Believes the log; for forecasts, whose brokers are hypothetical. */
     CopyReports ASSUMED = new CopyReports() {
+        @Override
+        public List<Integer> storingBeyond(Resource resource) {
+            return List.of();
+        }
+
         @Override
         public boolean hasReported(int broker) {
             return true;
@@ -30,7 +36,7 @@ public interface CopyReports {
                 copies.put(
                         id,
                         CopyReport.newBuilder()
-                                .setPresence(CopyReport.Presence.STORED)
+                                .setPresence(CopyReport.Presence.UNDECLARED)
                                 .setLastSeen(LastSeenState.newBuilder().setComplete(partition.isComplete(id)))
                                 .build());
             }
@@ -50,6 +56,9 @@ public interface CopyReports {
 
     /** False if the broker may store partitions that it does not know of. */
     boolean isExhaustive(int broker);
+
+    /** The brokers that store a partition beyond the resource's last one, because a restore has undone its growth. */
+    List<Integer> storingBeyond(Resource resource);
 
     /** By broker, in ascending order. */
     Map<Integer, CopyReport> copies(PartitionState partition);

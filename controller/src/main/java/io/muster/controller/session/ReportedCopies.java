@@ -4,6 +4,7 @@ import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.List;
@@ -31,6 +32,15 @@ public final class ReportedCopies {
     /** The reports of the responding brokers, for one decision. */
     public CopyReports view(MetadataImage image, Evidence evidence, long nowNs) {
         return new CopyReports() {
+            @Override
+            public List<Integer> storingBeyond(Resource resource) {
+                return sessions.entrySet().stream()
+                        .filter(each -> each.getValue().storesBeyond(resource))
+                        .map(Map.Entry::getKey)
+                        .sorted()
+                        .toList();
+            }
+
             @Override
             public boolean hasReported(int broker) {
                 SessionCopies session = sessions.get(broker);

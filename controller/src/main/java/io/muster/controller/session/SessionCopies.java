@@ -4,6 +4,7 @@ import io.muster.controller.decide.handover.CorrectReplicas;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CopyUpdate;
 import java.util.ArrayList;
@@ -24,10 +25,13 @@ final class SessionCopies {
     /** The reports that may still contradict the image. */
     private final Map<Key, CopyReport> unchecked = new LinkedHashMap<>();
 
+    /** By resource id: the highest stored partition that the image lacked. */
+    private final Map<Long, Integer> highestUnknown = new ConcurrentHashMap<>();
+
     private volatile long offset;
     private volatile boolean isExhaustive;
 
-    /** Reports of unknown partitions are ignored, which bounds the memory. */
+    /** Reports of unknown partitions are not kept, which bounds the memory. */
     void add(MetadataImage image, CopyUpdate update) {
         for (CopyReport report : update.getReportsList()) {
             Key key = new Key(report.getResourceId(), report.getPartition());
@@ -35,6 +39,10 @@ final class SessionCopies {
                     || image.partition(key.resourceId(), key.partition()).isEmpty()) {
                 reports.remove(key);
                 unchecked.remove(key);
+                if (report.getPresence() == CopyReport.Presence.STORED
+                        && image.resource(key.resourceId()).isPresent()) {
+                    highestUnknown.merge(key.resourceId(), key.partition(), Math::max);
+                }
             } else {
                 reports.put(key, report);
                 unchecked.put(key, report);
@@ -62,6 +70,10 @@ final class SessionCopies {
     boolean isCompleteFor(MetadataImage image) {
         long reported = offset;
         return reported > 0 && Generation.of(reported) == Generation.of(image.nextOffset());
+    }
+
+    boolean storesBeyond(Resource resource) {
+        return highestUnknown.getOrDefault(resource.id(), -1) >= resource.partitions();
     }
 
     boolean isExhaustive() {

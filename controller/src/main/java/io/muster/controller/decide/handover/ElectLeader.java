@@ -2,8 +2,8 @@ package io.muster.controller.decide.handover;
 
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.request.AdminCommand;
-import io.muster.controller.decide.resource.ResourceChecks;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.FinalReplicas;
 import io.muster.error.ErrorCode;
@@ -49,7 +49,7 @@ public record ElectLeader(ElectLeaderRequest request, List<ReplicaPosition> posi
                     "Only an unclean election takes a broker or several partitions. To hand a partition to another"
                             + " ready replica, use 'muster partitions move'.");
         }
-        PartitionState state = ResourceChecks.partition(image, request.getResource(), request.getPartition());
+        PartitionState state = KnownResources.partition(image, request.getResource(), request.getPartition());
         Blocker blocker = Blocker.of(image, state);
         if (blocker != Blocker.NONE) {
             throw refused(state, blocker.explain(state));

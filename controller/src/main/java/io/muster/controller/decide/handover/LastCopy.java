@@ -47,7 +47,12 @@ final class LastCopy {
         for (int i = 0; i < before.replicaCount(); i++) {
             int id = before.replica(i);
             if (isDropped(before, after, id)) {
-                // Replacing a dead or stale replica must not wait for the minimum, which it may be needed to reach.
+                if (Blocker.runs(image, id)
+                        && Integer.bitCount(after.readyMask() | after.eligibleMask())
+                                < before.resource().minReady()) {
+                    return false; // it may be about to catch up
+                }
+                // Replacing a dead replica must not wait for the minimum, which it may be needed to reach.
                 boolean isUsable = Blocker.runs(image, id) && before.isComplete(id);
                 needed = Math.max(
                         Math.max(needed, 1), isUsable ? before.resource().minReady() : 0);

@@ -5,9 +5,9 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
+import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.decide.request.OperatorDecision;
-import io.muster.controller.decide.resource.ResourceChecks;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.Question;
@@ -36,7 +36,7 @@ public record MoveLeader(MovePartitionRequest request) implements AdminCommand<C
 
     @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
-        PartitionState before = ResourceChecks.partition(image, request.getResource(), request.getPartition());
+        PartitionState before = KnownResources.partition(image, request.getResource(), request.getPartition());
         Broker to = KnownBrokers.named(image, request.getTo());
         String what = before.name();
         if (before.leader() == to.id()) {

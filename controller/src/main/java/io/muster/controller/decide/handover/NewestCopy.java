@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -70,10 +71,7 @@ final class NewestCopy {
                         copies.keySet().stream().mapToInt(Integer::intValue))
                 .distinct()
                 .filter(evidence::isResponding)
-                .mapToObj(id -> new Copy(
-                        id,
-                        copies.getOrDefault(id, CopyReport.getDefaultInstance()),
-                        positions.getOrDefault(id, ReplicaPosition.getDefaultInstance())))
+                .mapToObj(id -> Copy.of(id, copies, positions))
                 .toList();
         List<Copy> holders = all.stream().filter(Copy::mayHaveData).toList();
         boolean byPosition = holders.stream().allMatch(copy -> copy.end().hasPosition());
@@ -99,6 +97,22 @@ final class NewestCopy {
                 doubt.isEmpty() ? doubt(state, holders, best, byPosition) : doubt);
     }
 
+    /** Describes a copy that the reports show to be newer than that of {@code holder}, if there is one. */
+    Optional<String> newerThan(PartitionState state, int holder) {
+        Map<Integer, CopyReport> copies = reports.copies(state);
+        Map<Integer, ReplicaPosition> positions = positions(state);
+        Copy named = Copy.of(holder, copies, positions);
+        boolean hasNothing = copies.containsKey(holder)
+                ? !named.mayHaveData()
+                : reports.hasReported(holder) && reports.isExhaustive(holder);
+        return copies.keySet().stream()
+                .map(id -> Copy.of(id, copies, positions))
+                .filter(Copy::hasData)
+                .filter(copy -> hasNothing || copy.isNewerThan(named))
+                .map(Copy::describe)
+                .findFirst();
+    }
+
     private String missingReports(PartitionState state, List<Copy> all, Set<Integer> withPosition) {
         Set<Integer> missing = new TreeSet<>(unreported);
         for (Copy copy : all) {
@@ -121,8 +135,11 @@ final class NewestCopy {
         if (holders.isEmpty()) {
             return "no broker reports data of it";
         }
-        if (!byPosition && !undeclared.isEmpty()) {
-            return Sentences.brokers(undeclared) + " restarted without declaring the stored partitions";
+        List<Integer> unknown = undeclared.stream()
+                .filter(id -> !byPosition || !state.hasReplica(id))
+                .toList();
+        if (!unknown.isEmpty()) {
+            return Sentences.brokers(unknown) + " restarted without declaring the stored partitions";
         }
         LastSeenState seen = best.report().getLastSeen();
         if (seen.getComplete()
@@ -134,10 +151,7 @@ final class NewestCopy {
         if (!byPosition && (holders.size() > 1 || best.report().hasLastSeen())) {
             return "the reports do not show which copy is the newest";
         }
-        long found = holders.stream()
-                .filter(copy -> copy.report().getPresence() == Presence.STORED
-                        || copy.end().getPosition() > 0)
-                .count();
+        long found = holders.stream().filter(Copy::hasData).count();
         int replicas = state.resource().replicationFactor();
         int copiesOfEachWrite =
                 state.resource().isReplicated() ? Math.max(1, state.resource().minReady()) : 1;
@@ -151,17 +165,15 @@ final class NewestCopy {
      * an unwritten partition, so a restart empties its ready set. If no replica has data either, an election destroys nothing.
      */
     int ofUnwritten(PartitionState state) {
-        if (!Arrays.stream(state.replicas()).allMatch(reports::hasReported)) {
+        if (!Arrays.stream(state.replicas()).allMatch(reports::hasReported)
+                || !unreported.stream().allMatch(evidence::isResponding)) {
             return NONE;
         }
         Map<Integer, CopyReport> copies = reports.copies(state);
         Map<Integer, ReplicaPosition> positions = positions(state);
         int next = NONE;
         for (int id : state.replicas()) {
-            Copy copy = new Copy(
-                    id,
-                    copies.getOrDefault(id, CopyReport.getDefaultInstance()),
-                    positions.getOrDefault(id, ReplicaPosition.getDefaultInstance()));
+            Copy copy = Copy.of(id, copies, positions);
             boolean isEmpty = copy.end().hasPosition()
                     ? copy.end().getPosition() == 0
                     : !copy.mayHaveData() && copy.report().getLeaderEpoch() == state.leaderEpoch();
@@ -186,6 +198,23 @@ final class NewestCopy {
         static final Comparator<Copy> BY_LOST_LOG = Comparator.comparing(
                 copy -> copy.report().getLastSeen(),
                 Comparator.comparing(LastSeenState::getComplete).thenComparingLong(LastSeenState::getOffset));
+
+        static Copy of(int id, Map<Integer, CopyReport> copies, Map<Integer, ReplicaPosition> positions) {
+            return new Copy(
+                    id,
+                    copies.getOrDefault(id, CopyReport.getDefaultInstance()),
+                    positions.getOrDefault(id, ReplicaPosition.getDefaultInstance()));
+        }
+
+        boolean isNewerThan(Copy other) {
+            return end.hasPosition() && other.end.hasPosition()
+                    ? BY_POSITION.compare(this, other) > 0
+                    : report.hasLastSeen() && other.report.hasLastSeen() && BY_LOST_LOG.compare(this, other) > 0;
+        }
+
+        boolean hasData() {
+            return report.getPresence() == Presence.STORED || end.getPosition() > 0;
+        }
 
         boolean mayHaveData() {
             return end.getPosition() > 0

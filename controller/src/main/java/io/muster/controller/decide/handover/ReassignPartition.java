@@ -3,10 +3,10 @@ package io.muster.controller.decide.handover;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
+import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.decide.request.OperatorDecision;
-import io.muster.controller.decide.resource.ResourceChecks;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.Question;
@@ -41,7 +41,7 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
 
     @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
-        PartitionState state = ResourceChecks.partition(image, request.getResource(), request.getPartition());
+        PartitionState state = KnownResources.partition(image, request.getResource(), request.getPartition());
         String what = state.name();
         boolean isPinned = image.sets().isPinned(state.slot());
         List<Integer> wanted = request.getReplicasList();
@@ -74,11 +74,23 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
     /** The data is on the first of the brokers. Returns the end of the sentence. */
     private static String relocate(PartitionTransitions transitions, PartitionState state, List<Integer> wanted) {
         int holder = wanted.get(0);
+        NewestCopy newest = transitions.newestCopy();
+        boolean isChosen = state.target() == holder && state.isReady(holder);
+        newest.newerThan(state, holder).filter(copy -> !isChosen).ifPresent(copy -> {
+            throw refused(
+                    ErrorCode.FAILED_PRECONDITION,
+                    state.name(),
+                    "it would continue from broker " + holder + ", but " + copy
+                            + " has a newer copy; name that broker first, or accept the loss with 'muster partitions elect "
+                            + state.name() + " --unclean --to " + holder + "'");
+        });
+        boolean isClean =
+                state.isReady(holder) && newest.afterRestore(state).doubt().isEmpty();
         transitions
                 .lostCopies()
                 .relocate(state, wanted.stream().mapToInt(Integer::intValue).toArray(), holder);
         return "; nothing was copied, and it continues from the copy on broker " + holder
-                + (state.isReady(holder) ? "" : " by an unclean election");
+                + (isClean ? "" : " by an unclean election");
     }
 
     private void check(MetadataImage image, PartitionTransitions transitions, PartitionState state, Blocker blocker) {

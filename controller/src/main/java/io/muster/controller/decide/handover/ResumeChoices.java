@@ -30,7 +30,11 @@ public final class ResumeChoices {
         boolean isRestored = Generation.of(resource.id()) < Generation.of(image.nextOffset());
         for (int p = 0; isRestored && p < resource.partitions(); p++) {
             PartitionState state = image.partitionAt(resource.slotOf(p));
-            if (LastCopy.needsChoice(image, state)) {
+            // Repeating a resume with accepted loss gives up a chosen copy whose broker has gone since.
+            boolean isGone = !resource.isPaused()
+                    && Blocker.of(image, state) == Blocker.UNCONFIRMED
+                    && !context.evidence().isResponding(state.target());
+            if (LastCopy.needsChoice(image, state) || isGone) {
                 choose(state);
             } else if (Blocker.of(image, state) == Blocker.UNCONFIRMED) {
                 list(state.name() + " continues from broker " + state.target() + ", as chosen earlier");

@@ -5,9 +5,9 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
+import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.request.OperatorDecision;
-import io.muster.controller.decide.resource.ResourceChecks;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Question;
@@ -57,7 +57,7 @@ final class UncleanElection {
         List<Integer> numbers =
                 request.getPartitionsCount() == 0 ? List.of(request.getPartition()) : request.getPartitionsList();
         for (int number : new TreeSet<>(numbers)) {
-            PartitionState state = ResourceChecks.partition(image, request.getResource(), number);
+            PartitionState state = KnownResources.partition(image, request.getResource(), number);
             String objection = transitions.isFull()
                     ? "one request cannot change so many partitions; name fewer at a time"
                     : elect(state);
@@ -70,7 +70,7 @@ final class UncleanElection {
 
     /** Never gives the named broker a replica: it is unlikely to have the data of every partition of the resource. */
     private Decision<ChangeReply> electAll() {
-        Resource resource = ResourceChecks.resource(image, request.getResource());
+        Resource resource = KnownResources.resource(image, request.getResource());
         int left = 0;
         String why = "";
         for (int p = 0; p < resource.partitions(); p++) {

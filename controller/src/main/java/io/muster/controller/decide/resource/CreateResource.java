@@ -2,6 +2,7 @@ package io.muster.controller.decide.resource;
 
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.request.AdminCommand;
@@ -45,7 +46,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
 
     @Override
     public Decision<CreateResourceReply> decide(MetadataImage image, DecisionContext context) {
-        ResourceChecks.checkName(request.getName());
+        KnownResources.checkName(request.getName());
         ResourceChecks.checkTags(request.getName(), request.getRequiredTagsMap());
         ResourceChecks.checkProperties(request.getName(), request.getPropertiesMap());
         check(

@@ -2,6 +2,7 @@ package io.muster.controller.decide.resource;
 
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -26,7 +27,7 @@ public record DeleteResource(DeleteResourceRequest request) implements AdminComm
 
     @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
-        Resource resource = ResourceChecks.resource(image, request.getName());
+        Resource resource = KnownResources.resource(image, request.getName());
         List<Resource> followers = AffinityChecks.followers(image, resource.id());
         if (!followers.isEmpty()) {
             throw new MusterException(

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.resource;
 
+import io.muster.controller.decide.KnownResources;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
@@ -7,49 +8,13 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
-/** What every name and tag of a resource must be. */
+/** Validates the tags, properties and policy of a resource. */
 public final class ResourceChecks {
-    static final int MAX_NAME_CHARS = 249;
     static final int MAX_TAGS = 32;
     static final int MAX_WEIGHT = 1_000_000;
-    private static final int SHOWN_CHARS = 40;
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]+");
 
     private ResourceChecks() {}
-
-    static void checkName(String name) {
-        if (name.isEmpty()) {
-            throw refuse("A resource needs a name: 1 to " + MAX_NAME_CHARS
-                    + " letters, digits, dots, underscores or dashes.");
-        }
-        if (name.length() > MAX_NAME_CHARS) {
-            throw refuse("The resource name that starts with '" + shown(name) + "' has " + name.length()
-                    + " characters and the limit is " + MAX_NAME_CHARS + "; choose a shorter one.");
-        }
-        if (!NAME.matcher(name).matches()) {
-            throw refuse("The resource name '" + shown(name)
-                    + "' is invalid: only letters a-z and A-Z, digits, dots, underscores and dashes are allowed.");
-        }
-        if (name.equals(".") || name.equals("..")) {
-            throw refuse("The resource name '" + name
-                    + "' is invalid: it is a reserved directory name; choose another one.");
-        }
-    }
-
-    /**
-     * A resource that an operator names.
-     *
-     * @throws MusterException NOT_FOUND with what to do
-     */
-    public static Resource resource(MetadataImage image, String name) {
-        checkName(name);
-        return image.resource(name)
-                .orElseThrow(() -> new MusterException(
-                        ErrorCode.NOT_FOUND,
-                        "There is no resource '" + name + "'; 'muster resources list' shows all."));
-    }
 
     /**
      * A resource that an operator wants to change.
@@ -57,7 +22,7 @@ public final class ResourceChecks {
      * @throws MusterException if there is none, or it is not complete
      */
     static Resource alterable(MetadataImage image, String name) {
-        Resource resource = resource(image, name);
+        Resource resource = KnownResources.resource(image, name);
         CreateResource.checkComplete(name, image);
         if (resource.isShrinking()) {
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, unchanged(name, "it is being deleted"));
@@ -82,21 +47,6 @@ public final class ResourceChecks {
         return Optional.empty();
     }
 
-    /**
-     * A partition that an operator names.
-     *
-     * @throws MusterException NOT_FOUND with what to do
-     */
-    public static PartitionState partition(MetadataImage image, String resource, int partition) {
-        checkName(resource);
-        return image.resource(resource)
-                .flatMap(found -> image.partition(found.id(), partition))
-                .orElseThrow(() -> new MusterException(
-                        ErrorCode.NOT_FOUND,
-                        "There is no partition " + partition + " of resource " + resource
-                                + "; 'muster resources list' shows the resources and their partitions."));
-    }
-
     static void checkTags(String name, Map<String, String> tags) {
         checkSize(name, "tags", tags);
     }
@@ -114,16 +64,11 @@ public final class ResourceChecks {
             longest = Math.max(
                     longest, Math.max(label.getKey().length(), label.getValue().length()));
         }
-        if (labels.size() > MAX_TAGS || longest > MAX_NAME_CHARS) {
+        if (labels.size() > MAX_TAGS || longest > KnownResources.MAX_NAME_CHARS) {
             throw refuse("Resource " + name + " specifies " + labels.size() + " " + what + ", the longest part has "
-                    + longest + " characters; the limits are " + MAX_TAGS + " and " + MAX_NAME_CHARS + ".");
+                    + longest + " characters; the limits are " + MAX_TAGS + " and " + KnownResources.MAX_NAME_CHARS
+                    + ".");
         }
-    }
-
-    /** The start of a text that cannot be trusted, safe to print. */
-    private static String shown(String text) {
-        String start = text.length() > SHOWN_CHARS ? text.substring(0, SHOWN_CHARS) + "…" : text;
-        return start.replaceAll("\\p{C}", "?");
     }
 
     private static MusterException refuse(String message) {

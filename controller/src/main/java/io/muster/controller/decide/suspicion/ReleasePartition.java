@@ -2,11 +2,11 @@ package io.muster.controller.decide.suspicion;
 
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.decide.request.OperatorDecision;
-import io.muster.controller.decide.resource.ResourceChecks;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -30,7 +30,7 @@ public record ReleasePartition(ReleasePartitionRequest request) implements Admin
 
     @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
-        PartitionState state = ResourceChecks.partition(image, request.getResource(), request.getPartition());
+        PartitionState state = KnownResources.partition(image, request.getResource(), request.getPartition());
         String what = state.name();
         Suspect suspect = image.suspect(state.slot()).orElse(null);
         if (suspect == null) {

@@ -1,7 +1,7 @@
 package io.muster.controller.rpc.admin;
 
 import io.grpc.stub.StreamObserver;
-import io.muster.controller.decide.resource.ResourceChecks;
+import io.muster.controller.decide.KnownResources;
 import io.muster.controller.forecast.Hindsight;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.rpc.Replies;
@@ -41,7 +41,7 @@ final class HistoryQueries {
                 .setLimit(request.getChanges())
                 .build();
         reading(request.getStrict(), reply, last, image -> {
-            Resource resource = ResourceChecks.resource(image, request.getResource());
+            Resource resource = KnownResources.resource(image, request.getResource());
             View.checkPartition(resource, request.getPartition());
             PartitionState state = image.partitionAt(resource.slotOf(request.getPartition()));
             Observation observation = controller.observe(image);

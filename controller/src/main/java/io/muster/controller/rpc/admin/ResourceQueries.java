@@ -3,7 +3,7 @@ package io.muster.controller.rpc.admin;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.muster.controller.decide.KnownBrokers;
-import io.muster.controller.decide.resource.ResourceChecks;
+import io.muster.controller.decide.KnownResources;
 import io.muster.controller.explain.PartitionExplanation;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.rpc.RpcLimits;
@@ -53,7 +53,7 @@ final class ResourceQueries {
 
     void describeResource(DescribeResourceRequest request, StreamObserver<DescribeResourceReply> reply) {
         reads.read(request.getStrict(), reply, image -> {
-            Resource resource = ResourceChecks.resource(image, request.getName());
+            Resource resource = KnownResources.resource(image, request.getName());
             AdminReads.checkSize("Resource " + resource.name(), resource.partitions());
             Observation observation = controller.observe(image);
             DescribeResourceReply.Builder described =
@@ -73,7 +73,7 @@ final class ResourceQueries {
         }
         reads.withImage(request.getStrict(), reply, image -> {
             if (!request.getResource().isEmpty()) {
-                ResourceChecks.resource(image, request.getResource());
+                KnownResources.resource(image, request.getResource());
             }
             PartitionListing listing = new PartitionListing(controller.observe(image), request, reply, slowReaders);
             begun.complete(listing);
@@ -83,7 +83,7 @@ final class ResourceQueries {
 
     void explainPartition(ExplainPartitionRequest request, StreamObserver<ExplainPartitionReply> reply) {
         reads.read(request.getStrict(), reply, image -> {
-            Resource resource = ResourceChecks.resource(image, request.getResource());
+            Resource resource = KnownResources.resource(image, request.getResource());
             View.checkPartition(resource, request.getPartition());
             PartitionState state = image.partitionAt(resource.slotOf(request.getPartition()));
             PartitionExplanation explanation = new PartitionExplanation(

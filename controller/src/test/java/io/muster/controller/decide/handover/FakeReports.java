@@ -3,6 +3,7 @@ package io.muster.controller.decide.handover;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CopyReport.Presence;
 import io.muster.rpc.v1.LastSeenState;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 /** The reports of brokers, the same for every partition. */
 final class FakeReports implements Evidence, CopyReports {
     final Set<Integer> silent = new HashSet<>();
+
     final Set<Integer> undeclared = new HashSet<>();
     private final Map<Integer, CopyReport.Builder> copies = new TreeMap<>();
     private final List<ReplicaPosition> positions = new ArrayList<>();
@@ -49,6 +51,11 @@ final class FakeReports implements Evidence, CopyReports {
                                 .setOffset(offset)
                                 .setComplete(wasReady)
                                 .addAllReplicas(List.of(replicas))));
+    }
+
+    @Override
+    public List<Integer> storingBeyond(Resource resource) {
+        return List.of();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.handover;
 
+import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -87,6 +88,9 @@ class ResumeAfterRestoreTest {
         assertRefused(c, "no report from broker " + spare);
 
         reports.silent.clear();
+        reports.undeclared.add(spare);
+        assertRefused(c, "without declaring");
+        reports.undeclared.clear();
         c.report(spare, CopyReport.newBuilder().setPresence(Presence.STORED));
         assertThat(c.at(0).replicas()).hasSize(4);
         reports.endsAt(spare, 9, 50);
@@ -95,7 +99,7 @@ class ResumeAfterRestoreTest {
         assertThat(c.at(0).leader()).isEqualTo(spare);
         assertThat(c.at(0).replicas()).as("in the batch of the grant").hasSize(4);
         c.decider.balance();
-        assertThat(c.at(0).replicas()).hasSize(3);
+        assertThat(c.at(0).replicas()).as("below the minimum").hasSize(4);
     }
 
     @Test
@@ -148,6 +152,32 @@ class ResumeAfterRestoreTest {
         c.kill(3);
         c.restart(3);
         assertThat(resume(c)).isEqualTo(3);
+    }
+
+    @Test
+    void aReassignmentCannotPassOverANewerCopy() {
+        DurableCluster c = DurableCluster.replicated(3, 1);
+        FakeReports reports = restore(c);
+        reports.endsAt(1, 5, 5);
+        reports.endsAt(2, 5, 20);
+        reports.endsAt(3, 5, 20);
+        assertThatThrownBy(() -> c.reassign(0, 1, 2, 3)).hasMessageContaining("has a newer copy");
+        assertThat(c.reassign(0, 3, 2, 1)).doesNotContain("unclean");
+    }
+
+    @Test
+    void aChosenBrokerThatDiesIsGivenUpWithAcceptedLoss() {
+        DurableCluster c = DurableCluster.replicated(3, 1);
+        FakeReports reports = restore(c);
+        reports.endsAt(1, 5, 5);
+        reports.endsAt(2, 5, 10);
+        reports.endsAt(3, 5, 20);
+        c.pause(false);
+        c.kill(3);
+        reports.silent.add(3);
+        assertThat(resume(c)).isEqualTo(NONE);
+        c.alter(AlterResourceRequest.newBuilder().setPaused(false).setAcceptLoss(true));
+        assertThat(resume(c)).isEqualTo(2);
     }
 
     @Test
