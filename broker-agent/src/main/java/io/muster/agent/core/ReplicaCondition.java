@@ -1,9 +1,9 @@
 package io.muster.agent.core;
 
 import io.muster.rpc.v1.ReplicaStatus.State;
-import java.util.Arrays;
-import java.util.List;
-import java.util.stream.Stream;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,13 +13,20 @@ import org.jspecify.annotations.Nullable;
  * @param lacksCopy the application does not confirm that it has the data
  */
 record ReplicaCondition(State state, String error, boolean lacksCopy) {
-    private static final List<ReplicaCondition> WITHOUT_ERROR = Arrays.stream(State.values())
-            .flatMap(state -> Stream.of(new ReplicaCondition(state, "", false), new ReplicaCondition(state, "", true)))
-            .toList();
+    private static final Map<State, ReplicaCondition> WITH_COPY = withoutError(false);
+    private static final Map<State, ReplicaCondition> WITHOUT_COPY = withoutError(true);
+
+    private static Map<State, ReplicaCondition> withoutError(boolean lacksCopy) {
+        Map<State, ReplicaCondition> conditions = new EnumMap<>(State.class);
+        for (State state : State.values()) {
+            conditions.put(state, new ReplicaCondition(state, "", lacksCopy));
+        }
+        return conditions;
+    }
 
     private static ReplicaCondition shared(State state, String error, boolean lacksCopy) {
         return error.isEmpty()
-                ? WITHOUT_ERROR.get(2 * state.ordinal() + (lacksCopy ? 1 : 0))
+                ? Objects.requireNonNull((lacksCopy ? WITHOUT_COPY : WITH_COPY).get(state))
                 : new ReplicaCondition(state, error, lacksCopy);
     }
 
