@@ -169,7 +169,7 @@ final class BalanceRound {
 
     /**
      * No replica is replaced during a move, so a move that waits for the copy on a broker that stays away would never end. Its new replica
-     * replaces that one instead, and the running one moves later.
+     * replaces that one instead, and the running one moves later. Likewise, the running one stays if the replica count was raised meanwhile.
      */
     private void replaceAbsentInstead(PartitionState state) {
         if (state.isHandingOver()
@@ -185,7 +185,9 @@ final class BalanceRound {
                         && !state.isReady(id)
                         && isAway(transitions.brokers().indexOf(id), state.resource()))
                 .findFirst();
-        if (running.isPresent() && absent.isPresent()) {
+        if (running.isPresent() && state.finalReplicaCount() < state.resource().replicationFactor()) {
+            transitions.settle(state.edit().removing(running.getAsInt(), false).build());
+        } else if (running.isPresent() && absent.isPresent()) {
             transitions.settle(state.edit()
                     .removing(running.getAsInt(), false)
                     .removing(absent.getAsInt(), true)

@@ -8,18 +8,26 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.balance.PauseBalance;
 import io.muster.controller.decide.handover.MoveLeader;
 import io.muster.controller.decide.membership.SetFence;
+import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.request.AdminCommand;
+import io.muster.controller.decide.resource.AlterResource;
 import io.muster.log.v1.Cause;
+import io.muster.log.v1.OperationKind;
+import io.muster.log.v1.OwnershipMode;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.LiftFencingHoldRequest;
 import io.muster.rpc.v1.MovePartitionRequest;
 import io.muster.rpc.v1.PauseBalanceRequest;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
+import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.work.CallFaults;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -72,6 +80,36 @@ class SimulatorFindingsTest {
 
         assertThat(cluster.invariants().image().broker(4).orElseThrow().isFenced())
                 .isFalse();
+    }
+
+    /** The move cannot reach the new minimum without its old replica, and no replica is added during a move. */
+    @Test
+    void aMoveEndsAlthoughTheReplicaCountWasRaisedMeanwhile() {
+        ScenarioSimulationTest.Formed formed = ScenarioSimulationTest.form(1);
+        SimCluster cluster = formed.cluster();
+        formed.operator()
+                .resources()
+                .create(new SimSetup.Work("data", 1, 1, StateKind.STATE_DURABLE, OwnershipMode.LEASED));
+        cluster.runFor(SETTLE_NS);
+        int slot = cluster.invariants().image().resource("data").orElseThrow().slotOf(0);
+        cluster.liveBrokers().forEach(id -> cluster.calls().block(id, CallFaults.Blocked.PREPARE, () -> {}));
+        var controller = Objects.requireNonNull(cluster.controller()).unit();
+        var drained = controller.submit(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN)
+                .addBrokers(cluster.invariants().image().partitionAt(slot).leader())
+                .build()));
+        cluster.runFor(SETTLE_NS);
+        assertThat(drained).isCompleted();
+        assertThat(cluster.invariants().image().partitionAt(slot).isMoving()).isTrue();
+
+        var raised = controller.submit(AlterResource.of(
+                AlterResourceRequest.newBuilder().setName("data").setReplicas(3).build()));
+        cluster.calls().heal();
+        cluster.runFor(SETTLE_NS);
+
+        assertThat(raised).isCompleted();
+        assertThat(cluster.invariants().image().partitionAt(slot).isMoving()).isFalse();
+        assertThat(cluster.invariants().image().partitionAt(slot).readyCount()).isEqualTo(3);
     }
 
     private static ChangeReply submit(SimCluster cluster, AdminCommand<ChangeReply> command, String requestId) {
