@@ -83,6 +83,11 @@ final class GenerationFaults {
             cluster.loseQuorum();
             cluster.queue().after(LEASES_OVER_NS, () -> {
                 brokers.forEach(cluster::killWithCopies);
+                // A broker without data may have joined the empty log. The operator resets it, as its error message
+                // says.
+                brokers.stream()
+                        .filter(id -> cluster.data().stored(id).isEmpty())
+                        .forEach(id -> cluster.node(id).machine().disk().clearDataLogId());
                 cluster.beginGeneration(left);
                 brokers.forEach(cluster::start);
             });

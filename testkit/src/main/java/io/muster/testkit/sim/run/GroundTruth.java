@@ -278,7 +278,7 @@ final class GroundTruth {
         boolean lacksData = isDurable
                 ? !isComplete && isConfirmed
                 : !calls.isPrepared() && (running != null || calls.hasFailed(NONE));
-        boolean fails = calls.hasFailed(state.leader() == id ? state.leaderEpoch() : NONE);
+        boolean fails = running == null && calls.hasFailed(state.leader() == id ? state.leaderEpoch() : NONE);
         facts.isGood = facts.good.sample(isGood ? version : null, nowNs) >= REPORTED_NS;
         facts.isLost = facts.lacking.sample(lacksData ? version : null, nowNs) >= REPORTED_NS;
         facts.isFailing = facts.failure.sample(fails ? version : null, nowNs) >= REPORTED_NS;

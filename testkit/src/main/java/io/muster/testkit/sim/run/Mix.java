@@ -40,9 +40,19 @@ record Mix(Set<SimFeature> features, Set<FaultKind> faults, List<List<OperatorCo
                     List.of(OperatorCommand.CHANGE_TIMING),
                     List.of(OperatorCommand.MISTAKE)));
 
+    /** These follow from the seed's cluster shape, or from what happens in the run. */
+    private static final Set<SimFeature> INCIDENTAL = Set.of(
+            SimFeature.TOKEN_FENCED,
+            SimFeature.ORPHANS,
+            SimFeature.GRACE,
+            SimFeature.DECISIONS_IN_PIECES,
+            SimFeature.COMBINED_VOTERS,
+            SimFeature.DEDICATED_VOTERS);
+
     static Mix draw(long seed) {
         SplittableRandom random = new SplittableRandom(seed).split();
         Set<SimFeature> features = subset(SimFeature.class, 0.55, random);
+        features.removeAll(INCIDENTAL);
         Set<FaultKind> faults = subset(FaultKind.class, random.nextDouble(0.1, 0.9), random);
         Set<OperatorCommand> commands = subset(OperatorCommand.class, random.nextDouble(0.2, 1), random);
         if (features.contains(SimFeature.AUTOMATIC_IDS)) {

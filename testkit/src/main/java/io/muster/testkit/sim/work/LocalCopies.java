@@ -6,6 +6,7 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.testkit.invariant.Invariants;
@@ -148,7 +149,15 @@ final class LocalCopies {
 
     /** Attempts a write to each durable partition that this process leads. */
     void writeAll() {
-        leading.values().forEach(this::write);
+        for (Ownership ownership : leading.values()) {
+            PartitionData data = cluster.find(ownership.partition());
+            PartitionState state = current(ownership);
+            if (data != null && state != null) {
+                // Not at once: a follower may never see a readiness that is undone before its next update.
+                data.joined(ownership.epoch()).removeIf(state::isReady);
+            }
+            write(ownership);
+        }
     }
 
     private void write(Ownership ownership) {
@@ -158,7 +167,7 @@ final class LocalCopies {
             return;
         }
         Set<Integer> joined = data.joined(ownership.epoch());
-        joined.removeIf(id -> state.isReady(id) || (!accepts(data, id) && (!state.hasReplica(id) || isFenced(id))));
+        joined.removeIf(id -> !accepts(data, id) && (!state.hasReplica(id) || isFenced(id)));
         Set<Integer> replicas = new TreeSet<>(joined);
         Arrays.stream(state.readyBrokers()).forEach(replicas::add);
         replicas.add(me);
@@ -176,12 +185,19 @@ final class LocalCopies {
         return invariants.image().broker(broker).map(Broker::isFenced).orElse(true);
     }
 
+    /** A restore may forget a resource and bring back an earlier one of that name. Deleting that name then means both. */
+    private boolean isForgotten(Partition partition) {
+        return describe(partition) == null
+                && Generation.of(partition.resourceId())
+                        < Generation.of(invariants.image().nextOffset());
+    }
+
     /** Deletes the copy. */
     void drop(Partition partition) {
         Partition latest = prepared.remove(partition.toString());
         invariants.judge(
                 15,
-                latest == null || latest.equals(partition),
+                latest == null || latest.equals(partition) || isForgotten(latest),
                 () -> "broker " + me + " drops " + partition + " of a deleted resource after it began to prepare"
                         + " the new one of that name");
         PartitionData data = data(partition);

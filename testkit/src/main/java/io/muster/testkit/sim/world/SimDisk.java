@@ -81,6 +81,10 @@ public final class SimDisk {
         return dataLogId;
     }
 
+    public void clearDataLogId() {
+        dataLogId = OptionalLong.empty();
+    }
+
     public void setDataLogId(long logId) {
         dataLogId = OptionalLong.of(logId);
     }

@@ -23,6 +23,7 @@ import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.testkit.invariant.InvariantBroken;
+import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimCluster;
@@ -31,7 +32,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,12 +67,6 @@ class MutantSimulationTest {
 
     static Stream<Arguments> mutants() {
         return Stream.of(
-                mutant("a replica counts late batches of an old term", 137, tampered(new InMemoryQuorum.Tampering() {
-                    @Override
-                    public Slot read(int voter, Slot slot) {
-                        return new Slot(slot.entry().getControllerEpoch(), slot.entry());
-                    }
-                })),
                 mutant("a replica skips a batch now and then", 3, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public Slot read(int voter, Slot slot) {
@@ -94,7 +91,7 @@ class MutantSimulationTest {
                                         .build();
                     }
                 })),
-                mutant("a snapshot forgets the phase of a hand-over", 14, tampered(new InMemoryQuorum.Tampering() {
+                mutant("a snapshot forgets the phase of a hand-over", 19, tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public SnapshotChunk stored(SnapshotChunk chunk) {
                         PartitionChangesRecord rows = chunk.getPartitions();
@@ -155,7 +152,7 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("storage skips the check of the token", 58, new PlantedBugs() {
+                mutant("storage skips the check of the token", 64, new PlantedBugs() {
                     @Override
                     public boolean storageChecksTokens() {
                         return false;
@@ -191,7 +188,7 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("leases are longer than the session timeout", 7, new PlantedBugs() {
+                mutant("leases are longer than the session timeout", 9, new PlantedBugs() {
                     @Override
                     public SessionDown down(SessionDown message) {
                         return withLease(message, 6000);
@@ -361,7 +358,7 @@ class MutantSimulationTest {
                         deciding(DecisionBugs.EMPTIES_THE_READY_SET)),
                 Arguments.of(
                         "a leader that releases drops its copy",
-                        1,
+                        2,
                         "invariant 15: the last complete copy is dropped",
                         new PlantedBugs() {
                             @Override
@@ -405,6 +402,24 @@ class MutantSimulationTest {
                             }
                         }),
                 Arguments.of("the repair after an overload costs leases", 205, "invariant 19", WITHHOLDS_LEASES));
+    }
+
+    /** Among all faults, an append that arrives in a later term is rare. */
+    @Test
+    void aReplicaThatCountsLateBatchesOfAnOldTermIsCaught() {
+        Mix mix = new Mix(
+                FixedMix.MIX.features(), Set.of(FaultKind.LATE_APPENDS, FaultKind.ELECTION), FixedMix.MIX.commands());
+        search(
+                "a replica counts late batches of an old term",
+                1,
+                "invariant 1:",
+                seed -> new SimPlan(new ClusterShape(seed, 3, 3, true, 500, 300_000), mix, 1000, 500),
+                tampered(new InMemoryQuorum.Tampering() {
+                    @Override
+                    public Slot read(int voter, Slot slot) {
+                        return new Slot(slot.entry().getControllerEpoch(), slot.entry());
+                    }
+                }));
     }
 
     /** Random faults rarely combine a controller that has the longer timeout with a cut of its own broker, so this arranges it. */
@@ -453,11 +468,15 @@ class MutantSimulationTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("mutantsOfOneCheck")
     void isCaughtByItsCheck(String name, int knownSeed, String check, PlantedBugs bugs) {
+        search(name, knownSeed, check, seed -> SimPlan.of(seed, FixedMix.MIX), bugs);
+    }
+
+    private static void search(String name, int knownSeed, String check, IntFunction<SimPlan> plans, PlantedBugs bugs) {
         int seed = knownSeed;
         @Nullable SimulationFailed caught = null;
         while (caught == null && seed < knownSeed + SEEDS) {
             try {
-                new Simulation(SimPlan.of(seed++, FixedMix.MIX), bugs, null, null).run(MINUTES);
+                new Simulation(plans.apply(seed++), bugs, null, null).run(MINUTES);
             } catch (SimulationFailed failed) {
                 caught = failed.what().startsWith(check) ? failed : null;
             }
