@@ -346,6 +346,12 @@ class LastCopyPropertyTest {
                 followRunbook();
             }
             bringAllBack();
+            for (PartitionState s : c.decider.partitions()) {
+                if (isUnconfirmed(s) && s.readyCount() == 0) {
+                    // The chosen copy was lost before it led, so a resume is rejected until another one is named.
+                    c.elect(unclean(s.partition()).setTo(s.replica(0)));
+                }
+            }
             c.pause(false);
             c.decider.settle();
             for (PartitionState s : c.decider.partitions()) {
