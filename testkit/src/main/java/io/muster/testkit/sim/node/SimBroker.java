@@ -303,6 +303,11 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         }
 
         @Override
+        public MetadataImage image() {
+            return core.image();
+        }
+
+        @Override
         public long leaseNs() {
             return leaseNs;
         }

@@ -31,6 +31,7 @@ final class LocalCopies {
 
     private final SimData cluster;
     private final Invariants invariants;
+    private final WorkHost host;
     private final SimProcess process;
     private final int me;
     private final long startNumber;
@@ -38,11 +39,12 @@ final class LocalCopies {
     /** By the name under which an application stores it, the partition whose {@code prepare} began last. */
     private final Map<String, Partition> prepared = new HashMap<>();
 
-    LocalCopies(SimData cluster, Invariants invariants, SimProcess process, int me, long startNumber) {
+    LocalCopies(SimData cluster, Invariants invariants, WorkHost host, long startNumber) {
         this.cluster = cluster;
         this.invariants = invariants;
-        this.process = process;
-        this.me = me;
+        this.host = host;
+        this.process = host.process();
+        this.me = host.brokerId();
         this.startNumber = startNumber;
     }
 
@@ -171,6 +173,13 @@ final class LocalCopies {
         Set<Integer> replicas = new TreeSet<>(joined);
         Arrays.stream(state.readyBrokers()).forEach(replicas::add);
         replicas.add(me);
+        // A resume after a restore relies on the ready set that the leader's own broker has last seen.
+        if (host.image()
+                .partition(state.resource().id(), state.partition())
+                .filter(seen -> !Arrays.stream(seen.readyBrokers()).allMatch(replicas::contains))
+                .isPresent()) {
+            return;
+        }
         if (replicas.stream().allMatch(id -> id == me || accepts(data, id))) {
             data.write(replicas);
             cluster.count(DataEvent.WRITES);

@@ -46,11 +46,7 @@ public record SimWork(
             SplittableRandom random) {
         SimProcess process = host.process();
         LocalCopies copies = new LocalCopies(
-                data,
-                invariants,
-                process,
-                host.brokerId(),
-                world.machine(process.node()).disk().starts());
+                data, invariants, host, world.machine(process.node()).disk().starts());
         if (application == null) {
             SimMachine machine = world.machine(process.node());
             LocalLogs logs = new LocalLogs(data.logs(), process, world.network(), bugs, random);

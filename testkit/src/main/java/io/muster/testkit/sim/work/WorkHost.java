@@ -3,6 +3,7 @@ package io.muster.testkit.sim.work;
 import io.muster.agent.Ownership;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.UnfinishedLead;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.testkit.sim.world.SimProcess;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +15,9 @@ public interface WorkHost {
 
     /** The broker's id; on a cloned directory it is not the number of the machine. */
     int brokerId();
+
+    /** The broker's own image, which may lag behind the log. */
+    MetadataImage image();
 
     long leaseNs();
 
