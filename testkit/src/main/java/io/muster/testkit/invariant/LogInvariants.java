@@ -144,10 +144,15 @@ final class LogInvariants {
 
     private void checkBroker(ImageDelta.BrokerChange change, Applied applied) {
         Broker after = change.after();
+        Broker before = change.before();
         if (after == null) {
+            if (before != null
+                    && applied.batch().getRecordsList().stream()
+                            .anyMatch(record -> record.getBrokerRemoved().getForgotten())) {
+                incarnations.remove(before.incarnation()); // it may only have been cut off, and may rejoin
+            }
             return;
         }
-        Broker before = change.before();
         Long earlier = brokerEpochs.put(after.id(), after.epoch());
         if (before == null || before.epoch() != after.epoch()) {
             tally.checked(4);

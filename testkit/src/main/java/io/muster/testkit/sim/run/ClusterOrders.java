@@ -4,8 +4,12 @@ import io.muster.controller.decide.cluster.ClusterSoftware;
 import io.muster.controller.decide.cluster.FinalizeLevel;
 import io.muster.controller.decide.cluster.SetSettings;
 import io.muster.controller.decide.membership.AssignNodeId;
+import io.muster.controller.decide.operation.SetCordon;
+import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.request.AdminChange;
+import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.AssignNodeIdReply;
 import io.muster.rpc.v1.AssignNodeIdRequest;
@@ -13,18 +17,24 @@ import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.FinalizeFeaturesRequest;
+import io.muster.rpc.v1.OperationReply;
+import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.rpc.v1.SetSettingsRequest;
 import io.muster.rpc.v1.SettingChange;
+import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.work.DataEvent;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.IntConsumer;
 
 /** What a simulated operator does with the cluster as a whole: its settings, its format level and its size. Not thread-safe. */
 final class ClusterOrders {
     private static final int ADDED_BROKERS_MAX = 2;
+    private static final int REGISTRATION_POLLS = 1_000;
+    private static final long MS = 1_000_000;
 
     private final SimCluster cluster;
     private final SplittableRandom random;
@@ -59,8 +69,46 @@ final class ClusterOrders {
 
     /** A new machine asks for a node id, and starts a broker with it. */
     void addBroker() {
+        addBroker(ADDED_BROKERS_MAX, id -> {});
+    }
+
+    void scaleIn() {
+        set(SettingChange.newBuilder().setKey("broker.forget.after.ms").setValue("1000"), requests.options());
+        addBroker(ADDED_BROKERS_MAX + 1, id -> stopOnceRegistered(id, REGISTRATION_POLLS));
+    }
+
+    /** The broker returns after the controller has had time to forget it. */
+    private void stopOnceRegistered(int id, int pollsLeft) {
+        if (cluster.invariants().image().broker(id).isPresent()) {
+            cluster.kill(id);
+            cluster.queue().after(15_000 * MS, () -> cluster.start(id));
+        } else if (pollsLeft > 0) {
+            cluster.queue().after(5 * MS, () -> stopOnceRegistered(id, pollsLeft - 1));
+        }
+    }
+
+    /** Sends the request of {@code Muster.drain}, or that of {@code endDrain} if the broker has drained itself. */
+    void ownDrain(MetadataImage image, int id) {
+        ChangeOptions options = requests.options().setByBroker(true).build();
+        if (image.broker(id).filter(Broker::isCordonedByItself).isPresent()) {
+            SetBrokerCordonRequest request = SetBrokerCordonRequest.newBuilder()
+                    .setId(id)
+                    .setOptions(options)
+                    .build();
+            requests.ask(new SetCordon(request), options, ChangeReply.class, ChangeReply::getOffset);
+        } else {
+            StartOperationRequest request = StartOperationRequest.newBuilder()
+                    .setKind(OperationKind.DRAIN_LEADERS)
+                    .addBrokers(id)
+                    .setOptions(options)
+                    .build();
+            requests.ask(new StartOperation(request), options, OperationReply.class, OperationReply::getOffset);
+        }
+    }
+
+    private void addBroker(int addedMax, IntConsumer onStarted) {
         SimVoter controller = cluster.controller();
-        if (controller == null || cluster.nodeIds().size() >= cluster.shape().nodes() + ADDED_BROKERS_MAX) {
+        if (controller == null || cluster.nodeIds().size() >= cluster.shape().nodes() + addedMax) {
             return;
         }
         AssignNodeIdRequest request = AssignNodeIdRequest.newBuilder()
@@ -73,10 +121,10 @@ final class ClusterOrders {
                         new AssignNodeId(request, Set.copyOf(cluster.voterIds())),
                         request.getOptions(),
                         AssignNodeIdReply.class))
-                .thenAccept(reply -> cluster.queue().after(0, () -> start(reply.getNodeId())));
+                .thenAccept(reply -> cluster.queue().after(0, () -> start(reply.getNodeId(), onStarted)));
     }
 
-    private void start(int id) {
+    private void start(int id, IntConsumer onStarted) {
         boolean isNew = !cluster.nodeIds().contains(id);
         // A known limit: two restores that start from the same last id skip to the same next one.
         boolean mayRepeat = cluster.data().events().getOrDefault(DataEvent.RESTORES, 0L) > 1;
@@ -84,6 +132,7 @@ final class ClusterOrders {
         if (isNew) {
             cluster.addNode(id);
             cluster.start(id);
+            onStarted.accept(id);
         }
     }
 

@@ -44,6 +44,7 @@ record Mix(Set<SimFeature> features, Set<FaultKind> faults, List<List<OperatorCo
     private static final Set<SimFeature> INCIDENTAL = Set.of(
             SimFeature.TOKEN_FENCED,
             SimFeature.ORPHANS,
+            SimFeature.FORGOTTEN_BROKERS,
             SimFeature.GRACE,
             SimFeature.DECISIONS_IN_PIECES,
             SimFeature.COMBINED_VOTERS,

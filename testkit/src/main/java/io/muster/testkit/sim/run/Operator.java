@@ -241,6 +241,8 @@ final class Operator {
             case CHANGE_TIMING -> orders.changeTiming();
             case FINALIZE_LEVEL -> orders.finalizeLevel(image);
             case ADD_BROKER -> orders.addBroker();
+            case SCALE_IN -> orders.scaleIn();
+            case OWN_DRAIN -> orders.ownDrain(image, anyBroker(image));
         }
     }
 

@@ -35,6 +35,10 @@ enum OperatorCommand {
     FINALIZE_LEVEL,
     /** Starts a broker with {@code node.id=auto}. */
     ADD_BROKER,
+    /** Lets the controller forget stopped brokers, and adds a broker that stops before it has replicas. */
+    SCALE_IN,
+    /** A broker drains itself, or ends its own drain. */
+    OWN_DRAIN,
     /** An invalid request; it counts when it is rejected. */
     MISTAKE
 }

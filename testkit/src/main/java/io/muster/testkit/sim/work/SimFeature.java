@@ -26,6 +26,8 @@ public enum SimFeature {
     ORPHANS,
     /** A broker has registered with an id that the controller assigned. */
     AUTOMATIC_IDS,
+    /** The controller has forgotten a stopped broker. */
+    FORGOTTEN_BROKERS,
     /** A partition was granted at an earlier format level. */
     EARLIER_LEVEL,
     /** A broker has suspended its partitions for a grace period. */

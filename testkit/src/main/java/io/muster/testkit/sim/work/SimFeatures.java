@@ -45,6 +45,10 @@ public final class SimFeatures {
     public void accepted(Applied applied, boolean hasCombinedVoters) {
         MetadataImage image = applied.after();
         useIf(image.parkedCount() > 0, SimFeature.PARKING);
+        useIf(
+                applied.batch().getRecordsList().stream()
+                        .anyMatch(record -> record.getBrokerRemoved().getForgotten()),
+                SimFeature.FORGOTTEN_BROKERS);
         for (ImageDelta.BrokerChange change : applied.delta().brokers()) {
             Broker broker = change.after();
             if (broker != null) {
