@@ -28,7 +28,7 @@ public final class RefusedBrokers {
                     id,
                     new Refusal(
                             OneLine.of(reason, REASON_CHARS_MAX),
-                            isRetriable,
+                            isRetriable && (last == null || last.isRetriable()),
                             last == null ? nowNs : last.firstNs(),
                             nowNs));
         }

@@ -285,6 +285,8 @@ class ObservedStatusTest {
     void aRejectedBrokerIsAFindingUntilItRegisters() {
         rig.new Client(9).send(Register.newBuilder().setLogId(42));
         assertThat(health().getFindings(0).getSentence()).contains("broker 9", "formatted again");
+        rig.controller.observed().refusals().refused(9, "retry", true, rig.nowNs);
+        assertThat(runbooks()).contains("MusterBrokersRefused");
         connect(9, true);
         assertThat(runbooks()).doesNotContain("MusterBrokersRefused");
     }

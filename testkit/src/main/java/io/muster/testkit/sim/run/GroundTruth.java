@@ -219,6 +219,9 @@ final class GroundTruth {
             int id = broker.id();
             SimNode node = byIncarnation.get(broker.incarnation());
             SimBroker process = node == null ? null : node.broker();
+            if (process != null) {
+                process.journal().forgetRemoved(image, id);
+            }
             brokers.put(
                     id,
                     new BrokerFacts(

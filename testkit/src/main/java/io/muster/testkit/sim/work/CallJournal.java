@@ -5,6 +5,7 @@ import io.muster.agent.Partition;
 import io.muster.agent.RetryLater;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
+import io.muster.metadata.image.MetadataImage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
@@ -56,6 +57,18 @@ public final class CallJournal {
 
     public Entry of(Partition partition) {
         return entries.computeIfAbsent(partition, unused -> new Entry());
+    }
+
+    /** A failure ends with its replica. No call says so, because a replica that was never prepared is not dropped. */
+    public void forgetRemoved(MetadataImage image, int broker) {
+        entries.forEach((partition, entry) -> {
+            if (entry.failed != null
+                    && image.partition(partition.resourceId(), partition.number())
+                            .filter(state -> state.hasReplica(broker))
+                            .isEmpty()) {
+                entry.failed = null;
+            }
+        });
     }
 
     void began(Callback callback) {
