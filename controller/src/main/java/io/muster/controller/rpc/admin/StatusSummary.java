@@ -201,7 +201,10 @@ public final class StatusSummary implements LogListener {
             } else if (observation.image().resourcesAt(trouble.slots()).stream()
                     .anyMatch(resource -> resource.stateKind() == StateKind.STATE_DURABLE)) {
                 // A missing stateless standby risks no data; NOT_READY reports it if it lasts.
-                status.addTroubles(PartitionProblems.describe(observation, trouble));
+                // The list stays in the order of the kinds.
+                status.addTroubles(
+                        PartitionProblems.KINDS.indexOf(Kind.BELOW_MIN_READY),
+                        PartitionProblems.describe(observation, trouble));
             }
         }
     }
