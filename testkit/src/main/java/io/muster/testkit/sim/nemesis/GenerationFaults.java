@@ -37,7 +37,11 @@ final class GenerationFaults {
         if (backup.nextOffset() == 0) {
             backup = cluster.invariants().image();
         } else if (random.nextBoolean()) {
-            round.within(30_000, () -> backup = cluster.invariants().image());
+            round.within(30_000, () -> {
+                if (!cluster.isReformatted()) { // brokers rightly reject a restore of the empty log
+                    backup = cluster.invariants().image();
+                }
+            });
         }
     }
 

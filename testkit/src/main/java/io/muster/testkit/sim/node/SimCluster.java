@@ -308,7 +308,8 @@ public final class SimCluster {
      */
     public boolean startCopy(int of) {
         boolean copied = nodes().stream().anyMatch(n -> n.isCopy() && n.brokerId == of && n.runs());
-        if (copied || !shape.isBroker(of)) {
+        // A clone shares the durable data and declares no partitions, so nothing would reveal a missing file.
+        if (copied || !shape.isBroker(of) || data().lacksReadyCopy(of)) {
             return false;
         }
         SimNode copy = new SimNode(world.addCopy(node(of).machine(), random.nextLong(1L << 50)), of);

@@ -176,6 +176,17 @@ public final class SimData {
         world.machine(broker).disk().countDataLoss();
     }
 
+    /** True if a fault has deleted a durable partition that the metadata still lists as ready on the broker. */
+    public boolean lacksReadyCopy(int broker) {
+        MetadataImage image = invariants.image();
+        return image.work(broker)
+                .replicaSlots()
+                .mapToObj(image::partitionAt)
+                .anyMatch(state -> isDurable(state.resource())
+                        && state.isReady(broker)
+                        && of(state).isMissing(broker));
+    }
+
     /** A stopped broker loses one partition, and keeps its data id. */
     public void loseFile(int broker, Partition lost) {
         Optional.ofNullable(find(lost)).ifPresent(data -> data.loseFile(broker));
