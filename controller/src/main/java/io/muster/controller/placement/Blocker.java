@@ -14,7 +14,7 @@ public enum Blocker {
     NONE,
     /** It has had no leader since a restore or a recovery, so the metadata about it may be stale. */
     UNCONFIRMED,
-    /** The disk of its last ready replica was replaced. */
+    /** Its last ready replica has lost its disk, or its unflushed writes. */
     NO_READY_REPLICA,
     /** The brokers of its ready replicas are fenced. */
     HOLDER_FENCED;
@@ -94,7 +94,12 @@ public enum Blocker {
                                         + state.resource().name() + "'"
                                 : "");
             case NO_READY_REPLICA ->
-                "no replica is known to have its data; choose the best copy with " + elect + " --to BROKER'";
+                (state.hasReplica(state.target()) && state.resource().isReplicated()
+                                ? "its ready replicas may have lost writes in a restart; the newest copy is elected when brokers "
+                                        + Arrays.toString(state.replicas())
+                                        + " have reported their positions, so start those that are down, or "
+                                : "no replica is known to have its data; ")
+                        + "choose the best copy with " + elect + " --to BROKER'";
             case HOLDER_FENCED ->
                 (state.readyCount() == 1
                                 ? "only broker " + state.readyBrokers()[0]

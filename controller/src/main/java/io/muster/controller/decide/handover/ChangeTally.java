@@ -5,6 +5,7 @@ import io.muster.metadata.image.PartitionState;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** What one decision does to leaderships, counted, and told in a sentence. Not thread-safe. */
 public final class ChangeTally {
@@ -18,6 +19,16 @@ public final class ChangeTally {
     private int finished;
     private int unclean;
     private final List<String> uncleanNames = new ArrayList<>();
+
+    private int recovered;
+    private final List<String> recoveredCopies = new ArrayList<>();
+
+    /** The newest copy of a partition is elected; {@code copies} describes all of them. */
+    void recovered(Supplier<String> copies) {
+        if (recovered++ < NAMED) {
+            recoveredCopies.add(copies.get());
+        }
+    }
 
     /** @param broker who leads it now, as an index */
     void granted(int broker) {
@@ -85,6 +96,11 @@ public final class ChangeTally {
         if (ownerless > 0) {
             parts.add(Sentences.count(ownerless, "partition") + " left without a leader");
         }
-        return Sentences.join(String.join(", ", parts), uncleanElections());
+        String recoveries = recovered == 0
+                ? ""
+                : "the newest copy was elected for " + Sentences.count(recovered, "partition")
+                        + " after a restart; "
+                        + String.join("; ", recoveredCopies);
+        return Sentences.join(Sentences.join(String.join(", ", parts), uncleanElections()), recoveries);
     }
 }

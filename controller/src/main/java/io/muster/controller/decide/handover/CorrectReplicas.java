@@ -63,7 +63,7 @@ public record CorrectReplicas(int id, long epoch, List<CopyReport> reports) impl
                 continue;
             }
             if (report.getAwaitsCorrection()) {
-                transitions.lostCopies().missing(state, id);
+                transitions.lostCopies().undeclared(state, id);
                 missing.add(state.name());
             } else {
                 transitions.lostCopies().found(state, id);

@@ -8,6 +8,8 @@ public enum FormerOwner {
     PROVED_DEAD,
     /** It may still act until it has released or its lease is over. */
     MAY_STILL_ACT,
+    /** Its lease is over, and it has kept its data except for the writes that were not flushed. */
+    STOPPED_UNCLEANLY,
     /** Its lease is over and its data may lack writes, although it may still be the best copy. */
     DATA_INCOMPLETE,
     /** Its lease is over and its data is gone. */
@@ -15,6 +17,6 @@ public enum FormerOwner {
 
     /** True if its replicas can no longer be trusted to have every acknowledged write. */
     boolean hasLostData() {
-        return this == DATA_INCOMPLETE || this == DATA_GONE;
+        return this == STOPPED_UNCLEANLY || this == DATA_INCOMPLETE || this == DATA_GONE;
     }
 }

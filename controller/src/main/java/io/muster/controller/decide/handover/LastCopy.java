@@ -26,7 +26,7 @@ final class LastCopy {
                 && (needsChoice(image, before) || after.leader() != before.target())) {
             return before;
         }
-        PartitionState next = keepLast(image, before, after);
+        PartitionState next = RecoveryMark.keep(image, before, keepLast(image, before, after));
         return allowsDrops(image, evidence, before, next) ? next : withDropped(before, next);
     }
 

@@ -28,11 +28,18 @@ final class LostCopies {
 
     /** The partition without what its replica on broker {@code id} has lost. */
     PartitionState after(FormerOwner owner, PartitionState s, int id) {
-        if (owner == FormerOwner.DATA_INCOMPLETE) {
-            changes.put(s.edit().ready(id, false).eligible(id, false));
-            return changes.get(s.slot());
+        if (!owner.hasLostData()) {
+            return s;
         }
-        return owner == FormerOwner.DATA_GONE ? forget(s, id) : s;
+        PartitionState marked = owner == FormerOwner.STOPPED_UNCLEANLY
+                ? RecoveryMark.set(transitions.image(), s, id)
+                : RecoveryMark.clear(transitions.image(), s, id);
+        return owner == FormerOwner.DATA_GONE ? forget(marked, id) : distrust(marked, id);
+    }
+
+    private PartitionState distrust(PartitionState s, int id) {
+        changes.put(s.edit().ready(id, false).eligible(id, false));
+        return changes.get(s.slot());
     }
 
     /**
@@ -97,6 +104,32 @@ final class LostCopies {
     /** The broker does not store the partition. A replicated one is elected by position, so the replica can keep its place in the list. */
     void missing(PartitionState s, int id) {
         after(s.resource().isReplicated() ? FormerOwner.DATA_INCOMPLETE : FormerOwner.DATA_GONE, s, id);
+    }
+
+    /** Like {@link #missing}, but the application has reported no loss: it may never have written the partition. */
+    void undeclared(PartitionState s, int id) {
+        PartitionState marked = RecoveryMark.set(transitions.image(), s, id);
+        if (s.resource().isReplicated()) {
+            distrust(marked, id);
+        } else {
+            forget(marked, id);
+        }
+    }
+
+    /** The replica to elect because no disk has more of a partition with an empty ready set; {@link PartitionState#NONE} if that is unknown. */
+    int recover(PartitionState s) {
+        if (!RecoveryMark.isSet(transitions.image(), s)) {
+            return NONE;
+        }
+        PartitionEdit newest = s.edit();
+        transitions.newestCopy().afterRestart(s).forEach(id -> newest.ready(id, true));
+        int next = choice.ready(newest.build());
+        if (next != NONE) {
+            transitions
+                    .tally()
+                    .recovered(() -> s.name() + ": " + transitions.newestCopy().describeReplicas(s));
+        }
+        return next;
     }
 
     /** Lists a copy that a restore has forgotten, as a replica that is not ready. */

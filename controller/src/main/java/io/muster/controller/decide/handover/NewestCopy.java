@@ -16,6 +16,7 @@ import io.muster.rpc.v1.LastSeenState;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ final class NewestCopy {
     private final BrokerIndex brokers;
     private final Evidence evidence;
     private final CopyReports reports;
+    private final long clockMs;
     private final List<Integer> unreported = new ArrayList<>();
     private final List<Integer> undeclared = new ArrayList<>();
 
@@ -53,6 +55,7 @@ final class NewestCopy {
         this.brokers = brokers;
         this.evidence = context.evidence();
         this.reports = context.copies();
+        this.clockMs = context.clockMs();
         for (Broker broker : image.brokers()) {
             if (!reports.hasReported(broker.id())) {
                 unreported.add(broker.id());
@@ -161,30 +164,72 @@ final class NewestCopy {
     }
 
     /**
-     * The replica that may start empty, or {@link PartitionState#NONE}. An application that creates files on the first write does not declare
-     * an unwritten partition, so a restart empties its ready set. If no replica has data either, an election destroys nothing.
+     * The replicas with the newest copy of a partition whose ready replicas have all restarted and may lack writes. Empty until every
+     * replica has reported, except those that {@link AbsentReplicas} skips.
      */
-    int ofUnwritten(PartitionState state) {
-        if (!Arrays.stream(state.replicas()).allMatch(reports::hasReported)
-                || !unreported.stream().allMatch(evidence::isResponding)) {
-            return NONE;
+    List<Integer> afterRestart(PartitionState state) {
+        List<Copy> all = ofReplicas(state).stream()
+                .filter(copy -> reports.hasReported(copy.broker()))
+                .toList();
+        if (all.size() < state.replicaCount() && !maySkipAbsent(state, all)) {
+            return List.of();
         }
+        List<Copy> holders = all.stream().filter(copy -> !copy.isEmpty(state)).toList();
+        if (holders.isEmpty()) {
+            return mayBeStoredElsewhere(state, all)
+                    ? List.of()
+                    : all.stream().map(Copy::broker).toList();
+        }
+        if (!holders.stream().allMatch(copy -> copy.end().hasPosition())) {
+            Copy first = all.get(0);
+            boolean awaitsPosition =
+                    state.resource().isReplicated() && reports.positions(state).isEmpty();
+            return state.replicaCount() == 1 && first.mayHaveData() && !awaitsPosition
+                    ? List.of(first.broker())
+                    : List.of();
+        }
+        Copy best = Collections.max(holders, Copy.BY_POSITION);
+        return holders.stream()
+                .filter(copy -> !best.isNewerThan(copy))
+                .map(Copy::broker)
+                .toList();
+    }
+
+    /** Only if one of the last ready replicas still has its log: otherwise far more than the unflushed writes could be lost. */
+    private boolean maySkipAbsent(PartitionState state, List<Copy> reported) {
+        long writtenEpoch = reported.stream()
+                .mapToLong(copy -> copy.end().getLastEpoch())
+                .max()
+                .orElse(0);
+        return reported.stream()
+                        .anyMatch(copy ->
+                                copy.broker() == state.target() && copy.end().hasPosition() && copy.mayHaveData())
+                && Arrays.stream(state.replicas())
+                        .filter(id -> !reports.hasReported(id))
+                        .allMatch(id -> AbsentReplicas.maySkip(image, state, id, writtenEpoch, clockMs));
+    }
+
+    /** A partition that no replica stores was never written, or has lost its files. Then an orphan is its best copy. */
+    private boolean mayBeStoredElsewhere(PartitionState state, List<Copy> replicas) {
+        return !reports.copies(state).keySet().stream().allMatch(state::hasReplica)
+                || (replicas.stream().noneMatch(Copy::mayHaveData)
+                        && !unreported.stream().allMatch(evidence::isResponding));
+    }
+
+    String describeReplicas(PartitionState state) {
+        return ofReplicas(state).stream()
+                .map(copy -> reports.hasReported(copy.broker())
+                        ? copy.describe()
+                        : "broker " + copy.broker() + " (down, and not ready before)")
+                .collect(Collectors.joining(", "));
+    }
+
+    private List<Copy> ofReplicas(PartitionState state) {
         Map<Integer, CopyReport> copies = reports.copies(state);
         Map<Integer, ReplicaPosition> positions = positions(state);
-        int next = NONE;
-        for (int id : state.replicas()) {
-            Copy copy = Copy.of(id, copies, positions);
-            boolean isEmpty = copy.end().hasPosition()
-                    ? copy.end().getPosition() == 0
-                    : !copy.mayHaveData() && copy.report().getLeaderEpoch() == state.leaderEpoch();
-            if (!isEmpty) {
-                return NONE;
-            }
-            if (next == NONE && copy.report().getPresence() == Presence.MISSING && brokers.mayLeadInNeed(state, id)) {
-                next = id;
-            }
-        }
-        return copies.keySet().stream().allMatch(state::hasReplica) ? next : NONE;
+        return Arrays.stream(state.replicas())
+                .mapToObj(id -> Copy.of(id, copies, positions))
+                .toList();
     }
 
     private Map<Integer, ReplicaPosition> positions(PartitionState state) {
@@ -210,6 +255,12 @@ final class NewestCopy {
             return end.hasPosition() && other.end.hasPosition()
                     ? BY_POSITION.compare(this, other) > 0
                     : report.hasLastSeen() && other.report.hasLastSeen() && BY_LOST_LOG.compare(this, other) > 0;
+        }
+
+        boolean isEmpty(PartitionState state) {
+            return end.hasPosition()
+                    ? end.getPosition() == 0
+                    : !mayHaveData() && report.getLeaderEpoch() == state.leaderEpoch();
         }
 
         boolean hasData() {

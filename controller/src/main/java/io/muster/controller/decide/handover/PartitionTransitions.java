@@ -284,7 +284,7 @@ public final class PartitionTransitions {
             next = choice.unclean(s, NONE);
         }
         if (next == NONE && blocker == Blocker.NO_READY_REPLICA) {
-            next = newestCopy().ofUnwritten(s);
+            next = lostCopies.recover(s);
         }
         if (next == NONE) {
             return false;

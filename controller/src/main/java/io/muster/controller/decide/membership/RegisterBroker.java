@@ -17,6 +17,7 @@ import io.muster.log.v1.BrokerRecord;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
+import io.muster.metadata.image.DataIds;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -119,7 +120,10 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         }
         checkReplaceable(image, old, sameDirectory);
         boolean hasOtherData = !old.dataId().isEmpty() && !dataId(image).equals(old.dataId());
-        FormerOwner onSameDirectory = hasOtherData ? FormerOwner.DATA_INCOMPLETE : FormerOwner.LEASE_OVER;
+        FormerOwner withOtherData = DataIds.isAfterUncleanStop(old.dataId(), dataId(image))
+                ? FormerOwner.STOPPED_UNCLEANLY
+                : FormerOwner.DATA_INCOMPLETE;
+        FormerOwner onSameDirectory = hasOtherData ? withOtherData : FormerOwner.LEASE_OVER;
         return register(
                 image,
                 context,
