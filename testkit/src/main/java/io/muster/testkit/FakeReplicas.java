@@ -41,6 +41,7 @@ public final class FakeReplicas {
     private final int minReady;
     private final Map<Integer, Long> brokerEpochs = new TreeMap<>();
     private final Set<Integer> ready = new TreeSet<>();
+    private final Set<Integer> eligible = new TreeSet<>();
     private final AtomicLong clockNs = new AtomicLong();
     private final ReadyProposals proposals;
     private final ReadySetHandle readySet;
@@ -64,7 +65,13 @@ public final class FakeReplicas {
 
     private ReadyState state() {
         return new ReadyState(
-                version, minReady, List.copyOf(brokerEpochs.keySet()), List.copyOf(ready), Map.copyOf(brokerEpochs));
+                version,
+                minReady,
+                List.copyOf(brokerEpochs.keySet()),
+                List.copyOf(ready),
+                List.copyOf(eligible),
+                List.of(),
+                Map.copyOf(brokerEpochs));
     }
 
     /** The identity that a follower currently sends with its position. */
@@ -97,9 +104,10 @@ public final class FakeReplicas {
         if (change == null) {
             return false;
         }
+        List<Integer> wasReady = ready();
         change.getAdmittedList().forEach(follower -> ready.add(follower.getBrokerId()));
         change.getEvictedList().forEach(follower -> ready.remove(follower.getBrokerId()));
-        changed();
+        changed(wasReady);
         return true;
     }
 
@@ -109,11 +117,14 @@ public final class FakeReplicas {
             throw new IllegalArgumentException("Node " + nodeId + " is the leader; end its ownership instead.");
         }
         brokerEpochs.put(nodeId, follower(nodeId).brokerEpoch() + 1);
+        List<Integer> wasReady = ready();
         ready.remove(nodeId);
-        changed();
+        changed(wasReady);
     }
 
-    private void changed() {
+    private void changed(List<Integer> wasReady) {
+        eligible.addAll(wasReady);
+        eligible.removeIf(id -> ready.contains(id) || ready.size() >= minReady);
         version++;
         proposals.update(state());
     }

@@ -12,6 +12,7 @@ import io.muster.client.Answers;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -257,5 +258,85 @@ class ReplicationTrackerTest {
         assertThat(view.leaderToFollow().orElseThrow().nodeId()).isEqualTo(1);
         assertThat(replicas.view(1).leaderToFollow()).isEmpty();
         assertThat(Follower.decode(view.self().encode())).isEqualTo(replicas.follower(3));
+    }
+
+    /** Follower 3 misses one write until it is evicted, and then catches up. */
+    private void relapse(ReplicationTracker tracker) {
+        long end = tracker.highWatermark() + 1;
+        tracker.appended(end);
+        report(tracker, 2, end);
+        replicas.advance(LAG);
+        replicas.commit();
+        assertThat(replicas.ready()).containsExactly(1, 2);
+        report(tracker, 3, end);
+    }
+
+    @Test
+    void aFollowerThatKeepsFallingBehindIsReadmittedWithBackoff() {
+        ReplicationTracker tracker = trackerAt(5);
+        relapse(tracker);
+        assertThat(replicas.commit()).isTrue();
+        for (int lagTimes : List.of(2, 4, 8, 16, 16)) {
+            relapse(tracker);
+            replicas.advance(LAG.multipliedBy(lagTimes).minusMillis(1));
+            assertThat(replicas.commit()).isFalse();
+            replicas.advance(Duration.ofMillis(1));
+            assertThat(replicas.commit()).isTrue();
+        }
+        replicas.advance(LAG.multipliedBy(16));
+        report(tracker, 3, tracker.highWatermark());
+        relapse(tracker);
+        assertThat(replicas.commit()).as("the record is cleared").isTrue();
+    }
+
+    @Test
+    void aSlowFollowerStaysOutUntilTheMinimumNeedsIt() {
+        ReplicationTracker tracker = trackerAt(5);
+        relapse(tracker);
+        replicas.commit();
+        for (int i = 0; i < 40; i++) {
+            relapse(tracker);
+            assertThat(readySet.required()).containsExactly(1, 2);
+        }
+        replicas.restart(2);
+        report(tracker, 3, tracker.highWatermark());
+        replicas.commit();
+        assertThat(replicas.ready()).containsExactly(1, 3);
+    }
+
+    @Test
+    void aLeaderThatIsCutOffAtTheMinimumGivesUp() {
+        ReplicationTracker tracker = trackerAt(5);
+        evict(3);
+        tracker.appended(6);
+        replicas.advance(LAG);
+        assertThat(ownership.givenUpFor()).contains("no follower");
+    }
+
+    @Test
+    void belowTheMinimumALeaderStaysWhileAFollowerReachesItOrHasJustReturned() {
+        ReplicationTracker tracker = trackerAt(5);
+        replicas.restart(3);
+        evict(2);
+        for (int i = 0; i < 10; i++) {
+            report(tracker, 3, 1);
+            replicas.advance(LAG.dividedBy(2));
+        }
+        replicas.restart(3);
+        replicas.advance(LAG.dividedBy(2));
+        assertThat(ownership.isValid()).isTrue();
+        replicas.advance(LAG.dividedBy(2));
+        assertThat(ownership.givenUpFor()).contains("no follower");
+    }
+
+    @Test
+    void aLeaderDoesNotHandOverToAFollowerThatWouldBeAlone() {
+        FakeOwnership ofTwo = FakeOwnership.of("log", 1, 40);
+        FakeReplicas two = ofTwo.replicate(2, 2);
+        ofTwo.readySet().track(0, 5, LAG);
+        two.advance(LAG);
+        assertThat(two.commit()).isTrue();
+        two.advance(LAG.multipliedBy(10));
+        assertThat(ofTwo.isValid()).isTrue();
     }
 }

@@ -8,6 +8,7 @@ import io.muster.error.MusterException;
 import io.muster.rpc.v1.FollowerLag;
 import io.muster.text.Lengths;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,25 +32,6 @@ final class PositionTracker implements ReplicationTracker {
     /** While writes wait for a suspended ownership, it is looked at this often. */
     private static final long SUSPENDED_CHECK_NS = Nanos.ofMillis(50);
 
-    /** How far one follower is. It lags from {@link #sinceNs} until it reaches {@link #goal}, which was the leader's end then. */
-    private static final class Progress {
-        private @Nullable Follower follower;
-        private long position = -1;
-        private long goal;
-        private long sinceNs;
-        private long heardNs;
-
-        Progress(long end, long nowNs) {
-            aimAt(end, nowNs);
-            heardNs = nowNs;
-        }
-
-        void aimAt(long end, long nowNs) {
-            goal = end;
-            sinceNs = nowNs;
-        }
-    }
-
     private final Ownership ownership;
     private final ReadyProposals proposals;
     private final LongSupplier clock;
@@ -58,7 +41,7 @@ final class PositionTracker implements ReplicationTracker {
     /** An earlier leader may have acknowledged everything up to here. */
     private final long firstEnd;
 
-    private final Map<Integer, Progress> followers = new TreeMap<>();
+    private final Map<Integer, FollowerProgress> followers = new TreeMap<>();
     private final NavigableMap<Long, CompletableFuture<@Nullable Void>> waiting = new TreeMap<>();
     private long end;
     private volatile long highWatermark;
@@ -102,10 +85,8 @@ final class PositionTracker implements ReplicationTracker {
         synchronized (proposals) {
             if (newEnd > end) {
                 long nowNs = clock.getAsLong();
-                for (Progress progress : followers.values()) {
-                    if (progress.position >= end) {
-                        progress.aimAt(newEnd, nowNs);
-                    }
+                for (FollowerProgress progress : followers.values()) {
+                    progress.appended(end, newEnd, nowNs);
                 }
                 end = newEnd;
                 advance(nowNs);
@@ -125,7 +106,9 @@ final class PositionTracker implements ReplicationTracker {
             counts = !closed && counts(follower);
             if (counts) {
                 long nowNs = clock.getAsLong();
-                admitIfCaughtUp(note(follower, position, nowNs), nowNs);
+                FollowerProgress progress = progress(follower.nodeId(), nowNs);
+                progress.reported(follower, position, admissionPosition(), end, nowNs);
+                admitIfCaughtUp(progress, nowNs);
                 advance(nowNs);
             }
         }
@@ -134,11 +117,12 @@ final class PositionTracker implements ReplicationTracker {
     }
 
     private boolean counts(Follower follower) {
-        Progress known = followers.get(follower.nodeId());
+        FollowerProgress known = followers.get(follower.nodeId());
+        Follower last = known == null ? null : known.follower();
         return follower.nodeId() != ownership.nodeId()
                 && mayBeReplica(follower)
                 && !proposals.isOutdated(follower)
-                && (known == null || known.follower == null || !ReadyProposals.isOlder(follower, known.follower));
+                && (last == null || !ReadyProposals.isOlder(follower, last));
     }
 
     /** A follower's image may be newer than the leader's. */
@@ -147,34 +131,25 @@ final class PositionTracker implements ReplicationTracker {
         return state.replicas().contains(follower.nodeId()) || follower.version() > state.version();
     }
 
-    private Progress note(Follower follower, long position, long nowNs) {
-        Progress progress = progress(follower.nodeId(), nowNs);
-        // Reports under one view may overtake each other. Under a newer view, the follower may have less than before.
-        progress.position = follower.equals(progress.follower) ? Math.max(progress.position, position) : position;
-        progress.follower = follower;
-        progress.heardNs = nowNs;
-        if (progress.position >= progress.goal) {
-            progress.aimAt(end, nowNs);
+    private FollowerProgress progress(int id, long nowNs) {
+        return followers.computeIfAbsent(id, unused -> new FollowerProgress(maxLagNs, end, nowNs));
+    }
+
+    private long admissionPosition() {
+        return Math.max(highWatermark, firstEnd);
+    }
+
+    /** There is no probation if the follower is needed for the minimum: slow writes are better than none. */
+    private void admitIfCaughtUp(FollowerProgress progress, long nowNs) {
+        Follower follower = progress.follower();
+        if (follower == null || progress.position() < admissionPosition() || progress.lags(end, nowNs)) {
+            return;
         }
-        return progress;
-    }
-
-    private Progress progress(int id, long nowNs) {
-        return followers.computeIfAbsent(id, unused -> new Progress(end, nowNs));
-    }
-
-    private void admitIfCaughtUp(Progress progress, long nowNs) {
-        Follower follower = progress.follower;
-        if (follower != null
-                && progress.position >= Math.max(highWatermark, firstEnd)
-                && !lags(progress, maxLagNs, nowNs)
-                && proposals.admitCaughtUp(follower)) {
+        if (nowNs < progress.probationEndNs() && proposals.required().hasMinimum()) {
+            checkAt(progress.probationEndNs());
+        } else if (proposals.admitCaughtUp(follower)) {
             wakeAgent.run();
         }
-    }
-
-    private boolean lags(Progress progress, long forNs, long nowNs) {
-        return progress.position < end && nowNs - progress.sinceNs >= forNs;
     }
 
     private void readySetChanged() {
@@ -183,10 +158,20 @@ final class PositionTracker implements ReplicationTracker {
         }
         long nowNs = clock.getAsLong();
         followers.entrySet().removeIf(each -> {
-            Follower follower = each.getValue().follower;
+            Follower follower = each.getValue().follower();
             return !proposals.state().replicas().contains(each.getKey())
                     && (follower == null || !mayBeReplica(follower));
         });
+        ReadyState state = proposals.state();
+        for (int id : state.replicas()) {
+            if (id != ownership.nodeId()) {
+                progress(id, nowNs).brokerIs(state.unfenced().getOrDefault(id, FollowerProgress.FENCED), nowNs);
+            }
+        }
+        admitAndAdvance(nowNs);
+    }
+
+    private void admitAndAdvance(long nowNs) {
         List.copyOf(followers.values()).forEach(progress -> admitIfCaughtUp(progress, nowNs));
         advance(nowNs);
     }
@@ -222,15 +207,18 @@ final class PositionTracker implements ReplicationTracker {
         long checkNs = Nanos.NEVER;
         for (int id : required.replicas()) {
             if (id != ownership.nodeId()) {
-                Progress progress = progress(id, nowNs);
-                lowest = Math.min(lowest, progress.position);
-                if (progress.position < end && !proposals.isEvicting(id)) {
-                    checkNs = Math.min(checkNs, progress.sinceNs + maxLagNs);
+                FollowerProgress progress = progress(id, nowNs);
+                lowest = Math.min(lowest, progress.position());
+                if (!proposals.isEvicting(id)) {
+                    checkNs = Math.min(checkNs, progress.lagsAtNs(end));
                 }
             }
         }
         if (!required.hasMinimum()) {
             failWaiting(this::belowMinimum);
+            if (couldServeAlone(unfencedFollowers().toList())) {
+                checkNs = Math.min(checkNs, nowNs + Math.max(SUSPENDED_CHECK_NS, maxLagNs / 2));
+            }
         } else if (lowest > highWatermark && ownership.isValid()) {
             highWatermark = lowest;
             Map<Long, CompletableFuture<@Nullable Void>> reached = waiting.headMap(lowest, true);
@@ -239,6 +227,10 @@ final class PositionTracker implements ReplicationTracker {
         } else if (lowest > highWatermark) {
             checkNs = Math.min(checkNs, nowNs + SUSPENDED_CHECK_NS);
         }
+        checkAt(checkNs);
+    }
+
+    private void checkAt(long checkNs) {
         if (checkNs < nextCheckNs) {
             nextCheckNs = checkNs;
             wakeAgent.run();
@@ -257,19 +249,23 @@ final class PositionTracker implements ReplicationTracker {
         waiting.clear();
     }
 
-    /** The followers outside the ready set that have reported a position. */
+    /** The followers outside the ready set, except fenced ones that have never reported. */
     List<FollowerLag> unreadyFollowers() {
         synchronized (proposals) {
-            return followers.entrySet().stream()
-                    .filter(each -> each.getValue().position >= 0
-                            && !proposals.state().ready().contains(each.getKey()))
-                    .map(each -> FollowerLag.newBuilder()
+            long nowNs = clock.getAsLong();
+            ReadyState state = proposals.state();
+            List<FollowerLag> lags = new ArrayList<>();
+            followers.forEach((id, progress) -> {
+                if (!state.ready().contains(id)
+                        && (progress.position() >= 0 || state.unfenced().containsKey(id))) {
+                    lags.add(progress.sample(state.adding().contains(id), end, nowNs)
                             .setResourceId(ownership.partition().resourceId())
                             .setPartition(ownership.partition().number())
-                            .setBrokerId(each.getKey())
-                            .setLag(Math.max(0, end - each.getValue().position))
-                            .build())
-                    .toList();
+                            .setBrokerId(id)
+                            .build());
+                }
+            });
+            return lags;
         }
     }
 
@@ -286,20 +282,21 @@ final class PositionTracker implements ReplicationTracker {
             // Not twice in a row, or a leader that is always late would never evict.
             wasPaused = !wasPaused && nowNs - nextCheckNs > PAUSED_NS;
             if (wasPaused) {
-                followers.values().forEach(progress -> progress.sinceNs = nowNs);
+                followers.values().forEach(progress -> progress.restartTimers(nowNs));
             }
             List<Integer> lagging = proposals.required().replicas().stream()
                     .filter(id -> id != ownership.nodeId()
                             && !proposals.isEvicting(id)
-                            && lags(progress(id, nowNs), maxLagNs, nowNs))
+                            && progress(id, nowNs).lags(end, nowNs))
                     .toList();
-            isCutOff = !lagging.isEmpty() && isCutOff(nowNs);
+            isCutOff = (!lagging.isEmpty() || !proposals.required().hasMinimum()) && isCutOff(nowNs);
             if (!isCutOff) {
                 for (int id : lagging) {
+                    progress(id, nowNs).evicted();
                     var unused = proposals.evict(id, "it has not caught up for " + lag());
                 }
                 nextCheckNs = Nanos.NEVER;
-                advance(nowNs);
+                admitAndAdvance(nowNs);
             }
         }
         if (isCutOff) {
@@ -309,17 +306,32 @@ final class PositionTracker implements ReplicationTracker {
         proposals.deliverLater();
     }
 
-    /** True if evicting would stop the writes, although the ready followers are enough by themselves and have all fallen silent together. */
+    /**
+     * True if this leader has no minimum without its silent followers, and they have one without it. One silent follower does not show whose
+     * link is broken, and could not accept writes either.
+     */
     private boolean isCutOff(long nowNs) {
         ReadyState state = proposals.state();
-        return state.minReady() > 1
-                && state.ready().size() > state.minReady()
-                && ownership.isValid()
-                && state.ready().stream()
-                        .filter(id -> id != ownership.nodeId())
-                        .map(id -> progress(id, nowNs))
-                        .allMatch(progress ->
-                                lags(progress, maxLagNs / 2, nowNs) && nowNs - progress.heardNs >= maxLagNs / 2);
+        List<Integer> silent = unfencedFollowers()
+                .filter(id -> progress(id, nowNs).isSilent(state.ready().contains(id), end, nowNs))
+                .toList();
+        return state.ready().stream().filter(id -> !silent.contains(id)).count() < state.minReady()
+                && couldServeAlone(silent)
+                && ownership.isValid();
+    }
+
+    private Stream<Integer> unfencedFollowers() {
+        ReadyState state = proposals.state();
+        return state.replicas().stream()
+                .filter(id -> id != ownership.nodeId() && state.unfenced().containsKey(id));
+    }
+
+    private boolean couldServeAlone(List<Integer> replicas) {
+        ReadyState state = proposals.state();
+        return replicas.size() >= state.minReady()
+                && replicas.stream()
+                        .anyMatch(id ->
+                                state.ready().contains(id) || state.eligible().contains(id));
     }
 
     private String lag() {

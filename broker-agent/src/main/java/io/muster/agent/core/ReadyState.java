@@ -5,6 +5,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +18,18 @@ import java.util.Objects;
  * @param minReady the ready replicas that a write needs
  * @param replicas the node ids of all replicas
  * @param ready those of the ready ones
+ * @param eligible those outside the ready set that have every acknowledged write
+ * @param adding those that a move is adding
  * @param unfenced by node id, the broker epoch of each replica whose broker is unfenced
  */
 public record ReadyState(
-        long version, int minReady, List<Integer> replicas, List<Integer> ready, Map<Integer, Long> unfenced) {
+        long version,
+        int minReady,
+        List<Integer> replicas,
+        List<Integer> ready,
+        List<Integer> eligible,
+        List<Integer> adding,
+        Map<Integer, Long> unfenced) {
     static ReadyState of(MetadataImage image, PartitionState state) {
         List<Integer> replicas = new ArrayList<>(state.replicaCount());
         List<Integer> ready = new ArrayList<>(state.replicaCount());
@@ -37,7 +46,15 @@ public record ReadyState(
                 state.resource().minReady(),
                 List.copyOf(replicas),
                 List.copyOf(ready),
+                ids(state, state.eligibleMask()),
+                ids(state, state.addingMask()),
                 Map.copyOf(unfenced));
+    }
+
+    private static List<Integer> ids(PartitionState state, int mask) {
+        return mask == 0
+                ? List.of()
+                : Arrays.stream(state.brokersIn(mask)).boxed().toList();
     }
 
     /** True if the follower's process is the unfenced one of its broker, and knows this version, in which it has a replica. */
