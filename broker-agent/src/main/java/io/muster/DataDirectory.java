@@ -5,8 +5,11 @@ import io.muster.agent.core.LocalData;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
+import io.muster.metadata.image.DataIds;
 import io.muster.metadata.storage.DurableFiles;
 import io.muster.node.DataCheck;
+import io.muster.node.DataFlush;
+import io.muster.task.Waits;
 import io.muster.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,12 +17,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory in which an application keeps the data of its partitions, for {@link Muster.Builder#data}. Muster keeps the file
@@ -34,6 +43,7 @@ public final class DataDirectory {
     private static final SafeLogger LOG = SafeLogger.of(DataDirectory.class);
     private static final String FILE = "muster-data.properties";
     private static final int FILE_BYTES_MAX = 1 << 16;
+    private static final int SECTOR_BYTES = 512;
     private static final Pattern VALID_ID = Pattern.compile("[\\w-]{1,100}");
 
     private static final String ID = "id";
@@ -46,25 +56,45 @@ public final class DataDirectory {
 
     private final Path dir;
     private final boolean isForced;
+    private final @Nullable AutoCloseable flush;
+
+    /** Opens when the application has called {@link #markClean}. */
+    private final CountDownLatch marked = new CountDownLatch(1);
+
     private List<Partition> stored = List.of();
     private boolean isDeclared;
 
     /** Empty before the member has started, and after a loss. */
     private String id = "";
 
-    private DataDirectory(Path dir, boolean isForced) {
+    private DataDirectory(Path dir, boolean isForced, @Nullable AutoCloseable flush) {
+        this.flush = flush;
         this.dir = dir;
         this.isForced = isForced;
     }
 
     /** For an application that forces each write to disk before it reports or acknowledges it. A crash loses nothing. */
     public static DataDirectory forced(Path dir) {
-        return new DataDirectory(dir, true);
+        return new DataDirectory(dir, true, null);
     }
 
-    /** For an application that relies on replication instead of forcing writes. A shutdown without {@link #markClean} counts as a loss. */
+    /**
+     * For an application that relies on replication instead of forcing writes. On every orderly stop, SIGTERM included, Muster closes
+     * {@code flush} and then marks the directory clean. Any other stop counts as a loss of the last writes.
+     *
+     * @param flush must stop all writing, including replication from other brokers, and then force the data to disk. Called once, after the
+     *     member has released its partitions. The stop is unclean if it throws, or exceeds its timeout: {@code shutdown.timeout.ms}, but at least ten seconds
+     */
+    public static DataDirectory buffered(Path dir, AutoCloseable flush) {
+        return new DataDirectory(dir, false, Objects.requireNonNull(flush, "the flush"));
+    }
+
+    /**
+     * Like {@link #buffered(Path, AutoCloseable)}, for an application that flushes by itself and then calls {@link #markClean}. Muster's
+     * shutdown hook delays the exit of the JVM until that call, for at most {@code shutdown.timeout.ms}.
+     */
     public static DataDirectory buffered(Path dir) {
-        return new DataDirectory(dir, false);
+        return new DataDirectory(dir, false, null);
     }
 
     /**
@@ -97,8 +127,25 @@ public final class DataDirectory {
      * @throws MusterException FAILED_PRECONDITION if the file cannot be written
      */
     public synchronized void markClean() {
-        if (!id.isEmpty()) {
+        // A directory that was emptied or unmounted meanwhile must not get its id back.
+        if (!id.isEmpty() && Files.exists(dir.resolve(FILE))) {
             write(read(), id, true);
+        }
+        marked.countDown();
+    }
+
+    /** Null if Muster has nothing to flush. */
+    @Nullable
+    DataFlush flush() {
+        return flush == null ? null : new DataFlush(dir, flush, this::markClean);
+    }
+
+    /** Keeps the JVM running while an application that flushes by itself does so. For the shutdown hook. */
+    void awaitMarkClean(Duration timeout) {
+        if (!isForced && flush == null && !Waits.uninterruptibly(marked, Waits.deadlineNs(timeout))) {
+            LOG.warn(
+                    "The application has not called markClean, so this stop of {} is unclean. Pass its flush to DataDirectory.buffered",
+                    dir);
         }
     }
 
@@ -111,8 +158,10 @@ public final class DataDirectory {
     synchronized LocalData begin(String logDirId) {
         Properties found = read();
         String lastId = found.getProperty(ID, "");
-        boolean isIntact = VALID_ID.matcher(lastId).matches() && Boolean.parseBoolean(found.getProperty(CLEAN));
-        String next = isIntact ? lastId : UUID.randomUUID().toString();
+        boolean hasId = VALID_ID.matcher(lastId).matches();
+        boolean isIntact = hasId && Boolean.parseBoolean(found.getProperty(CLEAN));
+        String unique = UUID.randomUUID().toString();
+        String next = isIntact ? lastId : hasId ? DataIds.afterUncleanStop(lastId, unique) : unique;
         if (!isIntact && !found.isEmpty()) {
             LOG.warn("The data in {} may have lost writes, so its replicas must catch up before they lead", dir);
         }
@@ -192,13 +241,34 @@ public final class DataDirectory {
                 + dataId + "\n" + CLEAN + "=" + isClean + "\n" + OWNER + "=" + found.getProperty(OWNER, "") + "\n"
                 + (found.containsKey(LOG_ID) ? LOG_ID + "=" + found.getProperty(LOG_ID) + "\n" : "");
         try {
-            DurableFiles.write(dir.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
+            replace(dir.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     "Cannot write " + dir.resolve(FILE) + " (" + e
                             + "). Check that the disk has free space and that this user has write permission.",
                     e);
+        }
+    }
+
+    /**
+     * A full disk has no room for a temporary file, and the broker must start to free space. The file is then overwritten in place, which
+     * needs no new block and is atomic within one sector.
+     */
+    private static void replace(Path file, byte[] bytes) throws IOException {
+        try {
+            DurableFiles.write(file, bytes);
+        } catch (IOException e) {
+            if (!Files.isRegularFile(file) || Math.max(bytes.length, Files.size(file)) > SECTOR_BYTES) {
+                throw e;
+            }
+            byte[] old = Files.readAllBytes(file);
+            byte[] padded = Arrays.copyOf(bytes, Math.max(bytes.length, old.length));
+            Arrays.fill(padded, bytes.length, padded.length, (byte) '\n');
+            if (!Arrays.equals(old, padded)) { // a copy-on-write file system needs space even for this
+                Files.write(file, padded, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            }
+            DurableFiles.syncDirectory(DurableFiles.parentOf(file));
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Partition;
 import io.muster.agent.core.LocalData;
+import io.muster.metadata.image.DataIds;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -124,5 +125,41 @@ class DataDirectoryTest {
         assertThat(start(DataDirectory.forced(dir))).isNotEqualTo(id);
         assertThatThrownBy(() -> start(DataDirectory.forced(dir.resolve("not-mounted"))))
                 .hasMessageContaining("Mount its disk");
+    }
+
+    @Test
+    void theIdDistinguishesUncleanStopsFromALoss() {
+        String id = start(DataDirectory.buffered(dir));
+        for (int i = 0; i < 3; i++) {
+            assertThat(DataIds.isAfterUncleanStop(id, start(DataDirectory.buffered(dir))))
+                    .isTrue();
+        }
+        DataDirectory.buffered(dir).reportLoss();
+        start(DataDirectory.buffered(dir));
+        assertThat(DataIds.isAfterUncleanStop(id, start(DataDirectory.buffered(dir))))
+                .isFalse();
+    }
+
+    @Test
+    void aDirectoryWithoutRoomForAnotherFileStillRecordsStartsAndStops() throws IOException {
+        String id = start(DataDirectory.forced(dir));
+        Files.createDirectory(dir.resolve("muster-data.properties.tmp"));
+        assertThat(start(DataDirectory.forced(dir))).isEqualTo(id);
+        DataDirectory data = DataDirectory.buffered(dir);
+        start(data);
+        data.markClean();
+        assertThat(start(DataDirectory.buffered(dir))).isEqualTo(id);
+        assertThat(start(DataDirectory.buffered(dir))).isNotEqualTo(id);
+        data.reportLoss();
+        assertThat(Files.readString(file()).strip()).endsWith("\nid=\nclean=false\nlog.dir.id=log-dir");
+    }
+
+    @Test
+    void aCleanStopDoesNotHideThatTheDirectoryWasEmptied() throws IOException {
+        DataDirectory data = DataDirectory.buffered(dir);
+        String id = start(data);
+        Files.delete(file());
+        data.markClean();
+        assertThat(start(DataDirectory.buffered(dir))).doesNotContain(id);
     }
 }

@@ -15,15 +15,17 @@ import org.jspecify.annotations.Nullable;
  * @param meters gets all meters too; null if the program has no registry
  * @param data opens the program's data, given the id of the locked {@code log.dir}
  * @param dataCheck checks that data while the node runs; null if the program declares none
+ * @param dataFlush makes that data durable during an orderly stop; null if there is nothing to flush
  */
 public record Host(
         ExitHandler exitHandler,
         AgentListener listener,
         @Nullable MeterRegistry meters,
         Function<String, LocalData> data,
-        @Nullable DataCheck dataCheck) {
+        @Nullable DataCheck dataCheck,
+        @Nullable DataFlush dataFlush) {
     /** A program that only wants to know of failures. */
     public Host(ExitHandler exitHandler) {
-        this(exitHandler, AgentListener.NONE, null, directoryId -> LocalData.UNKNOWN, null);
+        this(exitHandler, AgentListener.NONE, null, directoryId -> LocalData.UNKNOWN, null, null);
     }
 }

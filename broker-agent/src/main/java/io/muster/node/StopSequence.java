@@ -11,12 +11,13 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/** The order in which a node stops: first its ownerships, then its voter, then its ports and storage. */
+/** The order in which a node stops: first its ownerships, then the application's data, then its voter, then its ports and storage. */
 record StopSequence(
         NodeConfig config,
         NodeResources resources,
         @Nullable VoterRole voter,
-        @Nullable Agent agent) {
+        @Nullable Agent agent,
+        @Nullable DataFlush dataFlush) {
     private static final SafeLogger LOG = SafeLogger.of(StopSequence.class);
 
     /** How long the components may take to close once the node owns nothing. */
@@ -29,6 +30,9 @@ record StopSequence(
             Threads.startOrRun("muster-exit-notice", true, voter::announceExit);
         }
         leaveCluster(true, shutdownTimeout());
+        if (dataFlush != null) {
+            dataFlush.run(flushTimeout());
+        }
         closeWithTimeout(() -> {
             if (voter != null) {
                 voter.awaitOwnBrokerFenced(config.nodeId());
@@ -57,7 +61,15 @@ record StopSequence(
 
     Duration maxDuration() {
         Duration lease = agent == null ? Duration.ofMillis(config.get(BrokerKeys.LEASE_MS)) : agent.leaseLength();
-        return shutdownTimeout().plus(lease.multipliedBy(2)).plus(CLOSE_TIMEOUT).plus(CLOSE_TIMEOUT);
+        return shutdownTimeout()
+                .plus(lease.multipliedBy(2))
+                .plus(CLOSE_TIMEOUT)
+                .plus(CLOSE_TIMEOUT)
+                .plus(dataFlush == null ? Duration.ZERO : flushTimeout());
+    }
+
+    private Duration flushTimeout() {
+        return shutdownTimeout().compareTo(CLOSE_TIMEOUT) > 0 ? shutdownTimeout() : CLOSE_TIMEOUT;
     }
 
     Duration shutdownTimeout() {

@@ -75,7 +75,7 @@ class ApplicationExitMatrixTest {
             MusterNode mine = MusterNode.start(
                     NodeConfigReader.read(Path.of(args[0]), Map.of("shutdown.timeout.ms", "3000")), culprit, handler);
             node = mine;
-            mine.closeAtShutdown();
+            mine.closeAtShutdown(timeout -> {});
             if (place == Place.SHUTDOWN_HOOK) {
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> doIt(deed), "program-hook"));
             }

@@ -86,8 +86,8 @@ class ReplicatedClusterTest {
         }
         cluster.set("broker.lease.grace.ms", "120000")
                 .set("broker.endpoints", "replica=somewhere:1")
-                .data(node ->
-                        DataDirectory.buffered(dir.resolve("" + node)).stored(stored.getOrDefault(node, List.of())))
+                .data(node -> DataDirectory.buffered(dir.resolve("" + node), () -> {})
+                        .stored(stored.getOrDefault(node, List.of())))
                 .joinAll(node -> Workloads.byResource(Map.of("log", new Work(node))));
         cluster.create("log", ResourceSpec.of(1, replicas).replicated(minReady));
         cluster.await(() -> views.size() == replicas);
@@ -149,7 +149,19 @@ class ReplicatedClusterTest {
     void afterUncleanShutdownsOfAllReplicasTheLongestLogIsElected(TestCluster cluster) throws Exception {
         start(cluster, 3, 2);
         List.of(1, 2, 3).forEach(cluster::kill);
+        owned.clear();
+        List.of(1, 2, 3).forEach(cluster::restart);
+        cluster.await(() -> !owned.isEmpty());
+        assertThat(owned).containsOnlyKeys(3);
+    }
 
+    @MusterTest(nodes = 3)
+    void afterReportedLossesOfAllReplicasTheElectionNeedsConsent(TestCluster cluster) throws Exception {
+        start(cluster, 3, 2);
+        List.of(1, 2, 3).forEach(cluster::kill);
+
+        List.of(1, 2, 3)
+                .forEach(node -> DataDirectory.buffered(dir.resolve("" + node)).reportLoss());
         List.of(1, 2, 3).forEach(cluster::restart);
 
         cluster.awaitActive();
