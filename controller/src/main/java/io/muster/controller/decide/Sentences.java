@@ -1,11 +1,14 @@
 package io.muster.controller.decide;
 
+import io.muster.text.OneLine;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** Parts of the sentences that decisions write into the log. Stateless. */
 public final class Sentences {
+    private static final int MAX_REASON_CHARS = 200;
+
     private Sentences() {}
 
     /** "1 partition", "3 partitions". */
@@ -47,5 +50,11 @@ public final class Sentences {
     public static String some(List<String> named, int count) {
         int more = count - named.size();
         return String.join(", ", named) + (more > 0 ? " and " + more + " more" : "");
+    }
+
+    /** The first line of an application's error, truncated. */
+    public static String brief(String reason) {
+        String line = OneLine.of(reason.lines().findFirst().orElse("no reason given"));
+        return line.length() > MAX_REASON_CHARS ? line.substring(0, MAX_REASON_CHARS) + "…" : line;
     }
 }

@@ -3,13 +3,11 @@ package io.muster.controller.duties;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.balance.Throttle;
 import io.muster.controller.decide.cluster.TickClock;
-import io.muster.controller.liveness.FailingPrepares;
-import io.muster.controller.placement.FailingReplica;
+import io.muster.controller.placement.Setbacks;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /** Balances at an interval, and lets the log show the cluster's clock while a delay runs. Not thread-safe. */
@@ -23,7 +21,7 @@ final class BalanceDuty {
 
     private final DutyCommands commands;
     private final Supplier<DutySettings> settings;
-    private final FailingPrepares failingPrepares;
+    private final Supplier<Setbacks> setbacks;
     private final BalancePace pace;
     private final MovesInProgress moves = new MovesInProgress();
     private boolean underWay;
@@ -38,17 +36,17 @@ final class BalanceDuty {
     private long balancedOffset = -1;
 
     private long balancedUntilMs;
-    private Set<FailingReplica> balancedWithFailing = Set.of();
+    private long balancedWithSetbacks;
     private Throttle balancedWithThrottle = Throttle.NONE;
 
     BalanceDuty(
             DutyCommands commands,
             Supplier<DutySettings> settings,
-            FailingPrepares failingPrepares,
+            Supplier<Setbacks> setbacks,
             BalancePace pace,
             long nowNs) {
         this.pace = pace;
-        this.failingPrepares = failingPrepares;
+        this.setbacks = setbacks;
         this.commands = commands;
         this.settings = settings;
         this.lastNs = nowNs;
@@ -75,7 +73,7 @@ final class BalanceDuty {
         if (committed.nextOffset() > 0) {
             Balance command = now.balance();
             if (isDue) {
-                balance(command.withFailing(failingPrepares.current(committed, nowNs)), committed, nowNs, clockMs);
+                balance(command, committed, nowNs, clockMs);
             }
             tick(new TickClock(command, now.flapping()), committed, nowNs, clockMs);
         }
@@ -102,15 +100,16 @@ final class BalanceDuty {
             return;
         }
         isAwaited = false;
+        Setbacks recent = setbacks.get();
         Balance command = unthrottled.throttled(pace.nextRound(committed.brokerCount(), nowNs));
         if (offset == balancedOffset
                 && clockMs < balancedUntilMs
-                && command.failing().equals(balancedWithFailing)
+                && recent.version() == balancedWithSetbacks
                 && (balancedWithThrottle.equals(Throttle.NONE) || balancedWithThrottle.equals(command.throttle()))) {
             return;
         }
         underWay = true;
-        moves.roundBegins(committed, command.failing());
+        moves.roundBegins(committed, recent);
         commands.normal(
                 command,
                 nowNs,
@@ -120,7 +119,7 @@ final class BalanceDuty {
                     if (changes == 0) {
                         // It reads every partition: not again until something changes or falls due.
                         balancedOffset = offset;
-                        balancedWithFailing = command.failing();
+                        balancedWithSetbacks = recent.version();
                         balancedWithThrottle = command.throttle();
                         balancedUntilMs = command.nextDueMs(committed, clockMs);
                     }

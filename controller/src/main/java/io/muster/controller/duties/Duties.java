@@ -5,8 +5,8 @@ import io.muster.controller.decide.cluster.BeginGeneration;
 import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.cluster.RecordTiming;
 import io.muster.controller.decide.membership.MigrateOperatorFences;
-import io.muster.controller.liveness.FailingPrepares;
 import io.muster.controller.liveness.FailureDetector;
+import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
@@ -28,6 +28,7 @@ public final class Duties {
     private final ResourceDuty resources;
     private final BalancePace pace;
     private final BalanceDuty balance;
+    private final SetbackDuty setbacks;
     private final DropDuty drops;
     private final OperationsDuty operations;
     private final ForgetDuty forgetting;
@@ -49,7 +50,7 @@ public final class Duties {
             Supplier<DutySettings> settings,
             String clusterId,
             FailureDetector failures,
-            FailingPrepares failingPrepares,
+            ObservedStatus observed,
             DutyQueue queue,
             DutyEvents events,
             MetadataImage image,
@@ -64,9 +65,10 @@ public final class Duties {
                 new ReleaseDeadlines(commands, failures, () -> settings.get().releaseTimeoutMs(), pace, events);
         this.leaderless = new LeaderlessDuty(commands, nowNs);
         this.resources = new ResourceDuty(commands, nowNs);
-        this.balance = new BalanceDuty(commands, settings, failingPrepares, pace, nowNs);
+        this.balance = new BalanceDuty(commands, settings, observed.setbacks()::current, pace, nowNs);
+        this.setbacks = new SetbackDuty(observed, settings, nowNs);
         this.drops = new DropDuty(commands, nowNs);
-        this.operations = new OperationsDuty(commands, settings, failingPrepares, nowNs);
+        this.operations = new OperationsDuty(commands, settings, observed.setbacks()::current, nowNs);
         this.forgetting = new ForgetDuty(commands, failures, settings, nowNs);
         this.parking = new ParkingLog(settings);
         this.settingsOffset = image.settings().changedOffset();
@@ -121,6 +123,7 @@ public final class Duties {
         parking.onApplied(applied);
         fencing.follow(applied.delta());
         releases.follow(applied, nowNs);
+        setbacks.follow(applied, nowNs);
         balance.follow(applied.delta());
         pace.follow(applied.delta(), nowNs);
     }
@@ -135,6 +138,7 @@ public final class Duties {
         releases.run(committed, nowNs);
         leaderless.run(committed, nowNs);
         resources.run(committed, nowNs);
+        setbacks.run(committed, nowNs, clockMs);
         operations.run(committed, nowNs);
         balance.run(committed, nowNs, clockMs);
         drops.run(committed, nowNs);
@@ -151,7 +155,7 @@ public final class Duties {
         long next = Math.min(balance.nextNs(), leaderless.nextNs(committed));
         next = Math.min(next, Math.min(resources.nextNs(committed), operations.nextNs(committed)));
         next = Math.min(next, Math.min(fencing.nextNs(nowNs), releases.nextNs(nowNs)));
-        next = Math.min(next, drops.nextNs(committed));
+        next = Math.min(next, Math.min(drops.nextNs(committed), setbacks.nextNs(committed)));
         return Math.max(Math.min(next, forgetting.nextNs()), nowNs);
     }
 

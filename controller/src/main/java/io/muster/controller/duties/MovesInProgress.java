@@ -1,9 +1,8 @@
 package io.muster.controller.duties;
 
-import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.placement.MoveBudget;
+import io.muster.controller.placement.Setbacks;
 import io.muster.metadata.image.MetadataImage;
-import java.util.Set;
 
 /**
  * Counts the moves and hand-overs that a duty waits for before its next round. Those that cannot progress are left out. They are counted
@@ -12,8 +11,8 @@ import java.util.Set;
 final class MovesInProgress {
     private int stuck;
 
-    void roundBegins(MetadataImage image, Set<FailingReplica> failing) {
-        stuck = image.sets().unsettledCount() - MoveBudget.used(image, failing);
+    void roundBegins(MetadataImage image, Setbacks setbacks) {
+        stuck = image.sets().unsettledCount() - MoveBudget.used(image, setbacks);
     }
 
     int count(MetadataImage image) {

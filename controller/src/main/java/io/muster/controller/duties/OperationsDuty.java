@@ -1,12 +1,10 @@
 package io.muster.controller.duties;
 
 import io.muster.controller.decide.operation.AdvanceOperations;
-import io.muster.controller.liveness.FailingPrepares;
-import io.muster.controller.placement.FailingReplica;
+import io.muster.controller.placement.Setbacks;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /** Goes on with operations while there are some. Not thread-safe. */
@@ -15,16 +13,15 @@ final class OperationsDuty {
 
     private final DutyCommands commands;
     private final Supplier<DutySettings> settings;
-    private final FailingPrepares failingPrepares;
+    private final Supplier<Setbacks> setbacks;
     private final MovesInProgress moves = new MovesInProgress();
     private long lastNs;
     private boolean underWay;
     /** What the last round changed. */
     private int changes;
 
-    OperationsDuty(
-            DutyCommands commands, Supplier<DutySettings> settings, FailingPrepares failingPrepares, long nowNs) {
-        this.failingPrepares = failingPrepares;
+    OperationsDuty(DutyCommands commands, Supplier<DutySettings> settings, Supplier<Setbacks> setbacks, long nowNs) {
+        this.setbacks = setbacks;
         this.commands = commands;
         this.settings = settings;
         this.lastNs = nowNs - settings.get().balanceIntervalNs();
@@ -36,10 +33,9 @@ final class OperationsDuty {
         }
         lastNs = nowNs;
         underWay = true;
-        Set<FailingReplica> failing = failingPrepares.current(committed, nowNs);
-        moves.roundBegins(committed, failing);
+        moves.roundBegins(committed, setbacks.get());
         commands.normal(
-                new AdvanceOperations(settings.get().movesInFlightMax(), failing),
+                new AdvanceOperations(settings.get().movesInFlightMax()),
                 nowNs,
                 changed -> {
                     underWay = false;

@@ -2,7 +2,8 @@ package io.muster.controller.explain;
 
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.FailingReplica;
+import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.Setbacks;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.ArrayList;
@@ -11,22 +12,30 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PrimitiveIterator;
-import java.util.Set;
 
 /** Why partitions are not moved or repaired. Stateless. */
 public final class BlockedPartitions {
+    static final String AVOIDED = "is avoided for some minutes, or until it restarts, because work has failed on it";
+
     private BlockedPartitions() {}
 
     /** One sentence for each reason, with the number of partitions and an example. */
-    public static List<String> describe(MetadataImage image, Set<FailingReplica> failing) {
+    public static List<String> describe(MetadataImage image, Setbacks setbacks) {
         List<String> sentences = new ArrayList<>(blocked(image));
-        failing.stream()
-                .filter(replica -> image.isUsed(replica.slot()))
-                .min(Comparator.comparingInt(FailingReplica::slot))
+        List<ReplicaId> stalled = setbacks.stalls().entrySet().stream()
+                .filter(entry -> entry.getValue() != Setbacks.Stall.CANCEL
+                        && image.isUsed(entry.getKey().slot()))
+                .map(Map.Entry::getKey)
+                .toList();
+        stalled.stream()
+                .min(Comparator.comparingInt(ReplicaId::slot))
                 .ifPresent(first -> sentences.add(
-                        Sentences.some(List.of(image.partitionAt(first.slot()).name()), failing.size())
-                                + ": prepare keeps failing on broker " + first.broker()
-                                + "; its log has the error, and fencing it cancels the move."));
+                        Sentences.some(List.of(image.partitionAt(first.slot()).name()), stalled.size())
+                                + ": the replica on broker " + first.broker()
+                                + " makes no progress; it gets another broker if one is available."));
+        setbacks.trust().keySet().stream()
+                .filter(setbacks::avoids)
+                .forEach(id -> sentences.add("Broker " + id + " " + AVOIDED + "."));
         return sentences;
     }
 

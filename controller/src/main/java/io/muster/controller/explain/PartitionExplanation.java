@@ -3,12 +3,12 @@ package io.muster.controller.explain;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.placement.FinalReplicas;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Question;
 import io.muster.controller.placement.Seating;
+import io.muster.controller.placement.Setbacks;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Suspect;
@@ -17,7 +17,6 @@ import io.muster.rpc.v1.BrokerAnswer;
 import io.muster.rpc.v1.ExplainPartitionReply;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.Set;
 
 /** Why a partition is where it is, why not elsewhere, and why it does not move. Not thread-safe. */
 public final class PartitionExplanation {
@@ -25,29 +24,29 @@ public final class PartitionExplanation {
     private final PartitionState state;
     private final boolean isPaused;
     private final int movesMax;
-    private final Set<FailingReplica> failing;
     private final BrokerIndex brokers;
     private final Seating seating;
     private final AffinityReasons affinity;
 
-    /** For a cluster in which no {@code prepare} fails. */
+    /** For a cluster in which nothing fails. */
     public PartitionExplanation(MetadataImage image, PartitionState state, long clockMs, int movesMax) {
-        this(image, state, clockMs, movesMax, Set.of());
+        this(image, state, clockMs, movesMax, Setbacks.NONE);
     }
 
     /**
      * @param clockMs the cluster's clock
      * @param movesMax most partitions that may be in a move or a hand-over at once
-     * @param failing the replicas whose {@code prepare} keeps failing
+     * @param setbacks what has recently failed
      */
     public PartitionExplanation(
-            MetadataImage image, PartitionState state, long clockMs, int movesMax, Set<FailingReplica> failing) {
-        this.failing = failing;
+            MetadataImage image, PartitionState state, long clockMs, int movesMax, Setbacks setbacks) {
+
         this.image = image;
         this.isPaused = clockMs < image.balancePausedUntilMs();
         this.state = state;
         this.movesMax = movesMax;
         this.brokers = new BrokerIndex(image, PlacementRules.STANDARD);
+        brokers.setSetbacks(setbacks);
         this.seating = new Seating(image, brokers, state);
         this.affinity = new AffinityReasons(image, state, brokers);
     }
@@ -81,6 +80,14 @@ public final class PartitionExplanation {
         if (suspect.isPresent()) {
             return "the leadership does not return while the partition is suspected ("
                     + Sentences.clause(suspect.get().reason()) + ")";
+        }
+        Setbacks.LeadFailures failures = brokers.setbacks().leadFailures(state);
+        if (!failures.brokers().isEmpty()) {
+            return "the leadership returns after a period without failures (" + Sentences.clause(failures.reason())
+                    + ")";
+        }
+        if (brokers.setbacks().avoids(preferred)) {
+            return "it " + BlockedPartitions.AVOIDED;
         }
         int index = brokers.indexOf(preferred);
         String objection = index < 0
@@ -126,7 +133,7 @@ public final class PartitionExplanation {
         if (isPaused) {
             return "Balance is paused by an operator; 'muster balance resume' resumes it.";
         }
-        int unsettled = MoveBudget.used(image, failing);
+        int unsettled = MoveBudget.used(image, brokers.setbacks());
         if (unsettled >= movesMax) {
             return "Moves are queued: " + unsettled + " are in progress, and the limit is " + movesMax + ".";
         }
@@ -171,6 +178,9 @@ public final class PartitionExplanation {
     private String whyNot(int broker) {
         if (affinity.isColocated()) {
             return affinity.answer(broker);
+        }
+        if (brokers.setbacks().avoids(broker)) {
+            return "It " + BlockedPartitions.AVOIDED + ".";
         }
         String first = "";
         for (int leaving : FinalReplicas.of(state)) {

@@ -1,6 +1,7 @@
 package io.muster.controller.observed;
 
 import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.Setbacks;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -32,6 +33,7 @@ public final class Observation implements Evidence {
     private final MetadataImage image;
     private final ObservedStatus source;
     private final boolean hasIncompleteResources;
+    private final Setbacks setbacks;
     private final long nowNs;
     private final long nowMs;
     private final Map<Integer, ObservedBroker> brokers = new ConcurrentHashMap<>();
@@ -40,6 +42,7 @@ public final class Observation implements Evidence {
     Observation(MetadataImage image, ObservedStatus source, long nowNs, long nowMs) {
         this.image = image;
         this.source = source;
+        this.setbacks = source.setbacks().current();
         this.hasIncompleteResources = image.incompleteResources().iterator().hasNext();
         this.nowNs = nowNs;
         this.nowMs = nowMs;
@@ -70,6 +73,11 @@ public final class Observation implements Evidence {
         return isResponding(id)
                 && (!report.reportsStatus() || partition.resource().id() < report.offset())
                 && !broker(id).deniesCopy(partition);
+    }
+
+    @Override
+    public Setbacks setbacks() {
+        return setbacks;
     }
 
     public boolean isUp(Broker broker) {
@@ -182,7 +190,10 @@ public final class Observation implements Evidence {
             broker.progress()
                     .prepare(partition, broker.id())
                     .ifPresent(each -> status.setPreparedPercent((int) (100 * share(each))));
-            broker(partition.leader()).progress().lag(partition, broker.id()).ifPresent(status::setLag);
+            broker(partition.leader())
+                    .progress()
+                    .lag(partition, broker.id())
+                    .ifPresent(lag -> status.setLag(lag.getLag()));
         }
         return status.build();
     }

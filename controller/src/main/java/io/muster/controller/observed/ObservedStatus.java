@@ -1,7 +1,6 @@
 package io.muster.controller.observed;
 
 import io.muster.controller.liveness.BrokerLiveness;
-import io.muster.controller.liveness.Liveness;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
@@ -10,6 +9,7 @@ import io.muster.rpc.v1.RefusedBroker;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,9 @@ public final class ObservedStatus {
     private static final long SAMPLE_INTERVAL_NS = 1_000_000_000L;
     private static final long SAMPLE_INTERVAL_NS_MAX = 10_000_000_000L;
 
-    private final Liveness liveness;
+    /** By broker id and time. */
+    private final BiFunction<Integer, Long, BrokerLiveness> liveness;
+
     private final LongSupplier leaseNs;
     private final long startNs;
     /** Null while this voter is a follower. */
@@ -33,11 +35,16 @@ public final class ObservedStatus {
     private final Map<Integer, Long> outagesNs = new ConcurrentHashMap<>();
 
     private final RefusedBrokers refused = new RefusedBrokers();
+    private final SetbackTracker setbacks = new SetbackTracker();
     private final ServiceHistory history = new ServiceHistory();
     private volatile long sampledNs;
     private volatile long intervalNs = SAMPLE_INTERVAL_NS;
 
-    private ObservedStatus(Liveness liveness, LongSupplier leaseNs, @Nullable RecentGrants grants, long nowNs) {
+    private ObservedStatus(
+            BiFunction<Integer, Long, BrokerLiveness> liveness,
+            LongSupplier leaseNs,
+            @Nullable RecentGrants grants,
+            long nowNs) {
         this.liveness = liveness;
         this.leaseNs = leaseNs;
         this.grants = grants;
@@ -46,12 +53,13 @@ public final class ObservedStatus {
     }
 
     /** For a follower, which hears no broker and finds none silent. */
-    public static ObservedStatus none(Liveness liveness) {
+    public static ObservedStatus none(BiFunction<Integer, Long, BrokerLiveness> liveness) {
         return new ObservedStatus(liveness, () -> 0, null, 0);
     }
 
     /** For a term that begins with {@code image}. */
-    public static ObservedStatus begin(Liveness liveness, LongSupplier leaseNs, MetadataImage image, long nowNs) {
+    public static ObservedStatus begin(
+            BiFunction<Integer, Long, BrokerLiveness> liveness, LongSupplier leaseNs, MetadataImage image, long nowNs) {
         return new ObservedStatus(liveness, leaseNs, new RecentGrants(image.nextOffset()), nowNs);
     }
 
@@ -59,6 +67,10 @@ public final class ObservedStatus {
     public void publish(int broker, BrokerReport report) {
         reports.put(broker, report);
         report.leaseLostNs().ifPresent(lostNs -> outagesNs.putIfAbsent(broker, Math.max(0, startNs - lostNs)));
+    }
+
+    public SetbackTracker setbacks() {
+        return setbacks;
     }
 
     public RefusedBrokers refusals() {
@@ -143,7 +155,7 @@ public final class ObservedStatus {
             report = BrokerReport.empty(-1, true, startNs);
         }
         boolean isSilent = grants != null && nowNs - report.heardNs() > leaseNs.getAsLong();
-        BrokerLiveness life = liveness.view(id, nowNs);
+        BrokerLiveness life = liveness.apply(id, nowNs);
         return new ObservedBroker(
                 id,
                 report,

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
@@ -63,10 +62,9 @@ record ReplicaProgress(
                 .map(each -> each.toBuilder().setBrokerId(broker).build());
     }
 
-    OptionalLong lag(PartitionState state, int follower) {
+    Optional<FollowerLag> lag(PartitionState state, int follower) {
         return lags.getOrDefault(Key.of(state), List.of()).stream()
                 .filter(each -> each.getBrokerId() == follower && !state.isReady(follower))
-                .mapToLong(FollowerLag::getLag)
                 .findFirst();
     }
 }

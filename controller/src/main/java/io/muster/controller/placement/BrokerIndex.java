@@ -30,6 +30,7 @@ public final class BrokerIndex {
     private final int[] leaders;
     private final int[] replicas;
     private final RuleAnswers answers;
+    private Setbacks setbacks = Setbacks.NONE;
     private Absences absences = (broker, resource) -> false;
 
     /** Says whose places are given to others. */
@@ -124,6 +125,20 @@ public final class BrokerIndex {
     /** True if others get the broker's replicas of the resource, because it has been away for so long. */
     public boolean isAway(int index, Resource resource) {
         return absences.isAway(index, resource);
+    }
+
+    /** True if the broker's replica is to be replaced: the broker stays away, or the replica does not recover. */
+    public boolean isLost(PartitionState state, int id) {
+        int index = indexOf(id);
+        return index < 0 || isAway(index, state.resource()) || setbacks.stall(state, id) == Setbacks.Stall.REPLACE;
+    }
+
+    public Setbacks setbacks() {
+        return setbacks;
+    }
+
+    public void setSetbacks(Setbacks recent) {
+        setbacks = recent;
     }
 
     public void setAbsences(Absences whose) {

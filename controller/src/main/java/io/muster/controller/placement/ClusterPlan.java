@@ -125,7 +125,7 @@ public final class ClusterPlan {
 
             @Override
             public boolean accepts(int broker) {
-                return !budget.isStalled(broker);
+                return budget.accepts(broker);
             }
 
             @Override
@@ -173,6 +173,22 @@ public final class ClusterPlan {
                 && place.isFree()
                 && place.moves.table().holds(place.partition, from)
                 && place.moves.replace(place.partition, from, false);
+    }
+
+    /** Another target for a move that is stalled on {@code target}; {@link PartitionState#NONE} if no trusted broker passes the rules. */
+    public int redirect(PartitionState state, int target) {
+        Place place = placeOf(state);
+        int from = brokers.indexOf(target);
+        if (place == null || !place.moves.table().holds(place.partition, from)) {
+            return PartitionState.NONE;
+        }
+        int to = place.moves.redirect(place.partition, from, b -> !state.hasReplica(brokers.id(b)));
+        return to < 0 ? PartitionState.NONE : brokers.id(to);
+    }
+
+    /** Plans the moves off leaving brokers that keep the others within their shares. */
+    public void drain() {
+        groups.forEach(same -> same.forEach(ReplicaMoves::drain));
     }
 
     /** Plans one more replica for a partition that has fewer than its resource wants. */

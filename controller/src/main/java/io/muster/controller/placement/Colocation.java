@@ -63,14 +63,19 @@ public final class Colocation {
      */
     public static List<Integer> replicas(PartitionState state, PartitionState anchor, BrokerIndex brokers) {
         int wanted = state.resource().replicationFactor();
-        List<Integer> beside = ofAnchor(anchor, state.resource(), brokers, state::hasReplica);
+        List<Integer> beside = ofAnchor(
+                anchor,
+                state.resource(),
+                brokers,
+                id -> state.hasReplica(id) ? !brokers.isLost(state, id) : mayGetReplica(state.resource(), brokers, id));
         if (beside.size() == wanted) {
             return beside;
         }
         Set<Integer> seats = new LinkedHashSet<>(beside);
         boolean isAnchorAtRest = !anchor.isMoving() && !anchor.isHandingOver();
         for (int id : state.replicas()) {
-            if (seats.size() < wanted && (stays(brokers, id, state.resource()) || !isAnchorAtRest)) {
+            if (seats.size() < wanted
+                    && ((stays(brokers, id, state.resource()) && !brokers.isLost(state, id)) || !isAnchorAtRest)) {
                 seats.add(id);
             }
         }
@@ -92,7 +97,8 @@ public final class Colocation {
 
     /** The brokers that are to hold a new partition, its first leader first; too few if its anchor has too few that may get a replica. */
     public static List<Integer> replicas(Resource resource, PartitionState anchor, BrokerIndex brokers) {
-        List<Integer> seats = new ArrayList<>(ofAnchor(anchor, resource, brokers, id -> false));
+        List<Integer> seats =
+                new ArrayList<>(ofAnchor(anchor, resource, brokers, id -> mayGetReplica(resource, brokers, id)));
         Integer leader = leader(anchor);
         if (seats.remove(leader)) {
             seats.add(0, leader);
@@ -103,14 +109,14 @@ public final class Colocation {
     /**
      * The brokers of the anchor for a partition of a resource.
      *
-     * @param holds whether a broker holds the partition already; others must be allowed a replica
+     * @param isUsable whether a broker can keep or get a replica
      */
     private static List<Integer> ofAnchor(
-            PartitionState anchor, Resource resource, BrokerIndex brokers, IntPredicate holds) {
+            PartitionState anchor, Resource resource, BrokerIndex brokers, IntPredicate isUsable) {
         int wanted = resource.replicationFactor();
         List<Integer> seats = new ArrayList<>();
         for (int id : FinalReplicas.of(anchor)) {
-            if (stays(brokers, id, resource) && (holds.test(id) || mayGetReplica(resource, brokers, id))) {
+            if (stays(brokers, id, resource) && isUsable.test(id)) {
                 seats.add(id);
             }
         }
@@ -133,7 +139,8 @@ public final class Colocation {
     }
 
     private static boolean mayGetReplica(Resource resource, BrokerIndex brokers, int id) {
-        return brokers.mayGetReplica(brokers.indexOf(id), resource.requiredTags());
+        return brokers.mayGetReplica(brokers.indexOf(id), resource.requiredTags())
+                && !brokers.setbacks().avoids(id);
     }
 
     /** True if the anchor has a replica on a broker that is gone for a while: then a missing replica waits for that one. */
@@ -150,6 +157,7 @@ public final class Colocation {
         int best = -1;
         for (int b = 0; b < brokers.size(); b++) {
             if (!except.contains(brokers.id(b))
+                    && !brokers.isLost(state, brokers.id(b))
                     && mayGetReplica(state.resource(), brokers, brokers.id(b))
                     && (best < 0 || brokers.loadWithOneMore(b) < brokers.loadWithOneMore(best))) {
                 best = b;

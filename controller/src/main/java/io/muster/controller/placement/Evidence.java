@@ -31,4 +31,9 @@ public interface Evidence {
     default boolean isCopy(MetadataImage image, PartitionState partition, int broker) {
         return partition.isReady(broker) && Blocker.runs(image, broker) && confirmsCopy(partition, broker);
     }
+
+    /** What has recently failed or stalled. */
+    default Setbacks setbacks() {
+        return Setbacks.NONE;
+    }
 }

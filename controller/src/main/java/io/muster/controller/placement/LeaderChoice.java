@@ -3,6 +3,7 @@ package io.muster.controller.placement;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -136,20 +137,63 @@ public final class LeaderChoice {
         return index >= 0 && brokers.mayGetReplica(index, tags) && brokers.mayLead(index, tags);
     }
 
+    /**
+     * The successor of a leader that could not serve the partition: a broker that has not been tried, or else the one that failed longest
+     * ago. Work without state leaves its replicas once they have all failed. {@link PartitionState#NONE} if there is no other broker.
+     */
+    public int afterFailure(PartitionState state, int failed) {
+        int next = lessTried(
+                state,
+                ready(state, failed),
+                best(state, state.readyMask() | state.eligibleMask(), failed, Question.LEAD_IN_NEED));
+        if (isDurable(state) || (next != PartitionState.NONE && failureOrder(state, next) == 0)) {
+            return next;
+        }
+        next = lessTried(state, next, best(state, allOf(state), failed, Question.LEAD));
+        return adopter.hasRoom() ? lessTried(state, next, elsewhere(state, failed)) : next;
+    }
+
+    private int lessTried(PartitionState state, int first, int second) {
+        return first == PartitionState.NONE
+                        || (second != PartitionState.NONE && failureOrder(state, second) < failureOrder(state, first))
+                ? second
+                : first;
+    }
+
+    /** 0 if the broker has not failed to serve the partition; otherwise higher for a more recent failure. */
+    private int failureOrder(PartitionState state, int id) {
+        List<Integer> failed = brokers.setbacks().leadFailures(state).brokers();
+        return failed.isEmpty() ? 0 : failed.indexOf(id) + 1;
+    }
+
+    /** Lower is better: the anchor's leader, other brokers, avoided ones, and then those that have failed with this partition. */
+    private int rank(PartitionState state, int id, int besideAnchor) {
+        int order = failureOrder(state, id);
+        if (order > 0) {
+            return 2 + order;
+        }
+        if (id == besideAnchor) {
+            return 0;
+        }
+        return brokers.setbacks().avoids(id) || brokers.setbacks().stall(state, id) != null ? 2 : 1;
+    }
+
     private int best(PartitionState state, int mask, int except, Question question) {
         Map<String, String> tags = state.resource().requiredTags();
         int besideAnchor = neighbours.leaderOfAnchor(state);
         int best = -1;
+        int bestRank = Integer.MAX_VALUE;
         for (int i = 0; i < state.replicaCount(); i++) {
             if ((mask & (1 << i)) == 0 || state.replica(i) == except) {
                 continue;
             }
             int index = brokers.indexOf(state.replica(i));
             if (index >= 0 && brokers.may(question, index, tags)) {
-                if (state.replica(i) == besideAnchor) {
-                    return besideAnchor;
+                int rank = rank(state, state.replica(i), besideAnchor);
+                if (rank < bestRank || (rank == bestRank && brokers.leadsLess(index, best))) {
+                    best = index;
+                    bestRank = rank;
                 }
-                best = best < 0 || brokers.leadsLess(index, best) ? index : best;
             }
         }
         return best < 0 ? PartitionState.NONE : brokers.id(best);
@@ -158,18 +202,21 @@ public final class LeaderChoice {
     private int elsewhere(PartitionState state, int except) {
         int besideAnchor = neighbours.leaderOfAnchor(state);
         if (besideAnchor != except
+                && failureOrder(state, besideAnchor) == 0
                 && mayHost(state, brokers.indexOf(besideAnchor))
                 && !state.hasReplica(besideAnchor)) {
             return besideAnchor;
         }
         PartitionState avoided = neighbours.apartFrom(state);
         int best = -1;
+        int bestRank = Integer.MAX_VALUE;
         for (int b = 0; b < brokers.size(); b++) {
-            if (brokers.id(b) != except
-                    && mayHost(state, b)
-                    && !state.hasReplica(brokers.id(b))
-                    && (best < 0 || isBetterHost(avoided, b, best))) {
-                best = b;
+            if (brokers.id(b) != except && mayHost(state, b) && !state.hasReplica(brokers.id(b))) {
+                int rank = rank(state, brokers.id(b), besideAnchor);
+                if (rank < bestRank || (rank == bestRank && isBetterHost(avoided, b, best))) {
+                    best = b;
+                    bestRank = rank;
+                }
             }
         }
         return best < 0 ? PartitionState.NONE : brokers.id(best);

@@ -3,30 +3,38 @@ package io.muster.controller.placement;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import java.util.Arrays;
 import java.util.PrimitiveIterator;
-import java.util.Set;
 import java.util.function.IntUnaryOperator;
 
 /**
- * How many more moves may begin now, in the cluster and for each broker. A move that cannot progress must not keep others from
+ * How many more moves may begin now, in the cluster and for each broker. A move counts only against its own {@link MovePriority} and the lower
+ * ones. So a repair never waits for balance, and no partial copy is discarded to make room for it.
+ *
+ * <p>A move that cannot progress must not keep others from
  * beginning. So a {@linkplain Blocker blocked} move holds no budget, and two other kinds have limits of their own: the moves to a broker
  * that cannot prepare them, and those of durable partitions without a leader, which most applications cannot copy. Not thread-safe; lives
  * for one decision.
  */
 public final class MoveBudget {
+    private static final int PRIORITIES = MovePriority.values().length;
+    private static final int BALANCE = MovePriority.BALANCE.ordinal();
     private static final IntUnaryOperator NO_LIMIT = broker -> Integer.MAX_VALUE;
 
     private final MetadataImage image;
     private final BrokerIndex brokers;
     private final int perBroker;
-    /** Moves that each broker, by its index, takes part in. */
-    private final int[] busy;
+    /** Moves that each broker takes part in, by priority and broker index. */
+    private final int[][] busy;
     /** Moves whose replica each broker, by its index, cannot prepare. */
     private final int[] stalled;
 
     private final int all;
 
-    private int room;
+    /** By priority. */
+    private final int[] room = new int[PRIORITIES];
+
+    private int priority = BALANCE;
     private int roomWithoutLeader;
     private IntUnaryOperator tighter = NO_LIMIT;
     /** Moves that {@link #tighter} has refused. */
@@ -40,27 +48,27 @@ public final class MoveBudget {
         this.image = image;
         this.roomWithoutLeader = all;
         this.brokers = brokers;
-        this.room = all;
+        Arrays.fill(room, all);
         this.all = all;
         this.stalled = new int[brokers.size()];
         this.perBroker = perBroker;
-        this.busy = new int[brokers.size()];
+        this.busy = new int[PRIORITIES][brokers.size()];
     }
 
     /** What the moves of {@code image} leave, without a limit for each broker. */
-    public static MoveBudget left(MetadataImage image, BrokerIndex brokers, int all, Set<FailingReplica> failing) {
+    public static MoveBudget left(MetadataImage image, BrokerIndex brokers, int all) {
         MoveBudget budget = new MoveBudget(image, brokers, all, Integer.MAX_VALUE);
-        image.sets().unsettled().forEachRemaining((int slot) -> budget.count(image.partitionAt(slot), failing));
+        image.sets().unsettled().forEachRemaining((int slot) -> budget.count(image.partitionAt(slot)));
         return budget;
     }
 
     /** The number of moves and hand-overs that hold a place in the budget of the cluster. */
-    public static int used(MetadataImage image, Set<FailingReplica> failing) {
+    public static int used(MetadataImage image, Setbacks setbacks) {
         int used = 0;
         PrimitiveIterator.OfInt slots = image.sets().unsettled();
         while (slots.hasNext()) {
             PartitionState state = image.partitionAt(slots.nextInt());
-            used += isIdle(state) || failingTarget(state, failing) != PartitionState.NONE ? 0 : 1;
+            used += isIdle(state) || stalledTarget(image, state, setbacks) != PartitionState.NONE ? 0 : 1;
         }
         return used;
     }
@@ -77,65 +85,83 @@ public final class MoveBudget {
         return !isIdle(state) || (roomWithoutLeader > 0 && !Blocker.blocksMoves(image, state));
     }
 
-    /** Counts what is under way already. */
-    public void count(PartitionState state, Set<FailingReplica> failing) {
+    /** Counts a move or a hand-over that is in progress. */
+    public void count(PartitionState state) {
         if (isIdle(state)) {
             roomWithoutLeader -= state.isMoving() && !Blocker.blocksMoves(image, state) ? 1 : 0;
         } else if (state.isMoving() || state.isHandingOver()) {
-            int failingOn = brokers.indexOf(failingTarget(state, failing));
-            if (failingOn >= 0) {
-                stalled[failingOn]++;
-                return;
+            int stalledOn = brokers.indexOf(stalledTarget(image, state, brokers.setbacks()));
+            if (stalledOn >= 0) {
+                stalled[stalledOn]++;
+            } else {
+                use(
+                        MovePriority.of(state, brokers).ordinal(),
+                        Arrays.stream(state.brokersIn(state.addingMask() | state.removingMask()))
+                                .map(brokers::indexOf)
+                                .toArray());
             }
-            room--;
-            for (int i = 0; i < state.replicaCount(); i++) {
-                int id = state.replica(i);
-                int b = brokers.indexOf(id);
-                if (b >= 0 && (state.isAdding(id) || state.isRemoving(id))) {
-                    busy[b]++;
+        }
+    }
+
+    private void use(int from, int... participants) {
+        for (int p = from; p < PRIORITIES; p++) {
+            room[p]--;
+            for (int b : participants) {
+                if (b >= 0) {
+                    busy[p][b]++;
                 }
             }
         }
     }
 
-    /** A broker that cannot prepare the replica that the move waits for; {@link PartitionState#NONE} if there is none. */
-    private static int failingTarget(PartitionState state, Set<FailingReplica> failing) {
-        for (int i = 0; i < state.replicaCount() && !failing.isEmpty(); i++) {
-            if (failing.contains(new FailingReplica(state.slot(), state.replica(i)))) {
-                return state.replica(i);
+    /** A broker that cannot copy the replica that the move waits for; {@link PartitionState#NONE} if there is none. */
+    private static int stalledTarget(MetadataImage image, PartitionState state, Setbacks setbacks) {
+        for (int i = 0; i < state.replicaCount(); i++) {
+            int id = state.replica(i);
+            if (state.isAdding(id)
+                    && !state.isReady(id)
+                    && (setbacks.stall(state, id) != null || !Blocker.runs(image, id))) {
+                return id;
             }
         }
         return PartitionState.NONE;
     }
 
-    /** True if the broker, by its index, cannot prepare so many replicas that it gets no further one. */
-    public boolean isStalled(int broker) {
-        return stalled[broker] >= Math.min(all, perBroker);
+    /** The moves that begin from now on have this priority. */
+    public void planFor(MovePriority next) {
+        priority = next.ordinal();
+    }
+
+    /** False if the broker, by its index, gets no further replica: too many are stalled on it, or it is avoided and the move is optional. */
+    public boolean accepts(int broker) {
+        return stalled[broker] < Math.min(all, perBroker)
+                && !(priority == BALANCE && brokers.setbacks().avoids(brokers.id(broker)));
     }
 
     /**
-     * Runs {@code planning} under tighter limits.
+     * Runs the {@code planning} of balance under tighter limits.
      *
      * @param most how many moves and hand-overs it may begin
      * @param ofBroker by broker id, the most moves that the broker may take part in at once
      */
     public void within(int most, IntUnaryOperator ofBroker, Runnable planning) {
-        int setAside = room > most ? room - most : 0;
-        room -= setAside;
+        priority = BALANCE;
+        int setAside = room[BALANCE] > most ? room[BALANCE] - most : 0;
+        room[BALANCE] -= setAside;
         tighter = ofBroker;
         planning.run();
         tighter = NO_LIMIT;
-        room += setAside + refused;
+        room[BALANCE] += setAside + refused;
         refused = 0;
     }
 
     private boolean isThrottled(int broker) {
-        return broker >= 0 && busy[broker] >= tighter.applyAsInt(brokers.id(broker));
+        return broker >= 0 && busy[priority][broker] >= tighter.applyAsInt(brokers.id(broker));
     }
 
     /** False when nothing more may begin. */
     public boolean hasRoom() {
-        return room > 0;
+        return room[priority] > 0;
     }
 
     /** Begins the move of a replica between two brokers, named by id, if there is room for it. */
@@ -145,7 +171,7 @@ public final class MoveBudget {
 
     /** A hand-over without a move begins. */
     public void take() {
-        room--;
+        use(priority);
     }
 
     /**
@@ -154,21 +180,16 @@ public final class MoveBudget {
      * @param from index of the broker that gives a replica; {@link ReplicaMoves#NOBODY} if one is added
      */
     boolean take(int from, int to) {
-        boolean isDrain = from >= 0 && brokers.use(from) == BrokerUse.LEAVING;
-        if (!isDrain && (isThrottled(to) || isThrottled(from))) {
+        if (isThrottled(to) || isThrottled(from)) {
             // It uses up room for now. Otherwise the planner would go on through every move that evenness wants.
-            room--;
+            room[BALANCE]--;
             refused++;
             return false;
         }
-        if (isStalled(to) || busy[to] >= perBroker || (from >= 0 && busy[from] >= perBroker)) {
+        if (!accepts(to) || busy[priority][to] >= perBroker || (from >= 0 && busy[priority][from] >= perBroker)) {
             return false;
         }
-        busy[to]++;
-        if (from >= 0) {
-            busy[from]++;
-        }
-        room--;
+        use(priority, from, to);
         return true;
     }
 }

@@ -61,6 +61,21 @@ final class ReplicaMoves {
         run(this::canGive, this::isUnder, !isSurplusOnTheWay());
     }
 
+    /** As {@link #even}, but only leaving brokers give. */
+    void drain() {
+        IntPredicate leaves = b -> table.brokers().use(b) == BrokerUse.LEAVING && isOver(b);
+        run(leaves, b -> isUnder(b) && !isAvoided(b), false);
+        run(leaves, b -> hasRoom(b) && !isAvoided(b), false);
+    }
+
+    private boolean isAvoided(int b) {
+        return trust(b) == Setbacks.Trust.AVOIDED;
+    }
+
+    private Setbacks.Trust trust(int b) {
+        return table.brokers().setbacks().trust(table.brokers().id(b));
+    }
+
     /** True if a broker above its ceiling has partitions that cannot move just now: what others lack comes from it later. */
     private boolean isSurplusOnTheWay() {
         return table.seatsOnTheWay().anyMatch(b -> b >= 0 && isOver(b));
@@ -275,14 +290,45 @@ final class ReplicaMoves {
         }
     }
 
+    /** Gives the seat of a move's target to another broker, preferably one on which nothing has failed. Returns it, or -1. */
+    int redirect(int p, int target, IntPredicate isFree) {
+        int to = trusted(p, target, b -> isFree.test(b) && trust(b) == Setbacks.Trust.FULL);
+        to = to >= 0 ? to : trusted(p, target, isFree);
+        if (to >= 0) {
+            table.move(p, target, to);
+        }
+        return to;
+    }
+
     private int best(int p, int from, boolean otherRack) {
         BrokerIndex brokers = table.brokers();
+        IntPredicate isWanted = b -> !(otherRack && brokers.rack(b) == brokers.rack(from));
+        int best = best(p, from, quotas.perRack(), isWanted);
+        boolean replacesFailed = from >= 0
+                && brokers.setbacks()
+                        .stalls()
+                        .containsKey(new ReplicaId(table.group().slot(p), brokers.id(from)));
+        if (otherRack || !(replacesFailed || (best >= 0 && isAvoided(best)))) {
+            return best;
+        }
+        int trusted = trusted(p, from, isWanted);
+        return trusted >= 0 || replacesFailed ? trusted : best;
+    }
+
+    /** The best broker that is not avoided. If the rack rule leaves none, one more copy in a rack is better than a missing copy. */
+    private int trusted(int p, int from, IntPredicate isWanted) {
+        IntPredicate isTrusted = b -> isWanted.test(b) && !isAvoided(b);
+        int best = best(p, from, quotas.perRack(), isTrusted);
+        return best >= 0 ? best : best(p, from, quotas.perRack() + 1, isTrusted);
+    }
+
+    private int best(int p, int from, int perRack, IntPredicate isWanted) {
         int best = -1;
-        for (int b = 0; b < brokers.size(); b++) {
+        for (int b = 0; b < table.brokers().size(); b++) {
             if (quotas.isCounted(b)
                     && mayGet(b)
-                    && !(otherRack && brokers.rack(b) == brokers.rack(from))
-                    && SeatRule.allButApartAllow(table.candidate(p, from, b, quotas.perRack()))
+                    && isWanted.test(b)
+                    && SeatRule.allButApartAllow(table.candidate(p, from, b, perRack))
                     && (best < 0 || isBetter(p, b, best))) {
                 best = b;
             }

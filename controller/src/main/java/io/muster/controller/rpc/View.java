@@ -117,9 +117,11 @@ public final class View {
     }
 
     public static PartitionInfo partition(Observation observation, PartitionState state) {
-        return assignment(observation.image(), state)
-                .setObserved(observation.status(state))
-                .build();
+        PartitionInfo.Builder info = assignment(observation.image(), state);
+        if (info.getReason().isEmpty()) {
+            info.setReason(observation.setbacks().leadFailures(state).reason());
+        }
+        return info.setObserved(observation.status(state)).build();
     }
 
     static PartitionInfo.Builder assignment(MetadataImage image, PartitionState state) {

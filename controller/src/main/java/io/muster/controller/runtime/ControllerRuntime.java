@@ -7,13 +7,11 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.duties.Duties;
 import io.muster.controller.liveness.DeathSigns;
-import io.muster.controller.liveness.FailingPrepares;
 import io.muster.controller.liveness.Liveness;
 import io.muster.controller.loop.DecisionLoop;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.observed.UnservedTime;
-import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.session.BrokerSession;
 import io.muster.controller.session.ControllerStatus;
 import io.muster.controller.session.ControllerWatchers;
@@ -36,7 +34,6 @@ import io.muster.rpc.v1.ReplicaPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -65,7 +62,6 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     private final UnservedTime unservedTime = new UnservedTime();
     private final ReportedPositions positions = new ReportedPositions();
     private final ReportedCopies copies = new ReportedCopies(positions);
-    private final FailingPrepares failingPrepares = new FailingPrepares();
     private volatile Leadership leadership = Leadership.NONE;
     private volatile IntFunction<Optional<String>> endpointOf =
             id -> image().broker(id).map(Broker::endpoint);
@@ -97,7 +93,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 signs,
                 environment.wakeLiveness(),
                 environment.wakeLoop());
-        this.observed = ObservedStatus.none(liveness);
+        this.observed = ObservedStatus.none(liveness::view);
         this.strictReads = new StrictReads(appends, environment.wakeLiveness());
         this.loop = new DecisionLoop(
                 settings.loop(),
@@ -106,7 +102,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                         () -> inForce.now().duties(),
                         clusterId,
                         liveness.failures(),
-                        failingPrepares,
+                        observed(),
                         queue,
                         events,
                         image,
@@ -123,7 +119,6 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 this,
                 this,
                 new ReportBudget(),
-                failingPrepares,
                 this::observed,
                 positions,
                 copies);
@@ -132,6 +127,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     }
 
     private DecisionContext decisionContext(MetadataImage image, long clockMs, int pieceBytes) {
+        observed.setbacks().absorb(image, environment.nanoClock().getAsLong());
         Observation observation = observe(image);
         return new DecisionContext(clockMs, pieceBytes)
                 .withReports(
@@ -205,11 +201,6 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
 
     public DecisionLoop loop() {
         return loop;
-    }
-
-    /** The replicas that are being added, and whose {@code prepare} keeps failing. */
-    public Set<FailingReplica> failingReplicas() {
-        return failingPrepares.current(image(), environment.nanoClock().getAsLong());
     }
 
     public Liveness liveness() {
@@ -331,8 +322,8 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         long nowNs = environment.nanoClock().getAsLong();
         liveness.deactivate("This node was re-elected in epoch " + newEpoch + ".");
         liveness.activate(newEpoch, image, nowNs);
-        observed =
-                ObservedStatus.begin(liveness, () -> settings.now().liveness().leaseNs(), image, nowNs);
+        observed = ObservedStatus.begin(
+                liveness::view, () -> settings.now().liveness().leaseNs(), image, nowNs);
         strictReads.start(newEpoch, nowNs);
         epoch = newEpoch;
         environment.loop().execute(() -> loop.onLeading(newEpoch, image, nowNs));
@@ -343,7 +334,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     public void onNotLeading(String why) {
         epoch = 0;
         liveness.deactivate("This node does not lead the quorum: " + why);
-        observed = ObservedStatus.none(liveness);
+        observed = ObservedStatus.none(liveness::view);
         strictReads.stop();
         environment.loop().execute(() -> loop.onNotLeading(why));
     }

@@ -1,6 +1,5 @@
 package io.muster.controller.session;
 
-import io.muster.controller.liveness.FailingPrepares;
 import io.muster.controller.liveness.SessionRegistry;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.submit.Submitter;
@@ -18,7 +17,7 @@ public record SessionContext(
         Submitter submitter,
         ControllerStatus controller,
         ReportBudget reportBudget,
-        FailingPrepares failingPrepares,
+
         Supplier<ObservedStatus> observed,
         ReportedPositions positions,
         ReportedCopies copies) {

@@ -15,8 +15,9 @@ import io.muster.controller.decide.operation.ChangeOperation;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
-import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.placement.PlacementRules;
+import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.Setbacks;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationRecord;
@@ -37,7 +38,10 @@ import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.Released;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +60,7 @@ public final class Decider {
     private PlacementRules rules = PlacementRules.STANDARD;
     private boolean keepsLog = true;
     private int pieces;
+    private Consumer<Applied> listener = applied -> {};
     private Evidence evidence = Evidence.ASSUMED;
     private CopyReports copies = CopyReports.ASSUMED;
 
@@ -137,6 +142,33 @@ public final class Decider {
         copies = reported;
     }
 
+    public void onApplied(Consumer<Applied> next) {
+        listener = next;
+    }
+
+    /** From now on these targets of moves cannot copy. */
+    public Setbacks stall(Set<ReplicaId> targets) {
+        Setbacks setbacks = new Setbacks(
+                1, targets.stream().collect(Collectors.toMap(id -> id, id -> Setbacks.Stall.WAIT)), Map.of(), Map.of());
+        evidence = new Evidence() {
+            @Override
+            public boolean isResponding(int broker) {
+                return true;
+            }
+
+            @Override
+            public boolean confirmsCopy(PartitionState partition, int broker) {
+                return true;
+            }
+
+            @Override
+            public Setbacks setbacks() {
+                return setbacks;
+            }
+        };
+        return setbacks;
+    }
+
     /** From now on decisions are made by these rules. */
     public void rules(PlacementRules other) {
         rules = other;
@@ -159,6 +191,7 @@ public final class Decider {
         LogCodec.encode(LogCodec.entry(LogCodec.FIRST_LEVEL, 1, List.of(batch)));
         last = image.apply(batch);
         image = last.after();
+        listener.accept(last);
         pieces++;
         sentences.add(batch.getCause().getSentence());
         if (keepsLog) {
@@ -267,7 +300,7 @@ public final class Decider {
     }
 
     /** As {@link #agentsWork()}, but these replicas do not become ready. */
-    public boolean agentsWork(Set<FailingReplica> failing) {
+    public boolean agentsWork(Set<ReplicaId> failing) {
         boolean changed = false;
         List<Integer> ids = new ArrayList<>();
         image.brokers().forEach(b -> ids.add(b.id()));
@@ -278,7 +311,7 @@ public final class Decider {
                 if (s.hasReplica(id)
                         && !s.isReady(id)
                         && broker(id).isUnfenced()
-                        && !failing.contains(new FailingReplica(s.slot(), id))) {
+                        && !failing.contains(new ReplicaId(s.slot(), id))) {
                     ready.add(PartitionRefs.newBuilder()
                             .setResourceId(s.resource().id())
                             .addPartitions(s.partition())

@@ -7,7 +7,7 @@ import io.muster.config.Settings;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.resource.CreateResource;
-import io.muster.controller.liveness.FailingPrepares;
+import io.muster.controller.placement.Setbacks;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
@@ -23,7 +23,7 @@ class BalanceDutyTest {
     private DutySettings settings = SETTINGS;
     private final CountingQueue queue = new CountingQueue(Balance.class);
     private final BalanceDuty duty = new BalanceDuty(
-            new DutyCommands(queue), () -> settings, new FailingPrepares(), new BalancePace(Map::of, 0), 0);
+            new DutyCommands(queue), () -> settings, () -> Setbacks.NONE, new BalancePace(Map::of, 0), 0);
 
     private int roundsWithin(MetadataImage image, long ms) {
         for (long now = 0; now <= ms; now += 5) {

@@ -4,7 +4,6 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.suspicion.Parking;
-import io.muster.controller.placement.FailingReplica;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Suspect;
 import io.muster.metadata.image.broker.Broker;
@@ -18,28 +17,18 @@ import java.util.Set;
  * <p>It reads every partition, so do not ask in vain: after an empty decision the answer stays empty until the image changes or
  * {@link #nextDueMs} comes.
  *
- * @param movesInFlightMax most partitions that may be in a move or a hand-over at once
+ * @param movesInFlightMax most moves and hand-overs at once, counting those of the same or a higher priority
  * @param movesPerBrokerMax most moves that one broker may take part in at once
  * @param replacementDelayMs how long a broker may be away before its replicas are replaced, milliseconds; see {@link ReplacementDelay}
  * @param parking when a suspicion against a partition is dropped
- * @param failing the targets of moves that cannot prepare their replica; such a move holds no budget
  * @param throttle further limits while the cluster is strained
  */
 public record Balance(
-        int movesInFlightMax,
-        int movesPerBrokerMax,
-        long replacementDelayMs,
-        Parking parking,
-        Set<FailingReplica> failing,
-        Throttle throttle)
+        int movesInFlightMax, int movesPerBrokerMax, long replacementDelayMs, Parking parking, Throttle throttle)
         implements Command<Integer> {
-    public Balance {
-        failing = Set.copyOf(failing);
-    }
-
-    /** While no {@code prepare} fails, and nothing is throttled. */
+    /** Without a throttle. */
     public Balance(int movesInFlightMax, int movesPerBrokerMax, long replacementDelayMs, Parking parking) {
-        this(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, Set.of(), Throttle.NONE);
+        this(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, Throttle.NONE);
     }
 
     /** With the default rules for suspicions, and brokers that take part in any number of moves. */
@@ -47,14 +36,9 @@ public record Balance(
         this(movesInFlightMax, Integer.MAX_VALUE, replacementDelayMs, Parking.DEFAULTS);
     }
 
-    /** The same limits, while these replicas cannot be prepared. */
-    public Balance withFailing(Set<FailingReplica> replicas) {
-        return new Balance(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, replicas, throttle);
-    }
-
     /** The same limits, and those of {@code limits} as well. */
     public Balance throttled(Throttle limits) {
-        return new Balance(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, failing, limits);
+        return new Balance(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, limits);
     }
 
     @Override

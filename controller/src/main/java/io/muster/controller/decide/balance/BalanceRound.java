@@ -6,11 +6,12 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.suspicion.Suspicions;
-import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.ClusterPlan;
 import io.muster.controller.placement.MoveBudget;
+import io.muster.controller.placement.MovePriority;
+import io.muster.controller.placement.Setbacks;
 import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.PinRecord;
@@ -26,11 +27,11 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.PrimitiveIterator;
+import java.util.function.IntPredicate;
 
 /**
- * One round of {@link Balance}: recovery before evenness, each stage with what the budget of moves leaves it. Not thread-safe.
+ * One round of {@link Balance}: repair, then drains, then evenness, each stage with what the budget of moves leaves it. Not thread-safe.
  */
 final class BalanceRound {
     private final MetadataImage image;
@@ -48,6 +49,8 @@ final class BalanceRound {
     private int added;
     private int followed;
     private final PolicyRound policies;
+    private final MoveReview review;
+    private final Throttle throttle;
     private final List<Record> cleared = new ArrayList<>();
 
     BalanceRound(MetadataImage image, Balance limits, DecisionContext context) {
@@ -56,7 +59,9 @@ final class BalanceRound {
         this.transitions = new PartitionTransitions(image, context);
         this.policies = new PolicyRound(image, transitions);
         transitions.brokers().setAbsences(this::isAway);
-        this.returns = new LeaderReturns(image, transitions, limits.throttle());
+        this.review = new MoveReview(image, transitions);
+        this.throttle = limits.throttle().with(transitions.brokers().setbacks());
+        this.returns = new LeaderReturns(image, transitions, throttle);
         this.clockMs = context.clockMs();
         this.budget =
                 new MoveBudget(image, transitions.brokers(), limits.movesInFlightMax(), limits.movesPerBrokerMax());
@@ -69,18 +74,22 @@ final class BalanceRound {
             return false;
         }
         ClusterPlan plan = new ClusterPlan(image, transitions::now, transitions.brokers(), budget);
+        review.redirect(plan, budget);
+        budget.planFor(MovePriority.REPAIR);
         replace(plan);
+        replaceFailed(plan);
         int replacements = plan.moves().size();
         policies.add(plan);
+        budget.planFor(MovePriority.DRAIN);
+        emptyLeaving(plan);
         leaveSuspects(plan);
-        if (clockMs >= image.balancePausedUntilMs() && limits.throttle().changesMax() > 0) {
-            budget.within(limits.throttle().changesMax(), limits.throttle()::of, () -> {
-                returnLeaders(plan);
+        if (clockMs >= image.balancePausedUntilMs() && throttle.changesMax() > 0) {
+            budget.within(throttle.changesMax(), throttle::of, () -> {
+                returnLeaders(plan, leader -> true);
                 keepPinned(plan);
                 plan.even();
             });
         }
-        emptyLeaving(plan);
         if (!apply(plan, replacements)) {
             return false;
         }
@@ -96,7 +105,12 @@ final class BalanceRound {
      */
     private void leaveSuspects(ClusterPlan plan) {
         for (Suspect suspect : image.suspects()) {
-            keep(plan, suspect.slot());
+            plan.freeze(transitions.now(suspect.slot()));
+        }
+        for (int slot : transitions.brokers().setbacks().leads().keySet()) {
+            if (image.isUsed(slot)) {
+                plan.freeze(transitions.now(slot));
+            }
         }
     }
 
@@ -116,18 +130,8 @@ final class BalanceRound {
                     }
                 }
             }
-            keep(plan, pin.getSlot());
+            plan.freeze(state);
         }
-    }
-
-    private void keep(ClusterPlan plan, int slot) {
-        PartitionState state = transitions.now(slot);
-        for (int id : state.replicas()) {
-            if (plan.hasRoom() && isLeaving(transitions.brokers().indexOf(id))) {
-                plan.replace(state, id);
-            }
-        }
-        plan.freeze(state);
     }
 
     private boolean isAway(int broker, Resource resource) {
@@ -161,38 +165,10 @@ final class BalanceRound {
             }
             int slot = unsettled.nextInt();
             transitions.settle(image.partitionAt(slot));
-            replaceAbsentInstead(transitions.now(slot));
-            budget.count(transitions.now(slot), limits.failing());
+            review.review(slot);
+            budget.count(transitions.now(slot));
         }
         return true;
-    }
-
-    /**
-     * No replica is replaced during a move, so a move that waits for the copy on a broker that stays away would never end. Its new replica
-     * replaces that one instead, and the running one moves later. Likewise, the running one stays if the replica count was raised meanwhile.
-     */
-    private void replaceAbsentInstead(PartitionState state) {
-        if (state.isHandingOver()
-                || (state.addingMask() & ~state.readyMask()) != 0
-                || !transitions.waitsForCopies(state)) {
-            return;
-        }
-        OptionalInt running = Arrays.stream(state.brokersIn(state.removingMask()))
-                .filter(id -> Blocker.runs(image, id))
-                .findFirst();
-        OptionalInt absent = Arrays.stream(state.replicas())
-                .filter(id -> state.keeps(id)
-                        && !state.isReady(id)
-                        && isAway(transitions.brokers().indexOf(id), state.resource()))
-                .findFirst();
-        if (running.isPresent() && state.finalReplicaCount() < state.resource().replicationFactor()) {
-            transitions.settle(state.edit().removing(running.getAsInt(), false).build());
-        } else if (running.isPresent() && absent.isPresent()) {
-            transitions.settle(state.edit()
-                    .removing(running.getAsInt(), false)
-                    .removing(absent.getAsInt(), true)
-                    .build());
-        }
     }
 
     /** Replicas of brokers that stayed away get another broker; what only they can lead waits for them. */
@@ -214,8 +190,26 @@ final class BalanceRound {
         }
     }
 
-    /** What a broker that gives everything away could not give within the bands of evenness goes where it can. */
+    /** Replicas that do not recover on a running broker get another one. */
+    private void replaceFailed(ClusterPlan plan) {
+        transitions.brokers().setbacks().stalls().forEach((id, stall) -> {
+            if (stall == Setbacks.Stall.REPLACE && plan.hasRoom() && image.isUsed(id.slot())) {
+                PartitionState state = transitions.now(id.slot());
+                if (state.hasReplica(id.broker())
+                        && !state.isReady(id.broker())
+                        && state.leader() != PartitionState.NONE) {
+                    plan.replace(state, id.broker());
+                }
+            }
+        });
+    }
+
+    /** What a broker that gives everything away cannot give within the bands of evenness goes where it can. */
     private void emptyLeaving(ClusterPlan plan) {
+        if (!image.operations().open().isEmpty()) {
+            returnLeaders(plan, leader -> isLeaving(transitions.brokers().indexOf(leader)));
+            plan.drain();
+        }
         for (int b = 0; b < transitions.brokers().size(); b++) {
             if (isLeaving(b)) {
                 int id = transitions.brokers().id(b);
@@ -237,12 +231,12 @@ final class BalanceRound {
     }
 
     /** Leadership goes back to the preferred replica once that is ready. */
-    private void returnLeaders(ClusterPlan plan) {
+    private void returnLeaders(ClusterPlan plan, IntPredicate fromLeader) {
         PrimitiveIterator.OfInt slots = image.sets().notPreferred();
         while (slots.hasNext() && plan.hasRoom() && !transitions.isFull()) {
             PartitionState state = transitions.now(slots.nextInt());
             int preferred = state.replica(0);
-            if (returns.mayReturn(state, preferred) && plan.freeze(state)) {
+            if (fromLeader.test(state.leader()) && returns.mayReturn(state, preferred) && plan.freeze(state)) {
                 returns.begin(state, preferred);
                 budget.take();
             }
@@ -309,6 +303,9 @@ final class BalanceRound {
 
     private String summary() {
         List<String> parts = new ArrayList<>();
+        if (!review.summary().isEmpty()) {
+            parts.add(review.summary());
+        }
         add(parts, replaced, "replica", "replaced");
         add(parts, added, "replica", "added");
         add(parts, policies.dropped(), "replica", "dropped");

@@ -5,6 +5,7 @@ import io.muster.controller.decide.handover.PlannedMove;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.MoveBudget;
+import io.muster.controller.placement.MovePriority;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
@@ -55,6 +56,7 @@ final class ColocationRound {
         if (!mayMove(state, held)) {
             wanted = withMissing(held, wanted);
         }
+        budget.planFor(wanted.equals(held) ? MovePriority.BALANCE : MovePriority.of(state, transitions.brokers()));
         if (wanted.equals(held)) {
             lead(state, anchor);
         } else if (wanted.size() == held.size() && held.containsAll(wanted)) {
@@ -70,10 +72,11 @@ final class ColocationRound {
     /** What is suspected of harming its owners stays, but leaves a broker that is lost or is to have nothing; as without an anchor. */
     private boolean mayMove(PartitionState state, List<Integer> held) {
         BrokerIndex brokers = transitions.brokers();
-        return image.suspect(state.slot()).isEmpty()
+        return (image.suspect(state.slot()).isEmpty()
+                        && brokers.setbacks().leadFailures(state).brokers().isEmpty())
                 || held.stream()
-                        .map(brokers::indexOf)
-                        .anyMatch(b -> BalanceRound.isLeaving(brokers, b) || brokers.isAway(b, state.resource()));
+                        .anyMatch(id ->
+                                BalanceRound.isLeaving(brokers, brokers.indexOf(id)) || brokers.isLost(state, id));
     }
 
     /** {@code held}, with as many of the other wanted ones as it lacks: what stays where it is may still have too few replicas. */
@@ -103,7 +106,7 @@ final class ColocationRound {
                 return;
             }
         }
-        if (coming.stream().map(brokers::indexOf).anyMatch(budget::isStalled)) {
+        if (!coming.stream().map(brokers::indexOf).allMatch(budget::accepts)) {
             return;
         }
         budget.take();

@@ -2,6 +2,7 @@ package io.muster.controller.decide.balance;
 
 import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.placement.Setbacks;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 
@@ -29,9 +30,17 @@ final class LeaderReturns {
                 && state.leader() != PartitionState.NONE
                 && state.leader() != to
                 && state.isReady(to)
+                && isTrusted(state, to)
                 && transitions.brokers().mayLead(state, to)
                 && hasTime(state.leader())
                 && hasTime(to);
+    }
+
+    private boolean isTrusted(PartitionState state, int to) {
+        Setbacks setbacks = transitions.brokers().setbacks();
+        return !setbacks.avoids(to)
+                && setbacks.stall(state, to) == null
+                && !setbacks.leadFailures(state).brokers().contains(to);
     }
 
     private boolean hasTime(int broker) {

@@ -24,7 +24,7 @@ public record ReplacementDelay(long ms) {
     private static final long JOIN_MS = 30_000;
 
     /** That of a resource, where this is the cluster's. */
-    ReplacementDelay of(Resource resource) {
+    public ReplacementDelay of(Resource resource) {
         FailurePolicy policy = resource.policy().failures();
         return policy.hasReplacementDelayMs() ? new ReplacementDelay(policy.getReplacementDelayMs()) : this;
     }

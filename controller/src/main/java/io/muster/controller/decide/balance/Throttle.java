@@ -1,5 +1,7 @@
 package io.muster.controller.decide.balance;
 
+import io.muster.controller.placement.Setbacks;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -19,5 +21,16 @@ public record Throttle(int changesMax, Map<Integer, Integer> byBroker) {
 
     int of(int broker) {
         return byBroker.getOrDefault(broker, Integer.MAX_VALUE);
+    }
+
+    /** These limits, and one change at a time for each broker on probation. */
+    Throttle with(Setbacks setbacks) {
+        Map<Integer, Integer> limits = new HashMap<>(byBroker);
+        setbacks.trust().forEach((broker, trust) -> {
+            if (trust == Setbacks.Trust.PROBATION) {
+                limits.merge(broker, 1, Math::min);
+            }
+        });
+        return new Throttle(changesMax, limits);
     }
 }

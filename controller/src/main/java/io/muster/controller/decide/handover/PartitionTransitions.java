@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.PrimitiveIterator;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ public final class PartitionTransitions {
         this.image = image;
         this.context = context;
         this.brokers = new BrokerIndex(image, context.rules());
+        brokers.setSetbacks(context.evidence().setbacks());
         this.changes = new PartitionChanges(image);
         this.adoption = new Adoption(brokers, context.clockMs());
         this.neighbours = new Neighbourhood(image, changes);
@@ -327,7 +329,14 @@ public final class PartitionTransitions {
         if (isParked(s)) {
             return edit.leader(NONE).target(NONE);
         }
-        int next = mayLead(s, s.target(), except) ? s.target() : choice.ready(s, except);
+        int next = mayLead(s, s.target(), except) ? s.target() : NONE;
+        boolean hasFailed = brokers.setbacks().hasLastLeaderFailed(s);
+        if (next == NONE) {
+            next = hasFailed ? choice.afterFailure(s, except) : choice.ready(s, except);
+        }
+        if (hasFailed && next != NONE && s.resource().isReplicated() && s.isReady(except)) {
+            edit.ready(except, false); // or its successor's writes would wait for it until the lag time is over
+        }
         if (next == NONE && s.isReady(except) && brokers.mayLeadInNeed(s, except)) {
             // The owner gave it back for somebody who is gone since; it is ready and may have it again.
             next = except;
@@ -360,17 +369,16 @@ public final class PartitionTransitions {
 
     /** Who is to lead after {@code except}: the best ready replica, else who can lead without. */
     private int choose(PartitionState s, int except) {
+        if (brokers.setbacks().hasLastLeaderFailed(s)) {
+            return choice.afterFailure(s, except);
+        }
         int next = choice.ready(s, except);
         return next != NONE ? next : choice.unready(s, except);
     }
 
-    /**
-     * True if somebody could be granted it who is not its leader: who holds a replica, or anybody if it has one owner only. What its
-     * only living replica fails to lead is not placed anew for that.
-     */
-    public boolean anotherCanLead(PartitionState s) {
-        int next = choose(s, s.leader());
-        return next != NONE && (s.hasReplica(next) || LeaderChoice.isExclusive(s));
+    /** True if another broker could lead what its leader cannot serve, and the backoff allows trying it now. */
+    public boolean mayRetryElsewhere(PartitionState s) {
+        return brokers.setbacks().leadFailures(s).isDue() && choice.afterFailure(s, s.leader()) != NONE;
     }
 
     private boolean mayLead(PartitionState s, int broker, int except) {
@@ -439,11 +447,24 @@ public final class PartitionTransitions {
         return revoke(s, s.edit(), next).build();
     }
 
-    /**
-     * A replica that was being added on a broker that is gone is not added, unless it has the last copy; one that was to make room for
-     * it stays.
-     */
+    /** Cancels the addition of a replica that is not complete. */
+    public void cancelTarget(PartitionState s, int target) {
+        settle(withoutTargets(s, id -> id == target));
+    }
+
     private PartitionState withoutLostTargets(PartitionState s) {
+        return withoutTargets(s, id -> !brokers.isLiveId(id) && !isExpectedBack(s, id));
+    }
+
+    /** A partial copy of durable data is kept for the replacement delay, unless an operator has fenced its broker. */
+    private boolean isExpectedBack(PartitionState s, int id) {
+        return s.resource().stateKind() == StateKind.STATE_DURABLE
+                && !brokers.isLost(s, id)
+                && !brokers.broker(brokers.indexOf(id)).isHeld();
+    }
+
+    /** The cancelled replicas are not added, unless they have the last copy. For each, one that was to make room stays. */
+    private PartitionState withoutTargets(PartitionState s, IntPredicate isCancelled) {
         PartitionEdit edit = s.edit();
         List<Integer> staying = new ArrayList<>();
         for (int id : s.brokersIn(s.removingMask())) {
@@ -454,7 +475,7 @@ public final class PartitionTransitions {
         }
         int left = s.replicaCount();
         for (int id : s.brokersIn(s.addingMask())) {
-            if (brokers.isLiveId(id)
+            if (!isCancelled.test(id)
                     || s.leader() == id
                     || s.dependsOn(id)
                     || left == 1

@@ -57,7 +57,7 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
         PartitionTransitions transitions = new PartitionTransitions(image, context);
         int[] count = {0, 0};
         boolean allLost = forEach(unready, transitions, (state, preparedAt) -> {
-            count[1] += state.isReady(id) && transitions.lostCopies().unready(state, id) ? 1 : 0;
+            count[1] += mayLeave(transitions, state) && transitions.lostCopies().unready(state, id) ? 1 : 0;
         });
         boolean done = allLost
                 && forEach(current(image), transitions, (state, preparedAt) -> {
@@ -73,6 +73,18 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
                 : transitions.attribution().cause(CauseKind.READY_CHANGE, Decision.actor(id), sentence);
         return new Decision<>(cause, transitions.records(), offset -> true)
                 .withRest(!done, allLost ? new ReportReady(id, epoch, ready, List.of()) : this);
+    }
+
+    /** A leader keeps retrying until the backoff allows another one, unless it can hand its data over to a complete replica. */
+    private boolean mayLeave(PartitionTransitions transitions, PartitionState state) {
+        if (state.leader() != id) {
+            return state.isReady(id);
+        }
+        if (state.resource().stateKind() != StateKind.STATE_DURABLE) {
+            return transitions.mayRetryElsewhere(state);
+        }
+        return Integer.bitCount(state.readyMask() | state.eligibleMask()) > 1
+                || transitions.evidence().setbacks().leadFailures(state).isDue();
     }
 
     /** The ready reports without those of durable replicas that may have been removed and added again while the report waited. */

@@ -278,7 +278,7 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
             if (state != null && report.getLeaderEpoch() <= state.leaderEpoch()) {
                 int id = broker.getBrokerId();
                 String reason = "The process of broker " + id + " exited while starting to lead the partition";
-                if (suspicions.strike(state, id, report.getLeaderEpoch(), true, reason) == Suspicions.Outcome.PARKED) {
+                if (suspicions.strike(state, id, report.getLeaderEpoch(), reason)) {
                     transitions.park(state);
                 }
             }

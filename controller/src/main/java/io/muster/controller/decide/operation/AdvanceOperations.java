@@ -3,11 +3,9 @@ package io.muster.controller.decide.operation;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
-import io.muster.controller.placement.FailingReplica;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
 import io.muster.metadata.image.MetadataImage;
-import java.util.Set;
 
 /**
  * Goes on with the operations that run: hands leaderships over, gives seats to a replacement, removes brokers that are empty, and ends
@@ -16,18 +14,8 @@ import java.util.Set;
  * reply is the number of partitions and operations that changed.
  *
  * @param movesInFlightMax most partitions that may be in a move or a hand-over at once
- * @param failing the targets of moves that cannot prepare their replica; such a move holds no budget
  */
-public record AdvanceOperations(int movesInFlightMax, Set<FailingReplica> failing) implements Command<Integer> {
-    public AdvanceOperations {
-        failing = Set.copyOf(failing);
-    }
-
-    /** While no {@code prepare} fails. */
-    public AdvanceOperations(int movesInFlightMax) {
-        this(movesInFlightMax, Set.of());
-    }
-
+public record AdvanceOperations(int movesInFlightMax) implements Command<Integer> {
     @Override
     public String name() {
         return "advance-operations";

@@ -9,6 +9,7 @@ import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.MoveBudget;
+import io.muster.controller.placement.MovePriority;
 import io.muster.log.v1.BrokerRemovedRecord;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationRecord;
@@ -35,7 +36,8 @@ final class OperationRound {
         this.image = image;
         this.transitions = new PartitionTransitions(image, context);
         this.context = context;
-        this.budget = MoveBudget.left(image, transitions.brokers(), limits.movesInFlightMax(), limits.failing());
+        this.budget = MoveBudget.left(image, transitions.brokers(), limits.movesInFlightMax());
+        budget.planFor(MovePriority.DRAIN);
     }
 
     void advance(OperationRecord operation) {
@@ -104,6 +106,12 @@ final class OperationRound {
             put(operation.toBuilder().clearReplacement().build());
             sentences.add("Broker " + to + " is in a different rack from broker " + old
                     + "; the replicas are spread over all brokers");
+            return;
+        }
+        if (transitions.brokers().setbacks().avoids(to)) {
+            put(operation.toBuilder().clearReplacement().build());
+            sentences.add(
+                    "Work fails on broker " + to + "; the replicas of broker " + old + " are spread over all brokers");
             return;
         }
         boolean isOldLive = transitions.brokers().isLiveId(old);

@@ -6,7 +6,7 @@ import io.muster.config.Settings;
 /**
  * When a partition is parked because it harms whoever is given it.
  *
- * @param owners owners in a row that must have failed to lead it, or died while they began to
+ * @param owners owners in a row that must have died while starting to lead it
  * @param windowMs a failure longer than this after the one before begins the row anew
  * @param maxShare no more than this share of all partitions is parked at once; when more fail alike, the fault is elsewhere
  */

@@ -11,15 +11,13 @@ import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.LeadReport;
-import io.muster.text.OneLine;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker fails to lead partitions: each goes to another, or is parked when it was so with its last owners too; one that no
- * other could lead stays, for the fault may be the broker's. And it leads others well that were suspected. A report of another
- * leader epoch than the present one changes nothing. True if something changed.
+ * A broker cannot serve some partitions, and each goes to another broker when its backoff allows. It also leads suspected partitions without
+ * failure. A report for another leader epoch changes nothing. True if something changed.
  *
  * @param id the broker
  * @param epoch its epoch
@@ -29,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReportLeads(int id, long epoch, List<LeadReport> failed, List<LeadReport> led, Parking parking)
         implements Command<Boolean> {
-    /** Most characters of a reason that are kept. */
-    static final int MAX_REASON_CHARS = 200;
-
     public ReportLeads {
         failed = List.copyOf(failed);
         led = List.copyOf(led);
@@ -53,22 +48,15 @@ public record ReportLeads(int id, long epoch, List<LeadReport> failed, List<Lead
                 suspicions.led(state, report.getLeaderEpoch());
             }
         }
+        String head =
+                "Broker " + id + " leads " + Sentences.count(led.size(), "suspected partition") + " without failure";
+        int moved = 0;
         for (LeadReport report : failed) {
             PartitionState state = meant(transitions, report);
-            if (state == null || !transitions.anotherCanLead(state)) {
-                continue;
-            }
-            String reason = "Broker " + id + " failed to lead it: " + brief(report.getReason());
-            switch (suspicions.strike(state, id, report.getLeaderEpoch(), false, reason)) {
-                case NONE -> {}
-                case NOT_RECORDED -> {
-                    // A leader whose replication link breaks gives up all its partitions, however many they are.
-                    if (state.resource().isReplicated()) {
-                        transitions.revoke(state, PartitionState.NONE);
-                    }
-                }
-                case SUSPECTED -> transitions.revoke(state, PartitionState.NONE);
-                case PARKED -> transitions.park(state);
+            if (state != null && transitions.mayRetryElsewhere(state)) {
+                transitions.revoke(state, PartitionState.NONE);
+                head = "Broker " + id + " failed to lead " + Sentences.some(List.of(state.name()), ++moved) + ": "
+                        + Sentences.clause(Sentences.brief(report.getReason()));
             }
         }
         if (suspicions.isEmpty() && transitions.isEmpty()) {
@@ -76,9 +64,6 @@ public record ReportLeads(int id, long epoch, List<LeadReport> failed, List<Lead
         }
         List<Record> records = new ArrayList<>(transitions.records());
         records.addAll(suspicions.records());
-        String head = failed.isEmpty()
-                ? "Broker " + id + " leads " + Sentences.count(led.size(), "suspected partition") + " without failure"
-                : "Broker " + id + " failed to lead " + Sentences.count(failed.size(), "partition");
         String sentence = Sentences.join(Sentences.join(head, suspicions.summary()), transitions.summary());
         return new Decision<>(
                 Decision.cause(CauseKind.LEAD_FAILED, Decision.actor(id), sentence), records, offset -> true);
@@ -87,10 +72,5 @@ public record ReportLeads(int id, long epoch, List<LeadReport> failed, List<Lead
     private @Nullable PartitionState meant(PartitionTransitions transitions, LeadReport report) {
         PartitionState state = transitions.partition(report.getResourceId(), report.getPartition());
         return state != null && state.leader() == id && state.leaderEpoch() == report.getLeaderEpoch() ? state : null;
-    }
-
-    static String brief(String reason) {
-        String line = OneLine.of(reason.lines().findFirst().orElse("no reason given"));
-        return line.length() > MAX_REASON_CHARS ? line.substring(0, MAX_REASON_CHARS) + "…" : line;
     }
 }

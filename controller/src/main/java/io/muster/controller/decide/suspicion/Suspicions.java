@@ -14,13 +14,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which partitions fail their owners, as one decision sees and changes it. A strike is one owner at one leader epoch that
- * failed to lead the partition several times in a row, or whose process ended while it began to; each epoch counts once, so a
- * report may come twice. A broker that fails again before another one did adds none: the fault may be its own. Brokers that die
- * otherwise accuse no partition, however many and however fast.
+ * Which partitions kill their owners, as one decision sees and changes it. A strike is one owner whose process ended while it was starting
+ * to lead the partition. Each leader epoch counts once, so a report may be repeated. A broker that dies again before another one has adds
+ * no strike, because the fault may be its own. Other deaths and exceptions are never strikes.
  *
  * <p>A partition is parked when its row of strikes is long enough <em>and</em> it stands out: hardly another one has nearly as
- * many. In an outage that is not the partitions' fault (a database is gone, everything is killed while it starts) many fail
+ * many. In an outage that is not the partitions' fault (everything is killed while it starts) many fail
  * alike and nothing is parked. Not thread-safe; lives for one decision.
  */
 public final class Suspicions {
@@ -57,49 +56,26 @@ public final class Suspicions {
         return !suspect.parked() && clockMs - suspect.lastMs() >= rules.windowMs();
     }
 
-    /** What a report led to. */
-    public enum Outcome {
-        /** Nothing: it was known, or too many fail alike. */
-        NONE,
-        /** So many other partitions are suspected that the strike was not recorded. */
-        NOT_RECORDED,
-        /** The partition should be led by another. */
-        SUSPECTED,
-        /** Nobody is to lead it any more. */
-        PARKED
-    }
-
-    /**
-     * An owner failed.
-     *
-     * @param owner the broker
-     * @param epoch the leader epoch at which it owned
-     * @param died its process ended; otherwise the application said that it cannot
-     * @param reason what happened, one sentence
-     */
-    public Outcome strike(PartitionState state, int owner, long epoch, boolean died, String reason) {
+    /** The process of {@code owner} ended while it was starting to lead at {@code epoch}. Returns true if the partition is now parked. */
+    public boolean strike(PartitionState state, int owner, long epoch, String reason) {
         Suspect before = now.get(state.slot());
         if (before != null && before.parked()) {
-            return Outcome.NONE;
+            return false;
         }
         if (before == null && now.size() >= Parking.MAX_SUSPECTS) {
-            return Outcome.NOT_RECORDED;
+            return false;
         }
         int strikes = before == null ? 1 : before.strikes() + (before.lastOwner() == owner ? 0 : 1);
         if (before != null && epoch <= before.lastEpoch()) {
-            return Outcome.NONE;
+            return false;
         }
-        if (!died && strikes > rules.owners() && !standsOut(state.slot(), strikes, died)) {
-            // Every owner fails alike, and so do other partitions: moving it about helps nobody.
-            return Outcome.NONE;
-        }
-        boolean park = strikes >= rules.owners() && standsOut(state.slot(), strikes, died);
+        boolean park = strikes >= rules.owners() && standsOut(state.slot(), strikes);
         if (park && before != null && isOutdated(state, epoch) && clockMs - before.lastMs() < ANSWER_MS) {
-            return Outcome.NONE;
+            return false;
         }
         put(new Suspect(state.slot(), strikes, clockMs, epoch, park, reason, owner));
         parked += park ? 1 : 0;
-        return park ? Outcome.PARKED : Outcome.SUSPECTED;
+        return park;
     }
 
     /**
@@ -111,7 +87,7 @@ public final class Suspicions {
     }
 
     /** Counts itself: with those that have at most one strike less and those that are parked, it must stay within the limit. */
-    private boolean standsOut(int slot, int strikes, boolean died) {
+    private boolean standsOut(int slot, int strikes) {
         int alike = 1;
         int others = 0;
         Set<Integer> failing = new HashSet<>();
@@ -127,7 +103,7 @@ public final class Suspicions {
         boolean widespread = others >= WIDESPREAD && failing.size() >= 2;
         // Each death makes suspects of what was about to be led beside it. They must not protect what goes on killing
         // alone.
-        boolean killsAlone = died && alike == 1 && strikes >= 2 * rules.owners();
+        boolean killsAlone = alike == 1 && strikes >= 2 * rules.owners();
         return alike + parked <= limit && (!widespread || killsAlone);
     }
 

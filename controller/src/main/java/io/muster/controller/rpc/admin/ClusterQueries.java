@@ -1,11 +1,13 @@
 package io.muster.controller.rpc.admin;
 
 import io.grpc.stub.StreamObserver;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.cluster.ClusterSoftware;
 import io.muster.controller.duties.DutySettings;
 import io.muster.controller.explain.BlockedPartitions;
 import io.muster.controller.forecast.Forecast;
-import io.muster.controller.placement.FailingReplica;
+import io.muster.controller.observed.Observation;
+import io.muster.controller.placement.CopyReports;
 import io.muster.controller.rpc.View;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.error.ErrorCode;
@@ -25,7 +27,6 @@ import io.muster.rpc.v1.ListRevocationsReply;
 import io.muster.rpc.v1.ListRevocationsRequest;
 import io.muster.rpc.v1.ListSettingsReply;
 import io.muster.rpc.v1.ListSettingsRequest;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -125,16 +126,15 @@ final class ClusterQueries {
         DutySettings duties = controller.settings().duties();
         reads.answerSlowly(request.getStrict(), reply, image -> {
             long clockMs = AdminReads.clockMs(image);
-            Set<FailingReplica> failing = controller.failingReplicas();
+            Observation observation = controller.observe(image);
             int changes = duties.balance()
-                    .withFailing(failing)
-                    .decide(image, clockMs)
+                    .decide(image, DecisionContext.at(clockMs).withReports(observation, CopyReports.ASSUMED))
                     .reply()
                     .apply(image.nextOffset());
             return DescribeBalanceReply.newBuilder()
                     .setPausedMs(Math.max(0, image.balancePausedUntilMs() - clockMs))
                     .setMoving(image.sets().unsettledCount())
-                    .addAllWaiting(BlockedPartitions.describe(image, failing))
+                    .addAllWaiting(BlockedPartitions.describe(image, observation.setbacks()))
                     .setMovesAtOnce(duties.movesInFlightMax())
                     .setNotPreferred(image.sets().notPreferredCount())
                     .setNotReady(image.sets().notReadyCount())

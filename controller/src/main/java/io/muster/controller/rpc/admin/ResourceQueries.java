@@ -91,7 +91,7 @@ final class ResourceQueries {
                     state,
                     AdminReads.clockMs(image),
                     controller.settings().duties().movesInFlightMax(),
-                    controller.failingReplicas());
+                    controller.observed().setbacks().current());
             Observation observation = controller.observe(image);
             ExplainPartitionReply.Builder explained =
                     explanation.reply().setPartition(View.partition(observation, state));

@@ -7,13 +7,14 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.decide.handover.MoveLeader;
 import io.muster.controller.decide.handover.ReassignPartition;
+import io.muster.controller.decide.membership.RegisterBroker;
+import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.DeleteResource;
 import io.muster.controller.decide.suspicion.Parking;
-import io.muster.controller.decide.suspicion.ReportLeads;
-import io.muster.controller.placement.FailingReplica;
+import io.muster.controller.placement.ReplicaId;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
@@ -77,7 +78,7 @@ class ColocationTest {
         decider.settle();
         decider.join(Decider.record(7));
         decider.balance(); // all anchors begin to move, and their partitions follow
-        Set<FailingReplica> failing = failingOn(7);
+        Set<ReplicaId> failing = failingOn(7);
         assertThat(failing).hasSizeGreaterThan(2);
         decider.agentsWork(failing);
         int anchor = IntStream.range(0, 30)
@@ -93,16 +94,17 @@ class ColocationTest {
                 .build()));
         decider.agentsWork(failing);
         decider.agentsWork(failing);
-        decider.run(new Balance(2, Decider.DELAY_MS).withFailing(failing));
+        decider.stall(failing);
+        decider.run(new Balance(2, Decider.DELAY_MS));
 
         assertThat(decider.partition("orders", anchor).replicas()).contains(7);
         assertThat(failingOn(7)).isEqualTo(failing);
     }
 
-    private Set<FailingReplica> failingOn(int broker) {
+    private Set<ReplicaId> failingOn(int broker) {
         return decider.partitions().stream()
                 .filter(state -> state.resource().name().equals("index") && state.isAdding(broker))
-                .map(state -> new FailingReplica(state.slot(), broker))
+                .map(state -> new ReplicaId(state.slot(), broker))
                 .collect(Collectors.toSet());
     }
 
@@ -223,21 +225,21 @@ class ColocationTest {
         assertThat(decider.balance()).isZero();
     }
 
-    /** The leader of a partition of "index" fails to lead it once; returns who that was. */
+    /** The leader of a partition of "index" dies once while starting to lead it; returns who that was. */
     private int suspect(int partition) {
         PartitionState suspect = decider.partition("index", partition);
         int owner = suspect.leader();
-        decider.run(new ReportLeads(
-                owner,
-                decider.epoch(owner),
+        decider.fence(owner, CauseKind.PROOF_OF_DEATH);
+        decider.run(new RegisterBroker(
+                Decider.record(owner, "", 100, "again"),
+                false,
                 List.of(LeadReport.newBuilder()
                         .setResourceId(suspect.resource().id())
                         .setPartition(partition)
                         .setLeaderEpoch(suspect.leaderEpoch())
-                        .setReason("no such disk")
                         .build()),
-                List.of(),
                 Parking.DEFAULTS));
+        decider.run(new UnfenceBroker(owner, decider.epoch(owner), "it is ready"));
         decider.agentsWork();
         assertThat(decider.image().suspect(suspect.slot())).isPresent();
         return owner;

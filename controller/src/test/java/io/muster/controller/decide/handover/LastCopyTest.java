@@ -16,10 +16,10 @@ import io.muster.controller.decide.operation.SetCordon;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.GrowResource;
 import io.muster.controller.explain.BlockedPartitions;
-import io.muster.controller.liveness.FailingPrepares;
 import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.FailingReplica;
 import io.muster.controller.placement.MoveBudget;
+import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.Setbacks;
 import io.muster.error.ErrorCode;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
@@ -30,8 +30,8 @@ import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -368,7 +368,7 @@ class LastCopyTest {
                 .filteredOn(state -> state.leader() != NONE)
                 .isNotEmpty()
                 .allMatch(state -> state.readyCount() == 2);
-        assertThat(BlockedPartitions.describe(c.decider.image(), Set.of()))
+        assertThat(BlockedPartitions.describe(c.decider.image(), Setbacks.NONE))
                 .singleElement()
                 .asString()
                 .contains(" more: only broker ", "start that broker");
@@ -377,7 +377,7 @@ class LastCopyTest {
     @Test
     void movesToABrokerThatCannotPrepareThemDoNotBlockRepairs() {
         DurableCluster c = new DurableCluster(4, 60, 2);
-        FailingPrepares prepares = new FailingPrepares();
+        Setbacks setbacks = Setbacks.NONE;
         c.decider.join(Decider.record(5));
         c.decider.run(new Balance(5, Decider.DELAY_MS));
         c.kill(1);
@@ -385,25 +385,26 @@ class LastCopyTest {
 
         for (int round = 0; round < 50; round++) {
             for (PartitionState state : c.decider.partitions()) {
-                prepares.report(
-                        c.decider.image(), 5, List.of(c.refs(state.partition()).build()), 0);
                 IntStream.of(2, 3, 4).forEach(id -> c.ready(id, state.partition(), state.leaderEpoch()));
             }
-            c.decider.run(new Balance(5, Decider.DELAY_MS).withFailing(prepares.current(c.decider.image(), 0)));
+            setbacks = c.decider.stall(c.decider.partitions().stream()
+                    .filter(state -> state.isAdding(5))
+                    .map(state -> new ReplicaId(state.slot(), 5))
+                    .collect(Collectors.toSet()));
+            c.decider.run(new Balance(5, Decider.DELAY_MS));
         }
 
         assertThat(c.decider.partitions())
                 .filteredOn(state -> !state.hasReplica(5))
                 .allMatch(state -> state.readyCount() == 2);
         assertThat(c.decider.replicas(5)).isBetween(5, 10);
-        assertThat(BlockedPartitions.describe(c.decider.image(), prepares.current(c.decider.image(), 0)))
+        assertThat(BlockedPartitions.describe(c.decider.image(), setbacks))
                 .singleElement()
                 .asString()
-                .contains("prepare keeps failing on broker 5");
-        Set<FailingReplica> failing = prepares.current(c.decider.image(), 0);
-        assertThat(MoveBudget.used(c.decider.image(), failing))
-                .isEqualTo(MoveBudget.used(c.decider.image(), Set.of()) - failing.size());
-        assertThat(prepares.current(c.decider.image(), 11_000_000_000L)).isEmpty();
+                .contains("on broker 5 makes no progress");
+        assertThat(MoveBudget.used(c.decider.image(), setbacks))
+                .isEqualTo(MoveBudget.used(c.decider.image(), Setbacks.NONE)
+                        - setbacks.stalls().size());
     }
 
     @Test

@@ -69,6 +69,16 @@ class ParkingTest {
         restart(broker, reports);
     }
 
+    private void kill(int partition) {
+        if (!isParked(partition)) {
+            int owner = decider.partition("orders", partition).leader();
+            dieLeading(owner, partition);
+            decider.advance(Math.max(0, decider.broker(owner).losses().waitUntilMs() - decider.wallMs()));
+            decider.run(new UnfenceBroker(owner, decider.epoch(owner), "its backoff is over"));
+            decider.agentsWork();
+        }
+    }
+
     private void restart(int broker, List<LeadReport> reports) {
         register(broker, reports);
         decider.run(new UnfenceBroker(broker, decider.epoch(broker), "it is ready"));
@@ -119,22 +129,22 @@ class ParkingTest {
     }
 
     @Test
-    void aPartitionThatThreeOwnersInARowFailToLeadIsParkedAndReleasedByHand() {
+    void aParkedPartitionHasNoLeaderUntilItIsReleased() {
         decider.create("orders", 300, 3);
         int first = decider.partition("orders", 7).leader();
-        fail(7);
+        kill(7);
         assertThat(decider.partition("orders", 7).leader())
                 .as("another one tries")
                 .isNotIn(first, NONE);
-        fail(7);
+        kill(7);
         assertThat(isParked(7)).isFalse();
-        fail(7);
+        kill(7);
         assertThat(isParked(7)).isTrue();
         PartitionState parked = decider.partition("orders", 7);
         assertThat(parked.leader()).isEqualTo(NONE);
         assertThat(parked.isHandingOver()).as("its owner has let go").isFalse();
         Suspect suspect = decider.image().suspect(parked.slot()).orElseThrow();
-        assertThat(suspect.reason()).contains("failed to lead it: java.io.IOException: broken");
+        assertThat(suspect.reason()).contains("exited while starting to lead");
 
         // Nobody is given it, whatever happens.
         decider.settle();
@@ -189,7 +199,7 @@ class ParkingTest {
         decider.create("orders", 300, 3);
         int owner = decider.partition("orders", 7).leader();
         for (int i = 0; i < 4; i++) {
-            fail(7);
+            kill(7);
             assertThat(decider.partition("orders", 7).leader())
                     .as("another one tries")
                     .isNotIn(owner, NONE);
@@ -213,7 +223,7 @@ class ParkingTest {
         decider.create("orders", 300, 2);
         for (int i = 0; i < 3; i++) {
             assertThat(isParked(7)).isFalse();
-            fail(7);
+            kill(7);
         }
         assertThat(isParked(7)).isTrue();
     }
@@ -230,7 +240,7 @@ class ParkingTest {
                 decider.agentsWork();
             }
             assertThat(decider.partition("orders", 7).leader()).isEqualTo(owner);
-            fail(7);
+            kill(7);
         }
         assertThat(isParked(7)).isTrue();
     }
@@ -309,8 +319,8 @@ class ParkingTest {
     @Test
     void anOwnerThatLeadsItWellBeginsTheRowAnew() {
         decider.create("orders", 300, 3);
-        fail(7);
-        fail(7);
+        kill(7);
+        kill(7);
         int owner = decider.partition("orders", 7).leader();
         decider.run(new ReportLeads(owner, decider.epoch(owner), List.of(), List.of(report(7, "")), Parking.DEFAULTS));
         int slot = decider.partition("orders", 7).slot();
@@ -329,23 +339,21 @@ class ParkingTest {
     void failuresFarApartAreNoRow() {
         decider.create("orders", 300, 3);
         for (int i = 0; i < 6; i++) {
-            fail(7);
+            kill(7);
             decider.advance(600_000);
         }
         assertThat(isParked(7)).isFalse();
     }
 
     @Test
-    void whenEverythingFailsAlikeNothingIsParkedAndTheMovingAboutEnds() {
-        decider.create("orders", 30, 3);
-        int[] all = java.util.stream.IntStream.range(0, 30).toArray();
+    void exceptionsNeverParkAPartitionOrCountTowardsIt() {
+        decider.create("orders", 300, 3);
         for (int i = 0; i < 10; i++) {
-            fail(all);
+            fail(7);
         }
-        assertThat(decider.image().parkedCount()).isZero();
-        long offset = decider.image().nextOffset();
-        fail(all);
-        assertThat(decider.image().nextOffset()).isEqualTo(offset);
+        kill(7);
+        assertThat(isParked(7)).isFalse();
+        assertThat(strikes(7)).isEqualTo(1);
     }
 
     @Test
@@ -353,14 +361,14 @@ class ParkingTest {
         decider.create("orders", 300, 3);
         for (int partition = 0; partition < 4; partition++) {
             for (int i = 0; i < 4; i++) {
-                fail(partition);
+                kill(partition);
             }
             decider.advance(1000);
         }
         assertThat(decider.image().parkedCount()).isEqualTo(3);
         // Released, there is room for the next.
         release(0);
-        fail(3);
+        kill(3);
         assertThat(isParked(3)).isTrue();
     }
 
@@ -399,7 +407,7 @@ class ParkingTest {
     void aClusterOfOnePartitionNeverParksIt() {
         decider.create("orders", 1, 3);
         for (int i = 0; i < 10; i++) {
-            fail(0);
+            kill(0);
         }
         assertThat(decider.image().parkedCount()).isZero();
         assertThat(decider.partition("orders", 0).leader()).isNotEqualTo(NONE);
@@ -409,7 +417,7 @@ class ParkingTest {
     void aDryRunReleasesNothing() {
         decider.create("orders", 300, 3);
         for (int i = 0; i < 3; i++) {
-            fail(7);
+            kill(7);
         }
         ReleasePartitionRequest request = ReleasePartitionRequest.newBuilder()
                 .setResource("orders")

@@ -1,0 +1,135 @@
+package io.muster.controller.decide.balance;
+
+import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.ClusterPlan;
+import io.muster.controller.placement.MoveBudget;
+import io.muster.controller.placement.MovePriority;
+import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.Setbacks.Stall;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionEdit;
+import io.muster.metadata.image.PartitionState;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Cancels, redirects or repurposes moves in progress, as part of one {@link BalanceRound}. Not thread-safe. */
+final class MoveReview {
+    private final MetadataImage image;
+    private final PartitionTransitions transitions;
+    private final BrokerIndex brokers;
+    private final List<ReplicaId> stalled = new ArrayList<>();
+    private final Set<Integer> abandonedTargets = new TreeSet<>();
+    private int cancelled;
+    private int redirected;
+
+    MoveReview(MetadataImage image, PartitionTransitions transitions) {
+        this.image = image;
+        this.transitions = transitions;
+        this.brokers = transitions.brokers();
+    }
+
+    void review(int slot) {
+        PartitionState state = transitions.now(slot);
+        if (!state.isMoving()
+                || state.isHandingOver()
+                || Blocker.of(image, state) != Blocker.NONE
+                || Blocker.keepsReplicas(state)) {
+            return;
+        }
+        repairInstead(state);
+        for (int target : state.brokersIn(state.addingMask())) {
+            PartitionState now = transitions.now(slot);
+            if (now.isAdding(target) && !now.isComplete(target) && now.replicaCount() > 1) {
+                review(now, target);
+            }
+        }
+    }
+
+    /**
+     * A partition has one move at a time. If it loses a replica meanwhile, the new replica replaces that one instead, and the running one
+     * moves later. Likewise, the running one stays if the replica count was raised.
+     */
+    private void repairInstead(PartitionState state) {
+        OptionalInt running = Arrays.stream(state.brokersIn(state.removingMask()))
+                .filter(id -> Blocker.runs(image, id) && !brokers.isLost(state, id))
+                .findFirst();
+        if (running.isEmpty()) {
+            return;
+        }
+        OptionalInt lost = Arrays.stream(state.replicas())
+                .filter(id -> state.keeps(id) && !state.isAdding(id) && !state.isReady(id) && brokers.isLost(state, id))
+                .findFirst();
+        PartitionEdit edit = state.edit().removing(running.getAsInt(), false);
+        if (state.finalReplicaCount() < state.resource().replicationFactor()) {
+            transitions.settle(edit.build());
+        } else if (lost.isPresent()) {
+            transitions.settle(edit.removing(lost.getAsInt(), true).build());
+        }
+    }
+
+    private void review(PartitionState state, int target) {
+        Stall stall = brokers.setbacks().stall(state, target);
+        boolean isOptional = MovePriority.of(state, brokers) == MovePriority.BALANCE;
+        if (BalanceRound.isLeaving(brokers, brokers.indexOf(target))
+                || (stall == Stall.CANCEL && isOptional && mayStay(state))) {
+            cancel(state, target);
+        } else if (stall == Stall.REDIRECT) {
+            if (isOptional || transitions.anchor(state) != null) {
+                cancel(state, target); // a co-located partition gets its next target from ColocationRound
+            } else {
+                stalled.add(new ReplicaId(state.slot(), target));
+            }
+        }
+    }
+
+    /** False if the partition would have to move anyway, because its anchor has left. */
+    private boolean mayStay(PartitionState state) {
+        PartitionState anchor = transitions.anchor(state);
+        return anchor == null
+                || Arrays.stream(state.brokersIn(state.removingMask())).allMatch(anchor::keeps);
+    }
+
+    private void cancel(PartitionState state, int target) {
+        transitions.cancelTarget(state, target);
+        abandonedTargets.add(target);
+        cancelled++;
+    }
+
+    /** Gives stalled repairs and drains another target. One that has no alternative keeps trying. */
+    void redirect(ClusterPlan plan, MoveBudget budget) {
+        for (ReplicaId id : stalled) {
+            PartitionState state = transitions.now(id.slot());
+            budget.planFor(MovePriority.of(state, brokers));
+            if (transitions.isFull()
+                    || !budget.hasRoom()
+                    || !state.isAdding(id.broker())
+                    || state.isComplete(id.broker())) {
+                continue;
+            }
+            int next = plan.redirect(state, id.broker());
+            if (next != PartitionState.NONE && budget.begin(state, PartitionState.NONE, next)) {
+                transitions.settle(
+                        state.edit().dropReplica(id.broker()).addReplica(next).build());
+                abandonedTargets.add(id.broker());
+                redirected++;
+            }
+        }
+    }
+
+    /** For the history; empty if no move has lost its target. */
+    String summary() {
+        if (abandonedTargets.isEmpty()) {
+            return "";
+        }
+        String outcome = redirected == 0 ? "cancelled" : cancelled == 0 ? "redirected" : "cancelled or redirected";
+        return Sentences.count(cancelled + redirected, "move") + " to "
+                + Sentences.brokers(List.copyOf(abandonedTargets)) + " " + outcome;
+    }
+}

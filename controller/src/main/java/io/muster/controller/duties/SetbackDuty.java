@@ -1,0 +1,53 @@
+package io.muster.controller.duties;
+
+import io.muster.controller.decide.balance.ReplacementDelay;
+import io.muster.controller.observed.Observation;
+import io.muster.controller.observed.ObservedStatus;
+import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.PlacementRules;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.MetadataImage;
+import java.util.function.Supplier;
+
+/** Looks for stalled replicas about once a second, while any is not ready. Not thread-safe. */
+final class SetbackDuty {
+    private static final long INTERVAL_NS = 1_000_000_000;
+
+    private final ObservedStatus observed;
+    private final Supplier<DutySettings> settings;
+    private long nextNs;
+
+    SetbackDuty(ObservedStatus observed, Supplier<DutySettings> settings, long nowNs) {
+        this.observed = observed;
+        this.settings = settings;
+        this.nextNs = nowNs;
+    }
+
+    void follow(Applied applied, long nowNs) {
+        observed.setbacks().follow(applied, nowNs);
+    }
+
+    void run(MetadataImage committed, long nowNs, long clockMs) {
+        if (nowNs - nextNs < 0 || observed.setbacks().isIdle(committed)) {
+            return;
+        }
+        nextNs = nowNs + INTERVAL_NS;
+        DutySettings now = settings.get();
+        ReplacementDelay delay = new ReplacementDelay(now.replacementDelayMs());
+        Observation observation = observed.observe(committed, nowNs, clockMs);
+        BrokerIndex brokers = new BrokerIndex(committed, PlacementRules.STANDARD);
+        brokers.setAbsences((b, resource) -> delay.of(resource).isOver(committed, brokers.broker(b), clockMs));
+        brokers.setSetbacks(observation.setbacks());
+        observed.setbacks()
+                .sample(
+                        observation,
+                        brokers,
+                        resource -> delay.of(resource).ms(),
+                        now.parking().windowMs(),
+                        nowNs);
+    }
+
+    long nextNs(MetadataImage committed) {
+        return observed.setbacks().isIdle(committed) ? Long.MAX_VALUE : nextNs;
+    }
+}

@@ -1,0 +1,59 @@
+package io.muster.controller.observed;
+
+import io.muster.controller.placement.Setbacks.Trust;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The brokers on which work has failed. Each relapse doubles the period of avoidance, and a restart ends it. Not thread-safe. */
+final class AvoidedBrokers {
+    private static final long FIRST_NS = 60_000_000_000L;
+
+    private record Period(long brokerEpoch, long lengthNs, long endNs) {}
+
+    private final Map<Integer, Period> periods = new HashMap<>();
+    private long longestNs = FIRST_NS;
+
+    void limitTo(long periodNs) {
+        longestNs = periodNs;
+    }
+
+    long firstPeriodNs() {
+        return Math.min(FIRST_NS, longestNs);
+    }
+
+    /** Failures during a period have the same cause, and do not extend it. */
+    void avoid(Broker broker, long nowNs) {
+        Period last = periods.get(broker.id());
+        if (last == null || last.brokerEpoch() != broker.epoch()) {
+            begin(broker, firstPeriodNs(), nowNs);
+        } else if (nowNs - last.endNs() >= 0) {
+            begin(broker, Math.min(longestNs, 2 * last.lengthNs()), nowNs);
+        }
+    }
+
+    private void begin(Broker broker, long lengthNs, long nowNs) {
+        periods.put(broker.id(), new Period(broker.epoch(), lengthNs, nowNs + lengthNs));
+    }
+
+    Map<Integer, Trust> trust(MetadataImage image, long nowNs) {
+        periods.entrySet()
+                .removeIf(entry -> nowNs - entry.getValue().endNs() >= longestNs
+                        || image.broker(entry.getKey())
+                                .filter(broker ->
+                                        broker.epoch() == entry.getValue().brokerEpoch())
+                                .isEmpty());
+        Map<Integer, Trust> trust = new TreeMap<>();
+        periods.forEach((id, period) -> trust.put(id, trustAfter(nowNs - period.endNs())));
+        return trust;
+    }
+
+    private Trust trustAfter(long sinceEndNs) {
+        if (sinceEndNs < 0) {
+            return Trust.AVOIDED;
+        }
+        return sinceEndNs < firstPeriodNs() / 4 ? Trust.PROBATION : Trust.RECOVERED;
+    }
+}

@@ -1,0 +1,135 @@
+package io.muster.controller.observed;
+
+import io.muster.controller.decide.Sentences;
+import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.Setbacks;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.LeadReport;
+import io.muster.rpc.v1.PartitionRefs;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+
+/**
+ * Derives {@link Setbacks} from the reports of one term. {@link #current} is thread-safe, and {@link #report} only queues, so a heartbeat
+ * never waits for the decision loop. The rest belongs to the loop's thread.
+ */
+public final class SetbackTracker {
+    /** Further reports are dropped while the loop is busy; brokers repeat them. */
+    private static final int QUEUED_MAX = 2_000;
+
+    private record Report(int broker, List<LeadReport> failed, List<PartitionRefs> unready) {}
+
+    private final Queue<Report> inbox = new LinkedBlockingQueue<>(QUEUED_MAX);
+    private final AvoidedBrokers avoided = new AvoidedBrokers();
+    private final FailedLeads leads = new FailedLeads();
+    private final StalledReplicas replicas = new StalledReplicas(avoided);
+    private volatile Setbacks current = new Setbacks(0, Map.of(), Map.of(), leads.view());
+
+    public Setbacks current() {
+        return current;
+    }
+
+    /** Queues the failures in a heartbeat. Call it before submitting the commands for them. */
+    public void report(int broker, List<LeadReport> failed, List<PartitionRefs> unready) {
+        if (!failed.isEmpty() || !unready.isEmpty()) {
+            inbox.offer(new Report(broker, failed, unready));
+        }
+    }
+
+    /** Records the queued reports. Call it before each decision. */
+    public void absorb(MetadataImage image, long nowNs) {
+        if (inbox.isEmpty()) {
+            return;
+        }
+        for (Report next = inbox.poll(); next != null; next = inbox.poll()) {
+            Report report = next;
+            image.broker(report.broker()).ifPresent(broker -> absorb(image, broker, report, nowNs));
+        }
+        publish(image, current.stalls(), false, nowNs);
+    }
+
+    private void absorb(MetadataImage image, Broker broker, Report report, long nowNs) {
+        for (LeadReport failed : report.failed()) {
+            image.partition(failed.getResourceId(), failed.getPartition())
+                    .filter(partition ->
+                            partition.leader() == broker.id() && partition.leaderEpoch() == failed.getLeaderEpoch())
+                    .ifPresent(partition -> leadFailed(
+                            partition, broker, Sentences.brief(failed.getReason()), failed.getTimedOut(), nowNs));
+        }
+        for (PartitionRefs refs : report.unready()) {
+            for (int number : refs.getPartitionsList()) {
+                image.partition(refs.getResourceId(), number).ifPresent(partition -> {
+                    if (partition.leader() == broker.id()) {
+                        leadFailed(partition, broker, "its replica is not ready", false, nowNs);
+                    } else if (partition.isAdding(broker.id()) && !partition.isReady(broker.id())) {
+                        replicas.reportFailing(partition, broker.id(), nowNs);
+                    }
+                });
+            }
+        }
+    }
+
+    /** Only a partition's first failure counts against the broker, so one that fails everywhere does not stop balancing. */
+    private void leadFailed(PartitionState partition, Broker leader, String reason, boolean timedOut, long nowNs) {
+        if (leads.report(
+                partition, leader, "Broker " + leader.id() + " failed to lead it: " + reason, timedOut, nowNs)) {
+            avoided.avoid(leader, nowNs);
+        }
+    }
+
+    public void follow(Applied applied, long nowNs) {
+        if (applied.after().sets().unsettledCount() > 0) {
+            for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
+                PartitionState after = change.after();
+                if (after != null && after.addingMask() != 0) {
+                    replicas.watchTargets(after, nowNs);
+                }
+            }
+        }
+    }
+
+    /** True if a sample of this image would find nothing. */
+    public boolean isIdle(MetadataImage image) {
+        return image.sets().notReadyCount() == 0
+                && replicas.isEmpty()
+                && current.stalls().isEmpty()
+                && current.trust().isEmpty()
+                && current.leads().isEmpty();
+    }
+
+    /**
+     * Judges the progress of replicas, and forgets old failures.
+     *
+     * @param brokers with their absences and the current setbacks
+     * @param delayMs the replacement delay of each resource
+     * @param longestAvoidanceMs the cap on the time for which a broker is avoided
+     */
+    public void sample(
+            Observation observation,
+            BrokerIndex brokers,
+            ToLongFunction<Resource> delayMs,
+            long longestAvoidanceMs,
+            long nowNs) {
+        avoided.limitTo(TimeUnit.MILLISECONDS.toNanos(longestAvoidanceMs));
+        boolean isPruned = leads.prune(observation, avoided.firstPeriodNs(), nowNs);
+        publish(observation.image(), replicas.sample(observation, brokers, delayMs, nowNs), isPruned, nowNs);
+    }
+
+    private void publish(MetadataImage image, Map<ReplicaId, Setbacks.Stall> stalls, boolean isPruned, long nowNs) {
+        Setbacks last = current;
+        Map<Integer, Setbacks.Trust> trust = avoided.trust(image, nowNs);
+        if (isPruned || !trust.equals(last.trust()) || !stalls.equals(last.stalls())) {
+            current = new Setbacks(last.version() + 1, stalls, trust, last.leads());
+        }
+    }
+}

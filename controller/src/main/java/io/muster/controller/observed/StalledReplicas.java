@@ -1,0 +1,201 @@
+package io.muster.controller.observed;
+
+import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.MovePriority;
+import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.Setbacks.Stall;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.PartitionStatus.Service;
+import io.muster.rpc.v1.ReplicaStatus;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.PrimitiveIterator;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Watches the replicas that are not ready, and finds those that need another broker. Not thread-safe. */
+final class StalledReplicas {
+    /** Further existing replicas are watched when these have recovered or been replaced. Targets of moves are always watched. */
+    private static final int WATCHED_MAX = 20_000;
+    /** A follower that keeps lagging has recovered once it has stayed ready for this long. */
+    private static final long RECOVERY_NS = 60_000_000_000L;
+    /** After so many consecutive losses, the return of a broker no longer cancels the replacement of its replicas. */
+    private static final int CRASH_LOOP_LOSSES = 3;
+
+    private final Map<ReplicaId, WatchedReplica> watched = new LinkedHashMap<>();
+    private final CopyTimes times = new CopyTimes();
+    private final CopyDeadlines deadlines = new CopyDeadlines(times);
+    private final AvoidedBrokers avoided;
+
+    StalledReplicas(AvoidedBrokers avoided) {
+        this.avoided = avoided;
+    }
+
+    boolean isEmpty() {
+        return watched.isEmpty();
+    }
+
+    /** Starts the clocks of a partition's new targets. A short copy would otherwise end unseen between two samples. */
+    void watchTargets(PartitionState partition, long nowNs) {
+        for (int id : partition.brokersIn(partition.addingMask() & ~partition.readyMask())) {
+            watch(partition, id, nowNs);
+        }
+    }
+
+    void reportFailing(PartitionState partition, int broker, long nowNs) {
+        watch(partition, broker, nowNs).reportFailing(nowNs);
+    }
+
+    private WatchedReplica watch(PartitionState partition, int broker, long nowNs) {
+        return watched.computeIfAbsent(
+                new ReplicaId(partition.slot(), broker), id -> new WatchedReplica(partition, broker, nowNs));
+    }
+
+    Map<ReplicaId, Stall> sample(
+            Observation observation, BrokerIndex brokers, ToLongFunction<Resource> delayMs, long nowNs) {
+        MetadataImage image = observation.image();
+        watched.entrySet().removeIf(entry -> hasEnded(image, entry.getKey(), entry.getValue(), nowNs));
+        times.prune(image, nowNs);
+        deadlines.prune(image);
+        discover(image, brokers, nowNs);
+        Map<ReplicaId, Stall> stalls = new LinkedHashMap<>();
+        watched.forEach((id, replica) -> {
+            PartitionState partition = image.partitionAt(id.slot());
+            boolean canAdvance = observe(observation, partition, id.broker(), replica, nowNs);
+            Stall stall = replica.isTarget
+                    ? judgeTarget(brokers, partition, id, replica, canAdvance, nowNs)
+                    : judgeExisting(brokers, id, replica, delayMs.applyAsLong(partition.resource()), nowNs);
+            if (stall != null) {
+                stalls.put(id, stall);
+            }
+        });
+        addStuckStandbys(observation, stalls);
+        return stalls;
+    }
+
+    /** A durable replica stays ready while a call hangs, because it has the data. */
+    private static void addStuckStandbys(Observation observation, Map<ReplicaId, Stall> stalls) {
+        for (Broker broker : observation.image().brokers()) {
+            observation
+                    .slots(observation.broker(broker.id()), ReplicaStatus.State.STUCK)
+                    .forEach((int slot) -> {
+                        PartitionState partition = observation.image().partitionAt(slot);
+                        if (partition.isReady(broker.id()) && partition.leader() != broker.id()) {
+                            stalls.putIfAbsent(new ReplicaId(slot, broker.id()), Stall.WAIT);
+                        }
+                    });
+        }
+    }
+
+    private boolean hasEnded(MetadataImage image, ReplicaId id, WatchedReplica replica, long nowNs) {
+        if (!image.isUsed(id.slot()) || image.partitionAt(id.slot()).resource().id() != replica.resourceId) {
+            return true;
+        }
+        PartitionState partition = image.partitionAt(id.slot());
+        if (!partition.hasReplica(id.broker())) {
+            if (replica.isTarget && replica.isOverdue) {
+                deadlines.redirected(id.slot());
+            }
+            return true;
+        }
+        if (!partition.isReady(id.broker())) {
+            return replica.isTarget != partition.isAdding(id.broker())
+                    || (!replica.isTarget && !Blocker.runs(image, id.broker()));
+        }
+        if (replica.isTarget) {
+            times.completed(replica, nowNs);
+        } else if (replica.keepsLagging()) {
+            return replica.unobservedForNs(nowNs) >= RECOVERY_NS || partition.leader() == id.broker();
+        }
+        times.advanced(id.broker(), nowNs);
+        return true;
+    }
+
+    private void discover(MetadataImage image, BrokerIndex brokers, long nowNs) {
+        image.sets().unsettled().forEachRemaining((int slot) -> watchTargets(image.partitionAt(slot), nowNs));
+        PrimitiveIterator.OfInt slots = image.sets().notReady();
+        while (slots.hasNext() && watched.size() < WATCHED_MAX) {
+            PartitionState partition = image.partitionAt(slots.nextInt());
+            for (int i = 0; i < partition.replicaCount() && partition.leader() != PartitionState.NONE; i++) {
+                if (!partition.isReady(partition.replica(i)) && brokers.isLiveId(partition.replica(i))) {
+                    watch(partition, partition.replica(i), nowNs);
+                }
+            }
+        }
+    }
+
+    /** Returns false if the replica's broker is down, or it has no serving leader to copy from. */
+    private boolean observe(
+            Observation observation, PartitionState partition, int broker, WatchedReplica replica, long nowNs) {
+        boolean needsLeader = !replica.isTarget || partition.resource().stateKind() == StateKind.STATE_DURABLE;
+        boolean canAdvance =
+                observation.image().broker(broker).filter(observation::isUp).isPresent()
+                        && (!needsLeader || observation.service(partition) == Service.SERVED);
+        if (!canAdvance) {
+            replica.excuse(nowNs);
+        } else if (!partition.isReady(broker) && replica.observe(observation, partition, broker, nowNs)) {
+            times.advanced(broker, nowNs);
+        }
+        return canAdvance;
+    }
+
+    private @Nullable Stall judgeTarget(
+            BrokerIndex brokers,
+            PartitionState partition,
+            ReplicaId id,
+            WatchedReplica target,
+            boolean canAdvance,
+            long nowNs) {
+        int[] sources = partition.brokersIn(partition.removingMask());
+        target.isReplacement |= Arrays.stream(sources).anyMatch(source -> brokers.isLost(partition, source));
+        boolean blocks = MovePriority.of(partition, brokers) != MovePriority.BALANCE;
+        if (target.isReplacement
+                && !blocks
+                && Arrays.stream(sources).allMatch(source -> isBack(brokers, partition, source))) {
+            return Stall.CANCEL;
+        }
+        if (!canAdvance) {
+            boolean isLong = target.unobservedForNs(nowNs) >= CopyDeadlines.STALLED_NS;
+            if (isLong && blocks && !brokers.isLiveId(id.broker())) {
+                return Stall.REDIRECT;
+            }
+            return isLong || target.isReportedFailing(nowNs) ? Stall.WAIT : null;
+        }
+        CopyDeadlines.Outcome outcome = deadlines.judge(id, target, blocks, nowNs);
+        if (outcome == CopyDeadlines.Outcome.IN_TIME) {
+            return target.isReportedFailing(nowNs) ? Stall.WAIT : null;
+        }
+        markOverdue(brokers, id, target, outcome == CopyDeadlines.Outcome.FAULTY, nowNs);
+        return Stall.REDIRECT;
+    }
+
+    private static boolean isBack(BrokerIndex brokers, PartitionState partition, int id) {
+        return partition.isReady(id)
+                && brokers.isLiveId(id)
+                && brokers.broker(brokers.indexOf(id)).losses().count() < CRASH_LOOP_LOSSES;
+    }
+
+    /** The replica keeps trying while it is being replaced, so a wrong verdict costs a partial copy at most. */
+    private @Nullable Stall judgeExisting(
+            BrokerIndex brokers, ReplicaId id, WatchedReplica replica, long delayMs, long nowNs) {
+        long idleNs = times.idleForNs(id.broker(), replica, nowNs);
+        if (!replica.isOverdue && (idleNs < CopyDeadlines.STALLED_NS || idleNs / 1_000_000 < delayMs)) {
+            return null;
+        }
+        markOverdue(brokers, id, replica, true, nowNs);
+        return Stall.REPLACE;
+    }
+
+    private void markOverdue(BrokerIndex brokers, ReplicaId id, WatchedReplica replica, boolean isFaulty, long nowNs) {
+        if (isFaulty && !replica.isOverdue) {
+            avoided.avoid(brokers.broker(brokers.indexOf(id.broker())), nowNs);
+        }
+        replica.isOverdue = true;
+    }
+}

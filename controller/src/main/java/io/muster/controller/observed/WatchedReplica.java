@@ -1,0 +1,121 @@
+package io.muster.controller.observed;
+
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.FollowerLag;
+import io.muster.rpc.v1.PrepareProgress;
+import io.muster.rpc.v1.ReplicaStatus.State;
+import java.util.Optional;
+
+/** The progress of one replica that is not ready, over successive observations. Not thread-safe. */
+final class WatchedReplica {
+    private static final long NEVER = Long.MIN_VALUE;
+    /** A broker repeats the report of a failing {@code prepare} every second. */
+    private static final long REPORT_EXPIRY_NS = 5_000_000_000L;
+
+    final long resourceId;
+    final long startNs;
+    /** It is the target of a move. */
+    final boolean isTarget;
+    /** Its move has been seen to replace a lost replica. */
+    boolean isReplacement;
+    /** It has run out of time, and that has been counted. */
+    boolean isOverdue;
+
+    private long advancedNs;
+    private long observedNs;
+    private long failingSinceNs = NEVER;
+    private long reportedNs = NEVER;
+    private long prepared = -1;
+    private boolean isMeasured;
+    private boolean hasAdvanced;
+    private boolean keepsLagging;
+
+    WatchedReplica(PartitionState partition, int broker, long nowNs) {
+        this.resourceId = partition.resource().id();
+        this.isTarget = partition.isAdding(broker);
+        this.startNs = nowNs;
+        this.advancedNs = nowNs;
+        this.observedNs = nowNs;
+    }
+
+    /** Its broker reports that {@code prepare} has failed several times in a row. */
+    void reportFailing(long nowNs) {
+        reportedNs = nowNs;
+    }
+
+    boolean isReportedFailing(long nowNs) {
+        return reportedNs != NEVER && nowNs - reportedNs < REPORT_EXPIRY_NS;
+    }
+
+    /** Restarts its timers, because it cannot be expected to advance at present. */
+    void excuse(long nowNs) {
+        advancedNs = nowNs;
+        failingSinceNs = NEVER;
+        isOverdue = false;
+    }
+
+    /** Returns true if it has advanced since the last observation. */
+    boolean observe(Observation observation, PartitionState partition, int id, long nowNs) {
+        ObservedBroker broker = observation.broker(id);
+        Optional<PrepareProgress> prepare = broker.progress().prepare(partition, id);
+        Optional<FollowerLag> lag =
+                observation.broker(partition.leader()).progress().lag(partition, id);
+        boolean isFailing = isReportedFailing(nowNs) || broker.state(partition) == State.FAILING;
+        long done = prepare.map(PrepareProgress::getDone).orElse(prepared);
+        // A retry that copies the same first part again is no progress.
+        boolean prepares = done > 0 && (isFailing ? done > prepared : done != prepared);
+        prepared = prepares ? done : prepared;
+        keepsLagging |= lag.filter(FollowerLag::getKeepsLagging).isPresent();
+        // The leader's timer also starts at zero, so its first seconds prove nothing.
+        long watchedSeconds = (nowNs - startNs) / 1_000_000_000L;
+        boolean fetches = !isFailing
+                && !keepsLagging
+                && lag.filter(each -> each.getStalledSeconds() <= 2 && watchedSeconds > 5)
+                        .isPresent();
+        isMeasured = prepare.isPresent()
+                || (lag.isPresent() && broker.conditions().of(resourceId).state(partition.partition()) == null);
+        observedNs = nowNs;
+        if (prepares || fetches) {
+            hasAdvanced = true;
+            excuse(nowNs);
+            return true;
+        }
+        if (!isFailing) {
+            failingSinceNs = NEVER;
+        } else if (failingSinceNs == NEVER) {
+            failingSinceNs = nowNs;
+        }
+        return false;
+    }
+
+    /** True if progress would be visible: {@code prepare} reports it, or has returned and the leader tracks the position. */
+    boolean isMeasured() {
+        return isMeasured;
+    }
+
+    /** True if it may be waiting for other copies on its broker. */
+    boolean mayBeQueued() {
+        return !hasAdvanced && !keepsLagging && !isFailing();
+    }
+
+    boolean isFailing() {
+        return failingSinceNs != NEVER;
+    }
+
+    boolean keepsLagging() {
+        return keepsLagging;
+    }
+
+    long failingForNs(long nowNs) {
+        return isFailing() ? nowNs - failingSinceNs : 0;
+    }
+
+    long idleForNs(long nowNs) {
+        return nowNs - advancedNs;
+    }
+
+    /** The time since it was last seen trying to become ready on a running broker. */
+    long unobservedForNs(long nowNs) {
+        return nowNs - observedNs;
+    }
+}

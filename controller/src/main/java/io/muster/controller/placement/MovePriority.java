@@ -1,0 +1,34 @@
+package io.muster.controller.placement;
+
+import io.muster.log.v1.BrokerState;
+import io.muster.metadata.image.PartitionState;
+
+/** How urgent a move is, the most urgent first. A partition has one move at a time, so a move inherits the urgency of what it blocks. */
+public enum MovePriority {
+    /** The partition has lost a replica, or has fewer than its replication factor. */
+    REPAIR,
+    /** It has a replica on a broker that is being emptied, or is leaving a broker that takes no work. */
+    DRAIN,
+    /** The move only evens out the load. */
+    BALANCE;
+
+    /** Of the partition's present move, or of the one that it needs. */
+    public static MovePriority of(PartitionState state, BrokerIndex brokers) {
+        int usable = 0;
+        boolean drains = false;
+        for (int i = 0; i < state.replicaCount(); i++) {
+            int id = state.replica(i);
+            int b = brokers.indexOf(id);
+            if (b >= 0 && !state.isAdding(id)) {
+                usable += brokers.isLost(state, id) ? 0 : 1;
+                boolean takesNoWork =
+                        brokers.use(b) != BrokerUse.OPEN || brokers.broker(b).state() == BrokerState.STOPPING;
+                drains |= brokers.use(b) == BrokerUse.LEAVING || (state.isRemoving(id) && takesNoWork);
+            }
+        }
+        if (usable < state.resource().replicationFactor()) {
+            return REPAIR;
+        }
+        return drains ? DRAIN : BALANCE;
+    }
+}

@@ -1,0 +1,84 @@
+package io.muster.controller.duties;
+
+import static io.muster.log.v1.StateKind.STATE_DURABLE;
+import static io.muster.log.v1.StateKind.STATE_NONE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FailingWorkTest {
+    @ParameterizedTest
+    @CsvSource({"1, true", "1, false", "2, true", "2, false"})
+    void eachBrokerIsTriedOnceBeforeTheOnlyGoodOne(int replicas, boolean inPrepare) {
+        HealingCluster c = new HealingCluster(5, 1, replicas, STATE_NONE);
+        int good = IntStream.rangeClosed(1, 5)
+                .filter(id -> !c.first().hasReplica(id))
+                .max()
+                .orElseThrow();
+        IntStream.rangeClosed(1, 5)
+                .filter(id -> id != good)
+                .forEach((inPrepare ? c.failingPrepare : c.failingLead)::add);
+        c.run(20);
+        assertThat(c.leaders).doesNotHaveDuplicates().endsWith(good);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOutageOfAllBrokersIsRetriedOnceAMinuteAndParksNothing(boolean inPrepare) {
+        HealingCluster c = new HealingCluster(3, 2, 1, STATE_NONE);
+        Set<Integer> failing = inPrepare ? c.failingPrepare : c.failingLead;
+        failing.addAll(List.of(1, 2, 3));
+        c.run(200);
+        c.leaders.clear();
+        c.run(300);
+        assertThat(c.leaders).hasSizeBetween(8, 10);
+
+        failing.remove(2);
+        c.run(125);
+        assertThat(c.decider.leaders(2)).isEqualTo(2);
+    }
+
+    @Test
+    void aBadBrokerIsProbedRarelyAndWithFewPartitionsUntilItRestarts() {
+        HealingCluster c = new HealingCluster(3, 60, 3, STATE_DURABLE);
+        c.failingLead.add(1);
+        c.run(3);
+        assertThat(c.decider.leaders(1)).isZero();
+        c.leaders.clear();
+        c.run(300);
+        assertThat(c.leaders).filteredOn(id -> id == 1).hasSizeBetween(2, 6);
+
+        c.failingLead.clear();
+        c.kill(1);
+        c.start(1);
+        c.run(5);
+        assertThat(c.decider.leaders(1)).isEqualTo(20);
+    }
+
+    @Test
+    void aLeadThatIsSlowEverywhereCompletes() {
+        HealingCluster c = new HealingCluster(10, 1, 1, STATE_NONE);
+        c.leadSeconds = 200;
+        c.run(280);
+        assertThat(c.leaders).hasSize(3);
+        assertThat(c.isStarting(c.first())).isFalse();
+    }
+
+    @Test
+    void aReplicaThatKeepsFailingIsReplacedAfterTheDelay() {
+        HealingCluster c = new HealingCluster(3, 6, 2, STATE_DURABLE);
+        c.delayMs = 50_000;
+        c.failingPrepare.add(1);
+        c.run(45);
+        assertThat(c.copiesStarted).isZero();
+        c.run(15);
+        assertThat(c.decider.partitions()).allMatch(state -> state.readyCount() == 2 && !state.hasReplica(1));
+        assertThat(c.copiesStarted).isEqualTo(4);
+    }
+}

@@ -1,0 +1,224 @@
+package io.muster.controller.duties;
+
+import io.muster.config.Settings;
+import io.muster.controller.decide.Command;
+import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.handover.ReportReady;
+import io.muster.controller.decide.handover.ReportReleased;
+import io.muster.controller.decide.membership.Flapping;
+import io.muster.controller.decide.operation.AdvanceOperations;
+import io.muster.controller.decide.operation.StartOperation;
+import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.decide.suspicion.Parking;
+import io.muster.controller.decide.suspicion.ReportLeads;
+import io.muster.controller.liveness.BrokerLiveness;
+import io.muster.controller.observed.BrokerReport;
+import io.muster.controller.observed.ObservedStatus;
+import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.ReplicaId;
+import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.OperationKind;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.AddressState;
+import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.PartitionRefs;
+import io.muster.rpc.v1.ReplicaStatus.State;
+import io.muster.rpc.v1.ReplicaUpdate;
+import io.muster.rpc.v1.StartOperationRequest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.ToIntBiFunction;
+
+/** The real decisions and setback tracking, in steps of one second, with brokers whose copies and leads a test controls. */
+final class HealingCluster {
+    static final int NEVER = Integer.MAX_VALUE;
+    final Decider decider;
+    final Set<Integer> failingPrepare = new HashSet<>();
+    final Set<Integer> failingLead = new HashSet<>();
+    final List<Integer> leaders = new ArrayList<>();
+    ToIntBiFunction<Integer, Integer> copySeconds = (broker, partition) -> 1;
+    /** Copies report their progress for this many seconds. */
+    int progressSeconds;
+
+    int leadSeconds;
+    int movesMax = 100;
+    long delayMs = 5_000;
+    int copiesStarted;
+    int copiesDiscarded;
+
+    private final Map<ReplicaId, Integer> copied = new HashMap<>();
+    private final Map<Long, Long> grantedMs = new HashMap<>();
+    private ObservedStatus observed;
+    private SetbackDuty duty;
+
+    HealingCluster(int brokers, int partitions, int replicas, StateKind kind) {
+        this(Decider.cluster(brokers), partitions, replicas, kind);
+    }
+
+    HealingCluster(Decider decider, int partitions, int replicas, StateKind kind) {
+        this.decider = decider;
+        decider.run(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("orders")
+                .setPartitions(partitions)
+                .setReplicas(replicas)
+                .setStateKind(kind)
+                .build()));
+        decider.settle();
+        leaders.add(first().leader());
+        failOver();
+        decider.onApplied(this::follow);
+    }
+
+    void failOver() {
+        observed = ObservedStatus.begin(
+                (id, nowNs) -> new BrokerLiveness(0, 2_000, true, AddressState.ADDRESS_STATE_UNSPECIFIED, ""),
+                () -> 2_000_000_000L,
+                decider.image(),
+                nowNs());
+        duty = new SetbackDuty(observed, this::settings, nowNs());
+    }
+
+    private DutySettings settings() {
+        return new DutySettings(
+                3_000, delayMs, 0, 1_000, movesMax, NEVER, 5_000, Flapping.of(Settings.DEFAULTS), Parking.DEFAULTS);
+    }
+
+    private long nowNs() {
+        return decider.wallMs() * 1_000_000;
+    }
+
+    PartitionState first() {
+        return decider.partition("orders", 0);
+    }
+
+    long count(Predicate<PartitionState> wanted) {
+        return decider.partitions().stream().filter(wanted).count();
+    }
+
+    void kill(int id) {
+        decider.fence(id, CauseKind.PROOF_OF_DEATH);
+    }
+
+    void start(int id) {
+        decider.join(Decider.record(id, "", 100, "at-" + decider.image().nextOffset()));
+    }
+
+    void drain(int id) {
+        decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN)
+                .addBrokers(id)
+                .build()));
+    }
+
+    private void follow(Applied applied) {
+        duty.follow(applied, nowNs());
+        for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
+            PartitionState before = change.before();
+            PartitionState after = change.after();
+            if (before == null) {
+                continue;
+            }
+            copiesStarted += (int) Arrays.stream(after.replicas())
+                    .filter(id -> !before.hasReplica(id))
+                    .count();
+            for (int id : before.brokersIn(before.addingMask())) {
+                if (!after.hasReplica(id)) {
+                    copied.remove(new ReplicaId(after.slot(), id));
+                    copiesDiscarded++;
+                }
+            }
+            if (after.leaderEpoch() != before.leaderEpoch()) {
+                leaders.add(after.leader());
+            }
+        }
+    }
+
+    void run(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            decider.advance(1_000);
+            for (Broker broker : decider.image().brokers()) {
+                if (broker.isUnfenced()) {
+                    heartbeat(broker);
+                }
+            }
+            duty.run(decider.image(), nowNs(), decider.wallMs());
+            decide(new AdvanceOperations(movesMax));
+            decide(settings().balance());
+        }
+    }
+
+    boolean isStarting(PartitionState state) {
+        return decider.wallMs() - grantedMs.computeIfAbsent(state.leaderEpoch(), epoch -> decider.wallMs())
+                < leadSeconds * 1_000L;
+    }
+
+    private void heartbeat(Broker broker) {
+        int id = broker.id();
+        Heartbeat.Builder beat = Heartbeat.newBuilder();
+        beat.getStatusBuilder().setOffset(decider.image().nextOffset());
+        decider.partitions().stream().filter(state -> state.concerns(id)).forEach(state -> work(id, state, beat));
+        observed.publish(id, BrokerReport.empty(broker.epoch(), true, nowNs()).with(beat.build(), nowNs()));
+        observed.setbacks().report(id, beat.getFailedLeadsList(), beat.getBecameUnreadyList());
+        decide(new ReportReady(id, broker.epoch(), beat.getBecameReadyList(), beat.getBecameUnreadyList()));
+        decide(new ReportLeads(id, broker.epoch(), beat.getFailedLeadsList(), List.of(), Parking.DEFAULTS));
+        decide(new ReportReleased(id, broker.epoch(), beat.getReleasedList()));
+    }
+
+    private void work(int id, PartitionState state, Heartbeat.Builder beat) {
+        long resource = state.resource().id();
+        int number = state.partition();
+        PartitionRefs refs = PartitionRefs.newBuilder()
+                .setResourceId(resource)
+                .addPartitions(number)
+                .build();
+        ReplicaUpdate.Builder update =
+                ReplicaUpdate.newBuilder().setResourceId(resource).addPartitions(number);
+        if (state.releasing() == id) {
+            beat.addReleasedBuilder()
+                    .setResourceId(resource)
+                    .setPartition(number)
+                    .setLeaderEpoch(state.leaderEpoch());
+        } else if (failingPrepare.contains(id)) {
+            beat.addBecameUnready(refs).getStatusBuilder().addReplicas(update.setState(State.FAILING));
+        } else if (state.leader() == id && (failingLead.contains(id) || isStarting(state))) {
+            beat.addFailedLeadsBuilder()
+                    .setResourceId(resource)
+                    .setPartition(number)
+                    .setLeaderEpoch(state.leaderEpoch())
+                    .setReason("database is down")
+                    .setTimedOut(isStarting(state));
+            beat.getStatusBuilder().addReplicas(update.setState(State.FAILING));
+        } else if (!state.isReady(id)) {
+            ReplicaId replica = new ReplicaId(state.slot(), id);
+            int done = copied.merge(replica, 1, Integer::sum);
+            int total = copySeconds.applyAsInt(id, number);
+            if (done >= total) {
+                copied.remove(replica);
+                beat.addBecameReady(refs);
+            } else if (progressSeconds > 0) {
+                beat.addPreparingBuilder()
+                        .setResourceId(resource)
+                        .setPartition(number)
+                        .setDone(Math.min(done, progressSeconds))
+                        .setTotal(total);
+            }
+        }
+    }
+
+    private void decide(Command<?> command) {
+        observed.setbacks().absorb(decider.image(), nowNs());
+        decider.reports(observed.observe(decider.image(), nowNs(), decider.wallMs()), CopyReports.ASSUMED);
+        decider.run(command);
+    }
+}

@@ -1,0 +1,164 @@
+package io.muster.controller.duties;
+
+import static io.muster.controller.duties.HealingCluster.NEVER;
+import static io.muster.log.v1.StateKind.STATE_DURABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.resource.CreateResource;
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.CreateResourceRequest;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MoveProgressTest {
+    private final HealingCluster c = new HealingCluster(4, 40, 2, STATE_DURABLE);
+
+    private void addHungBroker() {
+        c.movesMax = 10;
+        c.copySeconds = (broker, partition) -> broker == 5 ? NEVER : 1;
+        c.start(5);
+        c.run(3);
+        assertThat(c.count(state -> state.isAdding(5))).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"hangs", "throws", "stops advancing"})
+    void repairsGetPastABadNewBroker(String fault) {
+        addHungBroker();
+        c.progressSeconds = fault.equals("stops advancing") ? 1 : 0;
+        if (fault.equals("throws")) {
+            c.failingPrepare.add(5);
+        }
+        c.kill(1);
+        c.run(c.progressSeconds > 0 ? 45 : 22);
+        assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
+        assertThat(c.copiesStarted).isLessThanOrEqualTo(45);
+    }
+
+    @Test
+    void aNewControllerFindsTheStalledRepairsAgain() {
+        addHungBroker();
+        c.kill(1);
+        c.run(7);
+        c.failOver();
+        c.run(20);
+        assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void aDrainEndsAlthoughHungMovesFillTheBudget(int drained) {
+        addHungBroker();
+        c.drain(drained);
+        c.run(25);
+        assertThat(c.decider.replicas(drained)).isZero();
+    }
+
+    @Test
+    void repairsStartBesideSlowBalanceMovesAndReuseTheirCopies() {
+        c.movesMax = 10;
+        c.progressSeconds = NEVER;
+        c.copySeconds = (broker, partition) -> 100;
+        c.start(5);
+        c.run(3);
+        c.kill(1);
+        c.run(7);
+        assertThat(c.count(state -> state.isRemoving(1))).isEqualTo(10);
+        assertThat(c.count(state -> state.isMoving() && state.keeps(1))).isZero();
+        c.run(210);
+        assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
+        assertThat(c.copiesDiscarded).isZero();
+    }
+
+    @Test
+    void aLongSilentCopyThatBlocksNothingIsLeftAlone() {
+        c.copySeconds = (broker, partition) -> 400;
+        c.start(5);
+        c.run(405);
+        assertThat(c.count(state -> state.isReady(5))).isEqualTo(16);
+        assertThat(c.copiesDiscarded).isZero();
+    }
+
+    @Test
+    void longSilentRepairsCostOnlyTheRestartsOfOneProbe() {
+        c.copySeconds = (broker, partition) -> 100;
+        c.kill(1);
+        c.run(110);
+        assertThat(c.count(PartitionState::isUnderReplicated)).isEqualTo(1);
+        c.run(55);
+        assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
+        assertThat(c.copiesDiscarded).isEqualTo(2);
+    }
+
+    @Test
+    void partialCopiesSurviveAShortAbsenceButNotALongOne() {
+        addHungBroker();
+        c.kill(5);
+        c.run(4);
+        c.start(5);
+        c.run(10);
+        assertThat(c.copiesDiscarded).isZero();
+        c.kill(5);
+        c.run(6);
+        assertThat(c.decider.replicas(5)).isZero();
+    }
+
+    @Test
+    void replacementsAreCancelledWhenTheOriginalIsReadyAgain() {
+        c.copySeconds = (broker, partition) -> broker == 1 ? 1 : 100;
+        c.kill(1);
+        c.run(8);
+        assertThat(c.count(state -> state.isRemoving(1))).isEqualTo(20);
+        c.start(1);
+        c.run(5);
+        assertThat(c.count(PartitionState::isMoving)).isZero();
+        assertThat(c.copiesStarted).isEqualTo(20);
+        assertThat(c.count(state -> state.isReady(1))).isEqualTo(20);
+    }
+
+    @Test
+    void aRestartOfTheSourceCancelsNoBalanceMove() {
+        addHungBroker();
+        c.kill(1);
+        c.run(2);
+        c.start(1);
+        c.run(20);
+        assertThat(c.copiesDiscarded).isZero();
+    }
+
+    @Test
+    void aRackWhoseOnlyBrokerIsBadDoesNotBlockRepairs() {
+        Decider racks = Decider.cluster(0);
+        IntStream.rangeClosed(1, 3)
+                .forEach(id -> racks.join(Decider.record(id, id == 1 ? "a" : "b", 100, "first-" + id)));
+        HealingCluster cluster = new HealingCluster(racks, 6, 2, STATE_DURABLE);
+        cluster.failingPrepare.add(1);
+        cluster.run(40);
+        assertThat(cluster.count(state -> state.isReady(2) && state.isReady(3))).isEqualTo(6);
+
+        cluster.failingPrepare.clear();
+        cluster.run(90);
+        assertThat(cluster.count(state -> state.isReady(1))).isEqualTo(6);
+    }
+
+    @Test
+    void colocatedPartitionsAreRepairedToo() {
+        c.decider.run(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("index")
+                .setPartitions(40)
+                .setReplicas(2)
+                .setStateKind(STATE_DURABLE)
+                .setColocateWith("orders")
+                .build()));
+        c.run(3);
+        c.copySeconds = (broker, partition) -> broker == 5 ? NEVER : 1;
+        c.start(5);
+        c.run(3);
+        c.kill(1);
+        c.run(40);
+        assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
+    }
+}
