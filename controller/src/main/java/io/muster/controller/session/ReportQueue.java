@@ -5,6 +5,7 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.balance.ReportLoads;
 import io.muster.controller.decide.handover.ChangeReadySets;
 import io.muster.controller.decide.handover.ElectByPosition;
+import io.muster.controller.decide.handover.ReportLostReplicas;
 import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.handover.ReportReleased;
 import io.muster.controller.decide.suspicion.Parking;
@@ -15,6 +16,8 @@ import io.muster.error.ErrorCode;
 import io.muster.logging.SafeLogger;
 import io.muster.rpc.v1.LeadReport;
 import io.muster.rpc.v1.LoadReport;
+import io.muster.rpc.v1.LossesRecorded;
+import io.muster.rpc.v1.LostReplica;
 import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.ReadyChange;
 import io.muster.rpc.v1.Released;
@@ -49,6 +52,7 @@ final class ReportQueue {
     private long bytes;
 
     private boolean closed;
+    private volatile @Nullable LossesRecorded lossesRecorded;
 
     /** @param bytes as they came */
     private record Report(Command<?> command, long bytes) {}
@@ -93,6 +97,17 @@ final class ReportQueue {
         return candidates.isEmpty() || add(new ElectByPosition(candidates), size(candidates));
     }
 
+    /** False if too many wait. */
+    boolean lost(List<LostReplica> lost) {
+        return lost.isEmpty() || add(new ReportLostReplicas(broker, epoch, lost), size(lost));
+    }
+
+    /** Null until the first report of lost replicas is committed. */
+    @Nullable
+    LossesRecorded lossesRecorded() {
+        return lossesRecorded;
+    }
+
     private static long size(List<? extends MessageLite> parts) {
         return parts.stream().mapToLong(MessageLite::getSerializedSize).sum();
     }
@@ -127,10 +142,23 @@ final class ReportQueue {
             next = merged();
             underWay = next;
         }
-        CompletionStage<?> decided = next.command() instanceof ChangeReadySets changes
-                ? submitter.submit(changes).thenAccept(this::logMalformed)
-                : submitter.submit(next.command());
-        decided.whenComplete((done, error) -> arrived(next, error));
+        submit(next.command()).whenComplete((done, error) -> arrived(next, error));
+    }
+
+    private CompletionStage<?> submit(Command<?> command) {
+        if (command instanceof ChangeReadySets changes) {
+            return submitter.submit(changes).thenAccept(this::logMalformed);
+        }
+        if (command instanceof ReportLostReplicas report) {
+            long reportId = report.lost().get(report.lost().size() - 1).getReportId();
+            return submitter
+                    .submit(report)
+                    .thenAccept(offset -> lossesRecorded = LossesRecorded.newBuilder()
+                            .setReportId(reportId)
+                            .setOffset(offset)
+                            .build());
+        }
+        return submitter.submit(command);
     }
 
     /** Stale changes are normal. */
@@ -180,7 +208,9 @@ final class ReportQueue {
 
     private void arrived(Report report, @Nullable Throwable error) {
         ErrorCode code = error == null ? null : Errors.code(error);
-        boolean again = code == ErrorCode.OVERLOADED || code == ErrorCode.UNKNOWN_OUTCOME;
+        // The broker does not repeat a loss, and the acknowledgement of a later one would cover it.
+        boolean isUnrecordedLoss = error != null && report.command() instanceof ReportLostReplicas;
+        boolean again = isUnrecordedLoss || code == ErrorCode.OVERLOADED || code == ErrorCode.UNKNOWN_OUTCOME;
         synchronized (this) {
             underWay = null;
             if (closed) {

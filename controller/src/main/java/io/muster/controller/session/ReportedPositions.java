@@ -72,6 +72,14 @@ public final class ReportedPositions {
                 || running.stream().anyMatch(report -> nowNs - report.firstNs() >= WAIT_NS);
     }
 
+    /** The broker has lost the data that its last report described. */
+    synchronized void withdraw(PartitionState partition, int broker) {
+        Map<Integer, Report> same = reports.get(partition.slot());
+        if (same != null) {
+            same.remove(broker);
+        }
+    }
+
     /** The reports for one partition, the best first. */
     public synchronized List<ReplicaPosition> of(MetadataImage image, PartitionState partition, long nowNs) {
         return current(image, partition.slot(), nowNs)

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.submit.Submitter;
+import io.muster.rpc.v1.LossesRecorded;
+import io.muster.rpc.v1.LostReplica;
 import io.muster.rpc.v1.PartitionRefs;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,5 +80,21 @@ class ReportQueueTest {
         last.close();
         asked.forEach(answer -> answer.complete(true));
         assertThat(budget.bytes()).isZero();
+    }
+
+    @Test
+    void aLossIsRetriedUntilItIsCommittedAndOnlyThenAcknowledged() {
+        ReportQueue reports = reports();
+        reports.lost(List.of(LostReplica.newBuilder().setReportId(4).build()));
+        reports.bring();
+        asked.get(0).completeExceptionally(new IllegalStateException("failed"));
+        reports.bring();
+        assertThat(reports.lossesRecorded()).isNull();
+
+        asked.get(1).complete(90L);
+
+        assertThat(reports.lossesRecorded())
+                .isEqualTo(
+                        LossesRecorded.newBuilder().setReportId(4).setOffset(90).build());
     }
 }

@@ -20,6 +20,7 @@ import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.EvictedReplica;
 import io.muster.rpc.v1.LeadReport;
+import io.muster.rpc.v1.LostReplica;
 import io.muster.rpc.v1.ReadyChange;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.List;
@@ -120,6 +121,49 @@ class ReplicatedPartitionTest {
         admit(c);
 
         assertThat(state().isFullyReady()).isTrue();
+    }
+
+    private void loseData(int id) {
+        LostReplica lost = LostReplica.newBuilder()
+                .setResourceId(state().resource().id())
+                .setReason("bad checksum")
+                .build();
+        long offset = cluster.decider.run(new ReportLostReplicas(id, cluster.decider.epoch(id), List.of(lost)));
+        assertThat(offset).isEqualTo(cluster.decider.image().nextOffset());
+        assertThat(state().isComplete(id)).isFalse();
+    }
+
+    @Test
+    void aLossVoidsAnAdmissionInFlight() {
+        evict(c);
+        ReadyChange.Builder inFlight = admission(c);
+        loseData(c);
+
+        assertThat(cluster.decider.sentence()).isEqualTo("Broker " + c + " lost its data of d/0 (bad checksum)");
+        assertThat(send(a, inFlight)).containsExactly(ErrorCode.STALE_EPOCH);
+    }
+
+    @Test
+    void aLeaderThatLosesItsDataHandsOverToAnEligibleReplica() {
+        evict(c);
+        evict(b);
+        loseData(a);
+
+        assertThat(state().releasing()).isEqualTo(a);
+        assertThat(state().readyBrokers()).containsExactly(b);
+    }
+
+    @Test
+    void aLossCountsForAFencedBrokerAndForTheLastCopy() {
+        evict(c);
+        cluster.kill(b);
+        assertThat(eligible()).containsExactly(b);
+        loseData(b);
+        loseData(a);
+        loseData(spare);
+
+        assertThat(state().readyBrokers()).isEmpty();
+        assertThat(state().leader()).isEqualTo(PartitionState.NONE);
     }
 
     @Test
