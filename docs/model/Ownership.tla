@@ -338,7 +338,7 @@ Receive(b) ==
 MayLead(b, image) ==
     /\ image.lead = b /\ b \in image.live /\ image.number[b] = start[b]
 
-(* The agent opens an ownership as soon as it may (LocalReplicas) and closes it when the image takes it back (closeIfLost). *)
+(* The agent opens an ownership as soon as it may (Ownerships) and closes it when the image takes it back (closeIfLost). *)
 HasOpenGuard(b) == up[b] /\ lease[b] > 0 /\ from[b] = 0 /\ MayLead(b, Own(b))
 
 (* Acts for the partition: something may begin under its ownership, or that has begun goes on under a lease. *)

@@ -85,12 +85,13 @@ public interface Ownership {
     }
 
     /**
-     * Gives up this partition because this broker can no longer lead it, for example after a disk or device failure. The ownership becomes
+     * Gives up this partition because this broker can no longer lead it, for example after a link or device failure. The ownership becomes
      * invalid immediately, {@link Workload#release} is called, and another broker leads. Does nothing if the ownership is already permanently
      * invalid.
      *
-     * <p>It counts as a failure to lead, as if {@link Workload#lead} had thrown several times. So a partition that all of its owners give up is
-     * parked; and if no other broker can lead it now, this one is retried after a few seconds.
+     * <p>It counts as a failure to lead, as if {@link Workload#lead} had thrown several times. The replica of a replicated partition also leaves
+     * the ready set. If no other broker can lead, this one is retried with backoff. If the replica must be reopened or has lost data, call
+     * {@link io.muster.Muster#failReplica} instead.
      *
      * @param reason the problem, as a clause for the history: "its disk is damaged"
      */

@@ -14,8 +14,8 @@ public interface Preparation {
     void reportProgress(long done, long total);
 
     /**
-     * True once the replica is no longer needed: it was moved elsewhere or deleted, or this broker is stopping. Stop the work and complete the
-     * stage, normally or exceptionally. The replica does not count as ready either way.
+     * True once the replica is no longer needed: it was moved, deleted or declared failed, or this broker is stopping. Stop the work and
+     * complete the stage, normally or exceptionally. The replica does not count as ready either way.
      */
     boolean isCancelled();
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * Throw this from {@link Workload#lead} or {@link Workload#prepare} when the work cannot start yet although nothing is wrong. For example, the
  * last owner still has a lock on the store because its process is paused. Muster retries the call after the pause. The partition stays with
- * this broker. It does not count as a failure or towards parking the partition.
+ * this broker. It does not count as a failure.
  *
  * <p>The partition has no leader while it waits. The metric {@code muster_agent_partitions_waiting} shows that. After {@link #PATIENCE} without
  * success, each further {@code RetryLater} counts as a failure, so that another broker is tried.

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * not affected. After each call Muster clears the thread's interrupt status and restores its name and its context class loader. Reasons and
  * messages are truncated to one line of 300 characters.
  *
+ * <p>If a call keeps a leader from starting for 20 seconds without {@linkplain Preparation#reportProgress progress}, another broker is tried.
+ *
  * <p>Any of these methods may call {@code Muster.close()}, which starts the close and returns immediately. None may call {@code awaitExit()}:
  * it would wait for itself, so it throws an exception. {@link System#exit} in one of these methods hands over all other partitions first. This
  * one, whose call never returns, delays process exit by at most {@code shutdown.timeout.ms} plus the lease.
@@ -27,7 +29,8 @@ public interface Workload {
      *
      * <p>Called after each restart of the process. For a resource with durable state, return only when the replica has the leader's data, or
      * this broker is the leader. It is called again, without {@link #drop} in between, whenever a replica outside the ready set may have missed
-     * writes: it was removed from the set, the leader changed, or this broker was fenced.
+     * writes: it was removed from the set, the leader changed, or this broker was fenced. It is also called again after
+     * {@link io.muster.Muster#failReplica}.
      *
      * <p>For a replicated resource, only open the local data. The replica catches up after {@link #replicasChanged}, and its leader admits it.
      *
@@ -56,7 +59,7 @@ public interface Workload {
      * return. Called on every replica after {@link #prepare}, and before {@link #lead} at a new epoch; on a former leader, after
      * {@link #release}. Changes during a call are coalesced into the next one, and a view may equal the last.
      *
-     * @throws Exception is logged; the call is not retried before the next change
+     * @throws Exception is logged; a follower's call is retried after a backoff, a leader's with the next change
      */
     default void replicasChanged(ReplicaView view) throws Exception {}
 
@@ -81,7 +84,7 @@ public interface Workload {
      * <p>Throw {@link RetryLater} if the work cannot start yet although nothing is wrong, for example because the last owner still has a lock
      * on the store. The call is retried, and it does not count as a failure.
      *
-     * <p>Do everything that could kill the process, such as replaying damaged data, before returning. If several owners in a row fail or die in
+     * <p>Do everything that could kill the process, such as replaying damaged data, before returning. If several owners in a row die in
      * this method, the partition is parked: it has no leader until an operator releases it, and other partitions are not affected. If the
      * process dies while several calls of {@code lead} are running, those partitions are later started one at a time and after all others, to
      * identify the cause.

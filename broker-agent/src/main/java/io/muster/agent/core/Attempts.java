@@ -15,6 +15,13 @@ final class Attempts {
     /** Enough for the longest pause; more would overflow it. */
     private static final int MAX_COUNTED_FAILURES = 30;
 
+    /** A declared failure that comes this long after the last one starts with the first pause again. */
+    private static final long STABLE_AFTER_NS = 2 * MAX_PAUSE_NS;
+
+    /** Recent failures that the application has declared. A successful call in between does not reset their backoff. */
+    private int relapses;
+
+    private long declaredAtNs;
     private int failures;
     private String lastFailure = "";
     private String waitReason = "";
@@ -98,8 +105,19 @@ final class Attempts {
 
     /** The application says that this broker cannot do it: no further try has to show that. */
     void gaveUp(String reason, long nowNs) {
+        declared(FAILURES_BEFORE_REPORT, reason, nowNs);
+    }
+
+    /** The application says that the replica must be prepared again. */
+    void replicaFailed(String reason, long nowNs) {
+        declared(1, reason, nowNs);
+    }
+
+    private void declared(int countsAs, String reason, long nowNs) {
+        relapses = Math.max(countsAs, nowNs - declaredAtNs < STABLE_AFTER_NS ? relapses + 1 : 0);
+        declaredAtNs = nowNs;
         stopWaiting();
-        failed(Math.max(failures, FAILURES_BEFORE_REPORT), reason, nowNs);
+        failed(Math.max(failures, relapses), reason, nowNs);
     }
 
     private void failed(int inARow, String why, long nowNs) {

@@ -84,7 +84,7 @@ final class CopyInventory {
                 replica.foundStored(data.dropsOrphans()
                         && partition.resourceId() < nextOffset
                         && Generation.of(partition.resourceId()) == Generation.of(nextOffset));
-                if (replica.isDurable()) {
+                if (replica.target().isDurable()) {
                     attach(replica).declared();
                 }
             }
@@ -133,7 +133,9 @@ final class CopyInventory {
         if (!copy.awaitsCorrection()) {
             awaitingCorrection.remove(replica);
         }
-        boolean isUnlisted = copy.isStored() && !replica.isAssigned() && (replica.isGone() || replica.isUnconfirmed());
+        boolean isUnlisted = copy.isStored()
+                && !replica.isAssigned()
+                && (replica.isGone() || replica.target().unconfirmed());
         if (isUnlisted && replica.isGone()) {
             unlisted.put(replica.partition(), copy);
         }
@@ -142,6 +144,22 @@ final class CopyInventory {
         } else if (reports.remove(replica.partition()) != null) {
             unsent.add(replica.partition());
         }
+    }
+
+    /** The application has declared a failure of a partition that has no replica here. */
+    void unlistedFailed(Partition partition, boolean dataLost) {
+        LocalCopy copy = unlisted.get(partition);
+        if (copy != null) {
+            copy.leftOpen(false);
+            if (dataLost) {
+                copy.lost();
+                report(partition, copy.report(partition));
+            }
+        }
+    }
+
+    boolean isAdopted() {
+        return isAdopted;
     }
 
     private void report(Partition partition, CopyReport report) {

@@ -51,6 +51,24 @@ final class LocalCopy {
         presence = Presence.STORED;
     }
 
+    void lost() {
+        presence = Presence.MISSING;
+    }
+
+    boolean isMissing() {
+        return presence == Presence.MISSING;
+    }
+
+    /** Of a replicated partition; otherwise 0. */
+    long version() {
+        return state == null ? 0 : state.version();
+    }
+
+    /** True if the image does not rely on this copy, and no admission that was proposed at {@code version} can be committed. */
+    boolean isIncompleteAfter(long version) {
+        return !isComplete && (state == null || !state.resource().isReplicated() || state.version() > version);
+    }
+
     void dropped() {
         presence = Presence.ABSENT;
     }

@@ -1,17 +1,15 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.resource.Resource;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This broker's replica of one partition, as a state machine: it compares what the image assigns with what the application has
- * reached, and names the next call into the application. {@link LocalReplicas} makes the calls. Not thread-safe.
+ * This broker's replica of one partition, as a state machine. Its state is a {@link ReplicaPhase} and a {@link ReplicaValidity}, and a
+ * {@link Grant} while it has an ownership. It compares them with its {@link ReplicaTarget} and names the next call into the application,
+ * which {@link ReplicaCalls} makes. Not thread-safe.
  */
 final class LocalReplica {
     /** No leader epoch. */
@@ -20,49 +18,14 @@ final class LocalReplica {
     private final Partition partition;
     private final Attempts attempts = new Attempts();
 
-    // what the image assigns
-
-    private boolean assigned;
-    private boolean inReadySet;
-    private boolean adding;
-    private boolean durable;
-    /** The image may be wrong about where the data is: see {@link Assignment#unconfirmed}. */
-    private boolean unconfirmed;
-
-    /** With its policy; null until the first assignment. */
-    private @Nullable Resource resource;
-
-    private long leaderEpoch;
-    private long leadEpoch = NONE;
-    private long releasingEpoch = NONE;
-    private int strikes;
-
-    // what the application has reached
-
-    private ReplicaPhase phase = ReplicaPhase.NOT_READY;
-    /** A {@code prepare} has succeeded or was cancelled midway since the last {@code drop}, so there is something to drop. */
-    private boolean built;
-    /** It must be prepared again although it is built: this durable replica may lack writes. */
-    private boolean stale;
+    private ReplicaTarget target = ReplicaTarget.UNASSIGNED;
+    private ReplicaPhase phase = ReplicaPhase.EMPTY;
+    private ReplicaValidity validity = ReplicaValidity.CURRENT;
+    private @Nullable Grant grant;
+    /** The call in progress. {@code replicasChanged} runs without a change of phase. */
+    private @Nullable Callback call;
     /** The partition's leader epoch when the last {@code prepare} began. */
     private long preparedAtEpoch;
-
-    /** Open or closed; null once nothing can run under it any more. */
-    private @Nullable OwnershipHandle ownership;
-
-    /** It was open when it was looked at last; the application may have given it up since. */
-    private boolean open;
-
-    /** The ownership has outlasted the release timeout, and no lease covers it any more. */
-    private boolean abandoned;
-
-    /** It has not ended for a while since then either. */
-    private boolean hung;
-
-    /** The running call of {@code prepare}; null in other phases. */
-    private @Nullable Callback preparing;
-
-    private long closedAtNs;
 
     /** Null unless the resource is replicated. */
     private @Nullable Replication replication;
@@ -76,56 +39,78 @@ final class LocalReplica {
         this.partition = partition;
     }
 
-    void attach(LocalCopy data) {
-        copy = data;
-        if (data.isLeftOpen()) {
-            data.leftOpen(false);
-            phase = ReplicaPhase.STANDBY;
-            built = true;
+    private void enter(ReplicaPhase next) {
+        if (!phase.mayBecome(next)) {
+            throw new IllegalStateException(partition + " cannot go from " + phase + " to " + next);
         }
+        phase = next;
+    }
+
+    /** Returns false if the replica has already reached or passed {@code next}. */
+    boolean invalidate(ReplicaValidity next) {
+        if (validity.isAtLeast(next) || phase == ReplicaPhase.DROPPING) {
+            return false;
+        }
+        validity = next;
+        if (replication != null) {
+            replication.outdateView();
+        }
+        if (copy != null && next == ReplicaValidity.LOST) {
+            copy.lost();
+        }
+        return true;
     }
 
     // ---- the image
 
-    /** Takes over what the image says. */
-    void follow(Assignment assignment, int me) {
-        PartitionState state = assignment.state();
-        if (state == null) {
-            unconfirmed &= !assignment.deleted();
-            unassign();
-            return;
+    void attach(LocalCopy data) {
+        copy = data;
+        if (data.isLeftOpen()) {
+            data.leftOpen(false);
+            enter(ReplicaPhase.STANDBY);
         }
-        boolean ready = state.isReady(me);
-        resource = state.resource();
-        durable = state.resource().stateKind() == StateKind.STATE_DURABLE;
-        leaderEpoch = state.leaderEpoch();
-        assigned = state.hasReplica(me);
-        if (replication == null && state.resource().isReplicated()) {
+    }
+
+    void follow(Assignment assignment, int me) {
+        retarget(target.next(assignment, me));
+        PartitionState state = assignment.state();
+        if (copy != null && state != null) {
+            copy.follow(state, target.unconfirmed(), me);
+            notePrepared();
+        }
+    }
+
+    /** The image has no such replica any more. */
+    void unassign() {
+        retarget(target.unassigned());
+    }
+
+    private void retarget(ReplicaTarget next) {
+        if (replication == null && next.isReplicated()) {
             replication = new Replication(partition);
         }
-        stale |= copiesInPrepare() && !ready && (!assigned || inReadySet || leaderEpoch != preparedAtEpoch);
-        // The batch that removes the replica may also grant the partition, which confirms nothing about this copy.
-        unconfirmed = assignment.unconfirmed() || (unconfirmed && !assigned);
-        inReadySet = ready;
-        adding = state.isAdding(me);
-        releasingEpoch = state.releasing() == me ? state.leaderEpoch() : NONE;
-        strikes = assignment.strikes();
-        leadAt(state.leader() == me ? state.leaderEpoch() : NONE);
-        if (copy != null) {
-            copy.follow(state, unconfirmed, me);
+        if (copy != null && !next.isAssigned()) {
+            copy.unassign();
         }
-        notePrepared();
+        if (next.copiesInPrepare()
+                && !next.isReady()
+                && (!next.isAssigned() || target.isReady() || next.leaderEpoch() != preparedAtEpoch)) {
+            invalidate(ReplicaValidity.STALE);
+        }
+        long ledAt = leadEpoch();
+        target = next;
+        if (leadEpoch() != ledAt) {
+            attempts.stopWaiting();
+            if (next.leads()) {
+                attempts.restart();
+            }
+        }
     }
 
     private void notePrepared() {
-        if (copy != null && built && phase != ReplicaPhase.DROPPING) {
+        if (copy != null && !hasFailed() && (copy.isMissing() ? phase.isPrepared() : phase.hasData())) {
             copy.prepared();
         }
-    }
-
-    /** A replicated partition catches up with its leader at any time instead. */
-    private boolean copiesInPrepare() {
-        return durable && replication == null;
     }
 
     /**
@@ -134,33 +119,25 @@ final class LocalReplica {
      * @param isKnownToImage false if the image may not know that the data is here
      */
     void foundStored(boolean isKnownToImage) {
-        built = true;
-        if (!assigned) {
-            durable = true;
-            unconfirmed = !isKnownToImage;
+
+        if (phase == ReplicaPhase.EMPTY) {
+            enter(ReplicaPhase.STORED);
+        }
+        if (!isAssigned()) {
+            target = target.withUnconfirmed(!isKnownToImage);
         }
     }
 
     /** This broker was fenced since the last image, or until this one. The leader has not kept the replica up to date meanwhile. */
     void brokerWasAway() {
-        stale |= copiesInPrepare() && !inReadySet;
+        if (target.copiesInPrepare() && !target.isReady()) {
+            invalidate(ReplicaValidity.STALE);
+        }
     }
 
     /** The next image comes from a log that has lost changes, perhaps the one that moved the data here. */
     void distrustImage() {
-        unconfirmed = durable;
-    }
-
-    /** The image has no such replica any more. */
-    void unassign() {
-        if (copy != null) {
-            copy.unassign();
-        }
-        stale |= copiesInPrepare();
-        assigned = false;
-        inReadySet = false;
-        releasingEpoch = NONE;
-        leadAt(NONE);
+        target = target.withUnconfirmed(target.isDurable());
     }
 
     /**
@@ -170,136 +147,82 @@ final class LocalReplica {
      * @return true if it was forgotten now
      */
     boolean forgetInsteadOfDrop() {
-        boolean isIdle =
-                ownership == null && !isTelling() && (phase == ReplicaPhase.STANDBY || phase == ReplicaPhase.NOT_READY);
-        if (assigned || !unconfirmed || !built || !isIdle) {
+        if (isAssigned() || !target.unconfirmed() || !phase.hasData() || !isIdle()) {
             return false;
         }
         if (copy != null) {
             copy.leftOpen(replication != null && phase == ReplicaPhase.STANDBY);
         }
-        phase = ReplicaPhase.NOT_READY;
-        built = false;
+        enter(ReplicaPhase.EMPTY);
         return true;
-    }
-
-    private void leadAt(long epoch) {
-        if (epoch != leadEpoch) {
-            attempts.stopWaiting();
-            if (epoch != NONE) {
-                attempts.restart();
-            }
-        }
-        leadEpoch = epoch;
     }
 
     // ---- the ownership
 
-    /**
-     * Closes the ownership if it no longer agrees with the image, the lease or the broker's standing.
-     *
-     * @return true if it was open
-     */
-    boolean closeIfLost(Standing standing, long nowNs) {
-        OwnershipHandle owned = ownership;
-        if (owned == null || !open) {
-            return false;
-        }
-        if (!owned.isClosed()
-                && leadEpoch == owned.epoch()
-                && standing.mayLead()
-                && !standing.leaving()
-                && !owned.hasExpired()) {
-            owned.moveTo(standing.tenure());
-            owned.outliveLease(servesWithoutQuorum());
-            if (!owned.hasExpired()) {
-                return false;
-            }
-        }
-        owned.close();
-        open = false;
-        closedAtNs = nowNs;
-        return true;
+    void own(Grant granted) {
+        grant = granted;
     }
 
-    /** Forgets the ownership, and returns it, if nothing runs under it and nothing ever will. */
-    Optional<OwnershipHandle> takeEnded() {
-        OwnershipHandle owned = ownership;
-        if (owned == null || phase != ReplicaPhase.STANDBY || !owned.isDrained()) {
+    /** Forgets the grant, and returns it, if nothing runs under it and nothing ever will. */
+    Optional<Grant> takeEnded() {
+        Grant ended = grant;
+        if (ended == null || phase != ReplicaPhase.STANDBY || !ended.isDrained()) {
             return Optional.empty();
         }
-        ownership = null;
-        abandoned = false;
-        hung = false;
-        return Optional.of(owned);
-    }
-
-    private boolean servesWithoutQuorum() {
-        return resource != null && resource.servesWithoutQuorum();
-    }
-
-    /** How long a hand-over waits for this replica, given the cluster's release timeout. */
-    Duration releaseTimeout(Duration ofCluster) {
-        return resource == null ? ofCluster : Duration.ofMillis(resource.releaseTimeoutMs(ofCluster.toMillis()));
-    }
-
-    /** The image waits for a release, and something may still run here under a lease. */
-    boolean owesRelease() {
-        return releasingEpoch != NONE && !hasReleased();
-    }
-
-    /** The hand-over no longer waits for what still runs under the ownership. */
-    void abandon() {
-        abandoned = true;
-    }
-
-    /** What runs under the abandoned ownership is not about to end, so a new grant should go to another broker. */
-    void markHung() {
-        hung = true;
+        grant = null;
+        return Optional.of(ended);
     }
 
     // ---- the application
 
-    /**
-     * The next call that brings the application nearer to what the image assigns; empty if there is none now, or one is running.
-     */
+    /** A failed replica starts over once the application has finished with it. */
+    void resetIfFailed() {
+        if (hasFailed() && phase == ReplicaPhase.STANDBY && isIdle()) {
+            enter(ReplicaPhase.STORED);
+        }
+    }
+
+    /** The next call that brings the application nearer to the target; empty if there is none now, or one is running. */
     Optional<CallbackKind> nextCall(Standing standing, long nowNs) {
-        if (isTelling()) {
+        if (call != null) {
             return Optional.empty();
         }
         return switch (phase) {
-            case NOT_READY -> {
-                if (!assigned) {
-                    yield onlyIf(built && !unconfirmed, CallbackKind.DROP);
-                }
-                yield onlyIf(mayPrepare(standing) && attempts.isDue(nowNs), CallbackKind.PREPARE);
-            }
+            case EMPTY, STORED -> nextCallOfUnprepared(standing, nowNs);
             case STANDBY -> nextCallOfStandby(standing, nowNs);
-            case LEADING ->
-                ownership != null && ownership.isClosed()
-                        ? Optional.of(CallbackKind.RELEASE)
-                        : onlyIf(owesView(standing), CallbackKind.REPLICAS_CHANGED);
-            case PREPARING, STARTING, RELEASING, DROPPING -> Optional.empty();
+            case LEADING -> nextCallOfLeader(standing, nowNs);
+            case CREATING, PREPARING, STARTING, RELEASING, DROPPING -> Optional.empty();
         };
     }
 
+    private Optional<CallbackKind> nextCallOfUnprepared(Standing standing, long nowNs) {
+        return isAssigned()
+                ? onlyIf(mayPrepare(standing) && attempts.isDue(nowNs), CallbackKind.PREPARE)
+                : onlyIf(phase.hasData() && !target.unconfirmed(), CallbackKind.DROP);
+    }
+
     private Optional<CallbackKind> nextCallOfStandby(Standing standing, long nowNs) {
-        boolean guardedActionsRun = ownership != null && ownership.isClosed();
-        if (guardedActionsRun || standing.leaving()) {
+        if (isReleasing() || standing.leaving()) {
             return Optional.empty();
         }
-        if (!assigned) {
-            return onlyIf(!unconfirmed, CallbackKind.DROP);
+        if (!isAssigned()) {
+            return onlyIf(!target.unconfirmed(), CallbackKind.DROP);
         }
-        if (stale) {
+        if (validity != ReplicaValidity.CURRENT) {
             return onlyIf(mayPrepare(standing), CallbackKind.PREPARE);
         }
-        if (owesView(standing)) {
+        if (owesView(standing, nowNs)) {
             return Optional.of(CallbackKind.REPLICAS_CHANGED);
         }
-        boolean mayLead =
-                leadEpoch != NONE && standing.mayLead() && standing.tenure().holds() && attempts.isDue(nowNs);
-        return onlyIf(mayLead, CallbackKind.LEAD);
+        return onlyIf(
+                target.leads() && standing.mayLead() && standing.tenure().holds() && attempts.isDue(nowNs),
+                CallbackKind.LEAD);
+    }
+
+    private Optional<CallbackKind> nextCallOfLeader(Standing standing, long nowNs) {
+        return isReleasing()
+                ? Optional.of(CallbackKind.RELEASE)
+                : onlyIf(owesView(standing, nowNs), CallbackKind.REPLICAS_CHANGED);
     }
 
     /**
@@ -310,118 +233,82 @@ final class LocalReplica {
      * data, no {@code prepare} may create an empty copy: after a crash, the application would declare it as stored.
      */
     private boolean mayPrepare(Standing standing) {
-        boolean wouldBeRepeated = copiesInPrepare() && !inReadySet && standing.awaitsUnfencing();
+        boolean wouldBeRepeated = target.copiesInPrepare() && !target.isReady() && standing.awaitsUnfencing();
         boolean onlyOpens = replication != null && copy != null && copy.mayHaveData();
-        boolean hidesLoss = copy != null && copy.awaitsCorrection();
+        boolean hidesLoss = validity == ReplicaValidity.LOST || (copy != null && copy.awaitsCorrection());
         return standing.registered()
                 && !standing.leaving()
-                && (!unconfirmed || onlyOpens)
+                && (!target.unconfirmed() || onlyOpens)
                 && !hidesLoss
                 && !wouldBeRepeated;
     }
 
-    private boolean owesView(Standing standing) {
-        return replication != null && replication.owesView() && standing.registered();
-    }
-
-    private boolean isTelling() {
-        return replication != null && replication.isTelling();
+    private boolean owesView(Standing standing, long nowNs) {
+        if (replication == null || !standing.registered()) {
+            return false;
+        }
+        return replication.owesView()
+                || (!target.leads() && !replication.viewFailure().isEmpty() && attempts.isDue(nowNs));
     }
 
     private static Optional<CallbackKind> onlyIf(boolean holds, CallbackKind kind) {
         return holds ? Optional.of(kind) : Optional.empty();
     }
 
-    /** The ownership under which {@code lead} is about to be called. One that a failed {@code lead} left open is used again. */
-    void own(OwnershipHandle granted) {
-        ownership = granted;
-        open = true;
-        granted.outliveLease(servesWithoutQuorum());
-    }
-
-    /** Cancels the running {@code prepare} if its result is no longer wanted, and returns that call once. */
-    Optional<Callback> cancelUnwanted(boolean brokerHasLeft) {
-        return assigned && !brokerHasLeft
-                ? Optional.empty()
-                : Optional.ofNullable(preparing)
-                        .filter(call -> preparation(call).cancel());
-    }
-
-    /** The running call is a {@code prepare} that was cancelled. */
-    boolean isCancelled() {
-        return preparing != null && preparation(preparing).isCancelled();
-    }
-
-    private static PreparationHandle preparation(Callback call) {
-        return Objects.requireNonNull(call.preparation());
-    }
-
     /** A call into the application begins. */
-    void begin(Callback call) {
-        switch (call.kind()) {
+    void begin(Callback next) {
+        call = next;
+        switch (next.kind()) {
             case PREPARE -> {
-                if (phase == ReplicaPhase.STANDBY) {
-                    attempts.restart(); // any failures were those of lead
-                }
-                preparing = call;
-                stale = false;
-                preparedAtEpoch = leaderEpoch;
-                phase = ReplicaPhase.PREPARING;
+                startOver(phase == ReplicaPhase.EMPTY ? ReplicaPhase.CREATING : ReplicaPhase.PREPARING);
+                preparedAtEpoch = target.leaderEpoch();
                 if (replication != null) {
                     replication.outdateView();
                 }
             }
-            case LEAD -> phase = ReplicaPhase.STARTING;
-            case RELEASE -> phase = ReplicaPhase.RELEASING;
+            case LEAD -> enter(ReplicaPhase.STARTING);
+            case RELEASE -> enter(ReplicaPhase.RELEASING);
             case DROP -> {
-                phase = ReplicaPhase.DROPPING;
+                startOver(ReplicaPhase.DROPPING);
                 if (copy != null) {
                     copy.dropped();
                 }
             }
-            case REPLICAS_CHANGED -> Objects.requireNonNull(replication).begin(Objects.requireNonNull(call.view()));
+            case REPLICAS_CHANGED -> Objects.requireNonNull(replication).begin(Objects.requireNonNull(next.view()));
         }
     }
 
-    /**
-     * The call has returned.
-     *
-     * @param done false if it threw
-     * @return which call it was
-     */
-    CallbackKind returned(boolean done) {
-        if (replication != null && replication.isTelling()) {
-            replication.told();
-            return CallbackKind.REPLICAS_CHANGED;
+    private void startOver(ReplicaPhase next) {
+        if (phase == ReplicaPhase.STANDBY) {
+            attempts.restart(); // any failures were not those of prepare
         }
-        return switch (phase) {
-            case PREPARING -> {
-                PreparationHandle preparation = preparation(Objects.requireNonNull(preparing));
-                preparation.end();
-                preparing = null;
-                boolean cancelled = preparation.isCancelled();
-                phase = done && !cancelled ? ReplicaPhase.STANDBY : ReplicaPhase.NOT_READY;
-                built |= done || (cancelled && preparation.hasStarted());
-                notePrepared();
-                yield CallbackKind.PREPARE;
-            }
-            case STARTING -> {
-                phase = done ? ReplicaPhase.LEADING : ReplicaPhase.STANDBY;
-                yield CallbackKind.LEAD;
-            }
-            case RELEASING -> {
-                phase = ReplicaPhase.STANDBY;
-                yield CallbackKind.RELEASE;
-            }
-            case DROPPING -> {
-                phase = ReplicaPhase.NOT_READY;
-                built = false;
-                stale = false;
-                yield CallbackKind.DROP;
-            }
-            case NOT_READY, STANDBY, LEADING ->
-                throw new IllegalStateException("a callback of " + partition + " returned in phase " + phase);
-        };
+        validity = ReplicaValidity.CURRENT;
+        enter(next);
+    }
+
+    /** The running call has returned, or thrown {@code failure}. */
+    void returned(@Nullable Throwable failure) {
+        Callback ended = Objects.requireNonNull(call);
+        call = null;
+        switch (ended.kind()) {
+            case PREPARE -> prepareReturned(Objects.requireNonNull(ended.preparation()), failure == null);
+            case LEAD -> enter(failure == null ? ReplicaPhase.LEADING : ReplicaPhase.STANDBY);
+            case RELEASE -> enter(ReplicaPhase.STANDBY);
+            case DROP -> enter(ReplicaPhase.EMPTY);
+            case REPLICAS_CHANGED -> Objects.requireNonNull(replication).told(failure);
+        }
+    }
+
+    private void prepareReturned(PreparationHandle preparation, boolean succeeded) {
+        preparation.end();
+        if (succeeded && !preparation.isCancelled()) {
+            enter(ReplicaPhase.STANDBY);
+        } else if (succeeded || phase.hasData() || (preparation.isCancelled() && preparation.hasStarted())) {
+            enter(ReplicaPhase.STORED);
+        } else {
+            enter(ReplicaPhase.EMPTY);
+        }
+        notePrepared();
     }
 
     // ---- questions
@@ -446,9 +333,33 @@ final class LocalReplica {
         return phase;
     }
 
+    ReplicaValidity validity() {
+        return validity;
+    }
+
+    ReplicaTarget target() {
+        return target;
+    }
+
+    @Nullable
+    Callback call() {
+        return call;
+    }
+
+    /** Of the running {@code prepare}. */
+    @Nullable
+    PreparationHandle preparation() {
+        return call == null ? null : call.preparation();
+    }
+
+    @Nullable
+    Grant grant() {
+        return grant;
+    }
+
     @Nullable
     OwnershipHandle ownership() {
-        return ownership;
+        return grant == null ? null : grant.ownership();
     }
 
     @Nullable
@@ -461,122 +372,67 @@ final class LocalReplica {
         return copy;
     }
 
-    boolean isDurable() {
-        return durable;
-    }
-
-    boolean isUnconfirmed() {
-        return unconfirmed;
-    }
-
-    /** When the ownership was closed. */
-    long closedAtNs() {
-        return closedAtNs;
-    }
-
-    /** The image has a replica here. */
     boolean isAssigned() {
-        return assigned;
+        return target.isAssigned();
     }
 
     /** The epoch at which the image lets this broker lead, or {@link #NONE}. */
     long leadEpoch() {
-        return leadEpoch;
+        return target.leads() ? target.leaderEpoch() : NONE;
     }
 
     long preparedAtEpoch() {
         return preparedAtEpoch;
     }
 
-    /** The epoch whose release the image waits for, or {@link #NONE}. */
-    long releasingEpoch() {
-        return releasingEpoch;
-    }
-
-    /** Owners in a row that failed while leading the partition; 0 when it is not suspected. */
     int strikes() {
-        return strikes;
+        return target.strikes();
     }
 
-    /** The application can lead it, and the image does not say so yet. */
-    boolean becameReady() {
-        boolean leaderDecides = replication != null && leaderEpoch > 0;
-        return assigned && !inReadySet && isPrepared() && !leaderDecides;
+    /** The application has declared a failure, and the next {@code prepare} has not begun. */
+    boolean hasFailed() {
+        return validity.isAtLeast(ReplicaValidity.FAILED);
     }
 
-    /** The image says that the application can lead it, and it cannot; or a move waits for it, and {@code prepare} keeps failing. */
-    boolean becameUnready() {
-        // A durable replica stays ready: it has the data, perhaps the only copy.
-        boolean hangs = abandoned && !durable;
-        return assigned
-                && (inReadySet
-                        ? hangs || (phase == ReplicaPhase.NOT_READY && attempts.failures() > 0)
-                        : adding && !isPrepared() && attempts.areHopeless());
+    /** It needs a {@code prepare}, and the last attempt has failed. */
+    boolean failsToPrepare() {
+        return (hasFailed() || !phase.isPrepared()) && attempts.failures() > 0;
     }
 
     /** The application has prepared the replica or declared it as stored, and has not failed to open it since. */
     boolean hasCopy() {
-        boolean isOpening = phase == ReplicaPhase.NOT_READY || phase == ReplicaPhase.PREPARING;
-        return assigned && built && !stale && phase != ReplicaPhase.DROPPING && !(isOpening && attempts.failures() > 0);
-    }
-
-    /** The application's call that the next step waits for; empty if there is none, or the replica is serving or unassigned and released. */
-    String awaitedCall() {
-        boolean isReleasing = ownership != null && ownership.isClosed();
-        if (!isReleasing && (!assigned || phase == ReplicaPhase.LEADING)) {
-            return "";
-        }
-        return switch (phase) {
-            case PREPARING -> preparing != null && preparation(preparing).hasStarted() ? "prepare" : "";
-            case STARTING -> "lead";
-            case RELEASING -> "release";
-            case DROPPING -> "drop";
-            case NOT_READY, STANDBY, LEADING -> isTelling() ? "replicasChanged" : isReleasing ? "a guarded action" : "";
-        };
-    }
-
-    /** The work that the running {@code prepare} has reported as done. */
-    long prepareProgress() {
-        return preparing == null ? 0 : preparation(preparing).done();
+        return isAssigned() && phase.hasData() && validity == ReplicaValidity.CURRENT && !failsToPrepare();
     }
 
     boolean isPrepared() {
-        return !stale
-                && !abandoned
-                && switch (phase) {
-                    case STANDBY, STARTING, LEADING, RELEASING -> true;
-                    case NOT_READY, PREPARING, DROPPING -> false;
-                };
+        return phase.isPrepared() && validity == ReplicaValidity.CURRENT && !isAbandoned();
+    }
+
+    /** The ownership is closed, and a call or a guarded action may still run under it. */
+    boolean isReleasing() {
+        return grant != null && grant.ownership().isClosed();
+    }
+
+    boolean isAbandoned() {
+        return grant != null && grant.isAbandoned();
     }
 
     /** The image waits for a release, and nothing runs here under a lease any more. */
     boolean hasReleased() {
-        return releasingEpoch != NONE && (ownership == null || abandoned);
+        return target.releases() && (grant == null || grant.isAbandoned());
     }
 
     /** The image lets it lead, and {@code lead} has not been called for that. */
     boolean waitsToLead() {
-        return leadEpoch != NONE && phase == ReplicaPhase.STANDBY;
+        return target.leads() && phase == ReplicaPhase.STANDBY;
     }
 
-    /** {@code lead} has failed several times in a row, or the application has given the partition up, or still hangs in the last one. */
-    boolean failsToLead() {
-        boolean mayHaveFailed = phase == ReplicaPhase.STANDBY || phase == ReplicaPhase.RELEASING;
-        return leadEpoch != NONE && (hung || (mayHaveFailed && attempts.areHopeless()));
-    }
-
-    /** Why it {@link #failsToLead}. */
-    String failureToLead() {
-        return hung ? "a call under its last ownership has not returned" : attempts.lastFailure();
-    }
-
-    /** Several owners failed while leading this partition, and this broker leads it well. */
-    boolean leadsThoughSuspected() {
-        return strikes > 1 && leadEpoch != NONE && phase == ReplicaPhase.LEADING;
+    private boolean isIdle() {
+        return grant == null && call == null;
     }
 
     /** Nothing is left of it, here or in the image. */
     boolean isGone() {
-        return !assigned && !built && ownership == null && releasingEpoch == NONE && phase == ReplicaPhase.NOT_READY;
+        return !isAssigned() && !target.releases() && phase == ReplicaPhase.EMPTY && isIdle();
     }
 }

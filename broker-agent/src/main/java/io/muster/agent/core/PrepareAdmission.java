@@ -2,11 +2,11 @@ package io.muster.agent.core;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a replica may be prepared. It waits for the {@code drop} of a deleted partition with the same resource name and number,
@@ -44,10 +44,18 @@ final class PrepareAdmission {
         return false;
     }
 
+    /** A replica of the same name that must be dropped before this one is prepared; null if there is none. */
+    @Nullable
+    LocalReplica predecessorOf(LocalReplica replica) {
+        Set<LocalReplica> same = dropping.get(Name.of(replica));
+        return same == null ? null : same.iterator().next();
+    }
+
     /** The replica, or what the image assigns to it, may have changed. */
     void update(LocalReplica replica) {
         if (!replica.isAssigned() && !replica.isGone()) {
-            dropping.computeIfAbsent(Name.of(replica), name -> new HashSet<>(2)).add(replica);
+            dropping.computeIfAbsent(Name.of(replica), name -> new LinkedHashSet<>(2))
+                    .add(replica);
         } else if (!dropping.isEmpty()) {
             dropping.computeIfPresent(Name.of(replica), (name, same) -> {
                 same.remove(replica);

@@ -19,17 +19,13 @@ import java.util.TreeSet;
 final class ReleaseTimeouts {
     private static final SafeLogger LOG = SafeLogger.of(ReleaseTimeouts.class);
 
-    /** How long after the acknowledgement a call that still runs counts as hung. */
-    private static final long HUNG_AFTER_NS = 5_000_000_000L;
-
     /** What a timer waits for. */
     private enum Awaits {
         TIMEOUT,
-        END_OF_LEASE,
-        HANG
+        END_OF_LEASE
     }
 
-    private record Timer(LocalReplica replica, OwnershipHandle ownership, Awaits awaits, long dueNs, long number) {}
+    private record Timer(LocalReplica replica, Grant grant, Awaits awaits, long dueNs, long number) {}
 
     private final int me;
     private final Map<LocalReplica, Timer> byReplica = new HashMap<>();
@@ -41,15 +37,15 @@ final class ReleaseTimeouts {
         this.me = me;
     }
 
-    /** A hand-over waits for {@code ownership}. Does nothing if its timer runs. */
-    void start(LocalReplica replica, OwnershipHandle ownership, long dueNs) {
+    /** A hand-over waits for {@code grant}. Does nothing if its timer runs. */
+    void start(LocalReplica replica, Grant grant, long dueNs) {
         if (!byReplica.containsKey(replica)) {
-            add(replica, ownership, Awaits.TIMEOUT, dueNs);
+            add(replica, grant, Awaits.TIMEOUT, dueNs);
         }
     }
 
-    private void add(LocalReplica replica, OwnershipHandle ownership, Awaits awaits, long dueNs) {
-        Timer timer = new Timer(replica, ownership, awaits, dueNs, count++);
+    private void add(LocalReplica replica, Grant grant, Awaits awaits, long dueNs) {
+        Timer timer = new Timer(replica, grant, awaits, dueNs, count++);
         byReplica.put(replica, timer);
         timers.add(timer);
     }
@@ -72,30 +68,24 @@ final class ReleaseTimeouts {
     /** Does what is due, and returns the replicas that have something to report now. */
     List<LocalReplica> expire(long nowNs) {
         List<LocalReplica> abandoned = new ArrayList<>();
-        List<LocalReplica> hung = new ArrayList<>();
         while (nextNs() <= nowNs) {
             Timer timer = timers.first();
             LocalReplica replica = timer.replica();
-            OwnershipHandle ownership = timer.ownership();
+            OwnershipHandle ownership = timer.grant().ownership();
             stop(replica);
             switch (timer.awaits()) {
                 case TIMEOUT -> {
                     ownership.stopRenewals();
                     add(
                             replica,
-                            ownership,
+                            timer.grant(),
                             Awaits.END_OF_LEASE,
                             ownership.lease().untilNanos());
                 }
                 case END_OF_LEASE -> {
                     ownership.lease().end();
-                    replica.abandon();
+                    timer.grant().abandon();
                     abandoned.add(replica);
-                    add(replica, ownership, Awaits.HANG, nowNs + HUNG_AFTER_NS);
-                }
-                case HANG -> {
-                    replica.markHung();
-                    hung.add(replica);
                 }
             }
         }
@@ -107,7 +97,6 @@ final class ReleaseTimeouts {
                     abandoned.get(0).partition(),
                     abandoned.size() > 1 ? " and " + (abandoned.size() - 1) + " more" : "");
         }
-        abandoned.addAll(hung);
         return abandoned;
     }
 

@@ -32,15 +32,14 @@ record ReplicaCondition(State state, String error, boolean lacksCopy) {
 
     /** Null if the replica is steady, or is only waiting to be dropped. */
     static @Nullable ReplicaCondition of(LocalReplica replica, Standing standing) {
-        OwnershipHandle ownership = replica.ownership();
-        boolean isReleasing = ownership != null && ownership.isClosed();
+        boolean isReleasing = replica.isReleasing();
         if (!isReleasing && (!replica.isAssigned() || replica.phase() == ReplicaPhase.LEADING)) {
             return null;
         }
         Attempts attempts = replica.attempts();
         boolean isLeader = replica.leadEpoch() != LocalReplica.NONE;
         boolean lacksCopy = !replica.hasCopy();
-        if (attempts.failures() > 0 && (isLeader || (!isReleasing && !replica.isPrepared()))) {
+        if (attempts.failures() > 0 && (isLeader || replica.hasFailed() || (!isReleasing && !replica.isPrepared()))) {
             return shared(State.FAILING, ApplicationText.line(attempts.lastFailure()), lacksCopy);
         }
         if (isReleasing) {

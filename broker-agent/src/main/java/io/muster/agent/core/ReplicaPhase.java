@@ -2,9 +2,13 @@ package io.muster.agent.core;
 
 /** How far the application is with this broker's replica of one partition. */
 enum ReplicaPhase {
-    /** The application cannot lead it: it was not prepared yet, or that failed. */
-    NOT_READY,
-    /** {@code prepare} is running. */
+    /** The application has nothing of it. */
+    EMPTY,
+    /** {@code prepare} is running on an empty replica. */
+    CREATING,
+    /** The application has something to drop, but must prepare the replica before it can lead. */
+    STORED,
+    /** {@code prepare} is running on a stored replica. */
     PREPARING,
     /** Prepared; does not lead. */
     STANDBY,
@@ -17,11 +21,31 @@ enum ReplicaPhase {
     /** {@code drop} is running. */
     DROPPING;
 
-    /** True while a call into the application is running. */
-    boolean isBusy() {
+    /** The transition table. */
+    boolean mayBecome(ReplicaPhase next) {
         return switch (this) {
-            case PREPARING, STARTING, RELEASING, DROPPING -> true;
-            case NOT_READY, STANDBY, LEADING -> false;
+            case EMPTY -> next == CREATING || next == STORED || next == STANDBY;
+            case CREATING -> next == STANDBY || next == STORED || next == EMPTY;
+            case STORED -> next == PREPARING || next == DROPPING || next == EMPTY;
+            case PREPARING -> next == STANDBY || next == STORED;
+            case STANDBY ->
+                next == STARTING || next == PREPARING || next == STORED || next == DROPPING || next == EMPTY;
+            case STARTING -> next == LEADING || next == STANDBY;
+            case LEADING -> next == RELEASING;
+            case RELEASING -> next == STANDBY;
+            case DROPPING -> next == EMPTY;
         };
+    }
+
+    /** The last {@code prepare} has succeeded. */
+    boolean isPrepared() {
+        return switch (this) {
+            case STANDBY, STARTING, LEADING, RELEASING -> true;
+            case EMPTY, CREATING, STORED, PREPARING, DROPPING -> false;
+        };
+    }
+
+    boolean hasData() {
+        return isPrepared() || this == STORED || this == PREPARING;
     }
 }

@@ -61,16 +61,8 @@ final class Replication {
         return viewFailure;
     }
 
-    void viewFailure(String failure) {
-        viewFailure = failure;
-    }
-
     boolean owesView() {
         return owesView;
-    }
-
-    boolean isTelling() {
-        return telling != null;
     }
 
     void begin(ViewDelivery delivery) {
@@ -78,7 +70,8 @@ final class Replication {
         telling = delivery;
     }
 
-    void told() {
+    void told(@Nullable Throwable failure) {
+        viewFailure = failure == null ? "" : failure.toString();
         position = owesView ? null : Objects.requireNonNull(telling).report();
         telling = null;
     }

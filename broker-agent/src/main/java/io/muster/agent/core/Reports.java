@@ -34,6 +34,17 @@ final class Reports {
     private final StatusReports status = new StatusReports();
     private final VitalsReport vitals = new VitalsReport();
 
+    private final LossReports losses = new LossReports();
+    private final CallDeadlines deadlines;
+
+    Reports(CallDeadlines deadlines) {
+        this.deadlines = deadlines;
+    }
+
+    LossReports losses() {
+        return losses;
+    }
+
     StatusReports status() {
         return status;
     }
@@ -50,14 +61,68 @@ final class Reports {
     /** Compares what the image says about {@code replica} with what is true here. */
     void update(LocalReplica replica, Standing standing, long nowNs) {
         // Only an unfenced broker's replicas get into the ready set. A fenced one reports them once it is unfenced.
-        ready.update(replica, standing.unfenced() && replica.becameReady());
-        unready.update(replica, standing.registered() && replica.becameUnready());
-        failing.update(replica, standing.mayLead() && replica.failsToLead());
-        led.update(replica, standing.mayLead() && replica.leadsThoughSuspected());
+        ready.update(replica, standing.unfenced() && becameReady(replica));
+        unready.update(replica, standing.registered() && becameUnready(replica));
+        failing.update(replica, standing.mayLead() && failsToLead(replica));
+        led.update(replica, standing.mayLead() && leadsThoughSuspected(replica));
         // A promise for good: the image has taken the leadership away, so no ownership can begin at this epoch again.
         released.update(replica, standing.registered() && replica.hasReleased());
         replication.update(replica, standing);
+        losses.update(replica);
         status.update(replica, standing, nowNs);
+    }
+
+    /** The application can lead it, and the image does not say so yet. */
+    private static boolean becameReady(LocalReplica replica) {
+        ReplicaTarget target = replica.target();
+        boolean leaderDecides = target.isReplicated() && target.leaderEpoch() > 0;
+        return target.isAssigned()
+                && !target.isReady()
+                && replica.isPrepared()
+                && !replica.isReleasing()
+                && !leaderDecides;
+    }
+
+    /** The image says that the application can lead it, and it cannot; or a move waits for it, and {@code prepare} keeps failing. */
+    private boolean becameUnready(LocalReplica replica) {
+        ReplicaTarget target = replica.target();
+        boolean hangs = replica.isAbandoned() || deadlines.overdue(replica) != null;
+        return switch (target.membership()) {
+            // A leader that hangs fails to lead instead. A durable replica stays ready: it has the data, perhaps the
+            // only copy.
+            case READY ->
+                replica.failsToPrepare()
+                        || replica.validity() == ReplicaValidity.LOST
+                        || (hangs && !target.leads() && !target.isDurable());
+            case ADDING -> !replica.isPrepared() && replica.attempts().areHopeless();
+            case NOT_READY, NONE -> false;
+        };
+    }
+
+    /** {@code lead} has failed several times in a row, the application has given the partition up, or a call has missed its deadline. */
+    private boolean failsToLead(LocalReplica replica) {
+        boolean hasTried = !replica.hasFailed()
+                && (replica.phase() == ReplicaPhase.STANDBY || replica.phase() == ReplicaPhase.RELEASING);
+        return replica.target().leads()
+                && (deadlines.overdue(replica) != null
+                        || (hasTried && replica.attempts().areHopeless()));
+    }
+
+    private LeadReport.Builder failedLead(LocalReplica replica) {
+        AwaitedCall overdue = deadlines.overdue(replica);
+        return overdue == null
+                ? lead(replica)
+                        .setReason(ApplicationText.line(replica.attempts().lastFailure()))
+                : lead(replica)
+                        .setReason(overdue.problem())
+                        .setTimedOut(!replica.isReleasing()
+                                && replica.call() != null
+                                && overdue.kind() != CallbackKind.DROP);
+    }
+
+    /** Several owners failed while leading this partition, and this broker leads it well. */
+    private static boolean leadsThoughSuspected(LocalReplica replica) {
+        return replica.strikes() > 1 && replica.target().leads() && replica.phase() == ReplicaPhase.LEADING;
     }
 
     boolean hasUnsent() {
@@ -66,6 +131,7 @@ final class Reports {
                 || released.hasUnsent()
                 || failing.hasUnsent()
                 || led.hasUnsent()
+                || losses.hasUnsent()
                 || replication.hasUnsent()
                 || status.hasBacklog();
     }
@@ -86,21 +152,25 @@ final class Reports {
         int room = MAX_PER_HEARTBEAT;
         List<LocalReplica> releases = released.take(room, nowNs);
         for (LocalReplica replica : releases) {
+            if (!replica.hasReleased()) {
+                continue; // the list may be behind the image
+            }
             heartbeat.addReleased(Released.newBuilder()
                     .setResourceId(replica.partition().resourceId())
                     .setPartition(replica.partition().number())
-                    .setLeaderEpoch(replica.releasingEpoch()));
+                    .setLeaderEpoch(replica.target().leaderEpoch()));
         }
         room -= releases.size();
         List<LocalReplica> lost = unready.take(room, nowNs);
         addRefs(lost, heartbeat::addBecameUnready);
         addReady(ready.take(room - lost.size(), nowNs), heartbeat);
         for (LocalReplica replica : failing.take(MAX_LEADS_PER_HEARTBEAT, nowNs)) {
-            heartbeat.addFailedLeads(lead(replica).setReason(ApplicationText.line(replica.failureToLead())));
+            heartbeat.addFailedLeads(failedLead(replica));
         }
         for (LocalReplica replica : led.take(MAX_LEADS_PER_HEARTBEAT, nowNs)) {
             heartbeat.addLed(lead(replica));
         }
+        losses.fill(heartbeat);
         replication.fill(heartbeat, nowNs);
         progress.fill(heartbeat, nowNs);
     }
@@ -115,7 +185,7 @@ final class Reports {
     private static void addReady(List<LocalReplica> replicas, Heartbeat.Builder heartbeat) {
         Map<Long, PartitionRefs.Builder> byResource = new LinkedHashMap<>();
         for (LocalReplica replica : replicas) {
-            if (replica.becameReady()) { // the list may be behind the image
+            if (becameReady(replica)) { // the list may be behind the image
                 add(replica.partition(), byResource).addLeaderEpochs(replica.preparedAtEpoch());
             }
         }

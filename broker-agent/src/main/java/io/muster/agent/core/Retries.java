@@ -37,6 +37,13 @@ final class Retries {
         schedule(replica);
     }
 
+    /** The application has declared the replica failed. */
+    void replicaFailed(LocalReplica replica, String reason, long nowNs) {
+        replica.attempts().replicaFailed(reason, nowNs);
+        waiting.remove(replica);
+        schedule(replica);
+    }
+
     /**
      * The application asked for time.
      *

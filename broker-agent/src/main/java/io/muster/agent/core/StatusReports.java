@@ -34,10 +34,7 @@ final class StatusReports {
         private boolean isKnown;
 
         private boolean isQueued;
-        /** See {@link LocalReplica#awaitedCall}. */
-        private String call = "";
-
-        private long progress;
+        private @Nullable AwaitedCall call;
         private long progressNs;
 
         Entry(LocalReplica replica) {
@@ -62,7 +59,7 @@ final class StatusReports {
         lags.update(replica);
         Entry entry = replica.status();
         if (entry == null) {
-            if (replica.awaitedCall().isEmpty() && ReplicaCondition.of(replica, standing) == null) {
+            if (awaitedCall(replica) == null && ReplicaCondition.of(replica, standing) == null) {
                 return;
             }
             entry = new Entry(replica);
@@ -72,26 +69,23 @@ final class StatusReports {
         refresh(entry, standing, nowNs);
     }
 
-    /** A call has returned, so the next one has its own timeout. */
-    void callReturned(LocalReplica replica) {
-        Entry entry = replica.status();
-        if (entry != null) {
-            entry.call = "";
-        }
+    /** Null if the replica is serving, is unassigned and released, or its {@code prepare} waits for a thread. */
+    private static @Nullable AwaitedCall awaitedCall(LocalReplica replica) {
+        PreparationHandle preparation = replica.preparation();
+        boolean waits = replica.isReleasing() || (replica.isAssigned() && replica.phase() != ReplicaPhase.LEADING);
+        return waits && (preparation == null || preparation.hasStarted()) ? AwaitedCall.of(replica) : null;
     }
 
     private void refresh(Entry entry, Standing standing, long nowNs) {
         LocalReplica replica = entry.replica;
-        String call = replica.awaitedCall();
-        long progress = replica.prepareProgress();
-        if (!call.equals(entry.call) || progress != entry.progress) {
+        AwaitedCall call = awaitedCall(replica);
+        if (!Objects.equals(call, entry.call)) {
             entry.call = call;
-            entry.progress = progress;
             entry.progressNs = nowNs;
         }
-        boolean isStuck = !call.isEmpty() && nowNs - entry.progressNs >= STUCK_AFTER_NS;
+        boolean isStuck = call != null && nowNs - entry.progressNs >= STUCK_AFTER_NS;
         ReplicaCondition condition = isStuck
-                ? new ReplicaCondition(State.STUCK, call + " has not returned", !replica.hasCopy())
+                ? new ReplicaCondition(State.STUCK, Objects.requireNonNull(call).problem(), !replica.hasCopy())
                 : ReplicaCondition.of(replica, standing);
         if (!Objects.equals(condition, entry.condition)) {
             if (condition == null || entry.condition == null || condition.state() != entry.condition.state()) {
@@ -122,7 +116,7 @@ final class StatusReports {
         int checked = 0;
         for (int left = entries.size(); left > 0 && checked < Reports.MAX_PER_HEARTBEAT; left--) {
             Entry entry = entries.remove();
-            if (entry.condition == null && !entry.isQueued && entry.call.isEmpty()) {
+            if (entry.condition == null && !entry.isQueued && entry.call == null) {
                 entry.replica.status(null);
             } else {
                 checked++;

@@ -1,5 +1,6 @@
 package io.muster.agent.shell;
 
+import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.agent.core.AgentCore;
 import io.muster.agent.core.AgentListener;
@@ -302,6 +303,12 @@ public final class Agent implements AutoCloseable {
     /** The state of the application's data directory; a problem makes the broker unhealthy. Any thread may call this. */
     public void dataChecked(long freeBytes, long totalBytes, String problem) {
         core.dataChecked(freeBytes, totalBytes, problem);
+    }
+
+    /** See {@link io.muster.Muster#failReplica}. */
+    public void failReplica(Partition partition, boolean dataLost, String reason) {
+        core.failReplica(partition, dataLost, reason, CLOCK.getAsLong());
+        inbox.wake();
     }
 
     /** Tells the cluster whether the application is ready to own work; true from the start. */

@@ -79,7 +79,9 @@ final class Inbox implements SessionClient.Events, FeedListener {
 
     /** Makes the agent take a turn. */
     void wake() {
-        addUrgent((core, nowNs) -> {});
+        if (urgent.isEmpty()) {
+            addUrgent((core, nowNs) -> {});
+        }
     }
 
     /** True if an event of the session waits. Timeouts of the session must not be checked before it is taken. */

@@ -63,9 +63,9 @@ class AgentReleaseTimeoutTest {
         assertThat(rig.heartbeats()).anyMatch(heartbeat -> heartbeat.getBecameUnreadyCount() > 0);
 
         rig.apply(rig.log.change("orders", edit -> edit.releasing(NONE).leader(ME)));
-        rig.passWithLease(4_000);
+        rig.passWithLease(2_800);
         assertThat(rig.heartbeats()).allMatch(heartbeat -> heartbeat.getFailedLeadsCount() == 0);
-        rig.passWithLease(1_100);
+        rig.passWithLease(1_200);
 
         assertThat(rig.heartbeats())
                 .flatExtracting(Heartbeat::getFailedLeadsList)

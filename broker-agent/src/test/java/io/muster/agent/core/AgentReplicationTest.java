@@ -9,7 +9,6 @@ import io.muster.agent.ReplicaView;
 import io.muster.agent.Workload;
 import io.muster.config.Settings;
 import io.muster.log.v1.BrokerState;
-import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.ReadyChange;
@@ -26,13 +25,7 @@ class AgentReplicationTest {
 
     /** "log/0" on this broker and on broker 2; {@code prepare} is in progress. */
     private static AgentRig replicated(int leader) {
-        AgentRig rig = new AgentRig().active();
-        rig.apply(rig.log.register(2, "other"));
-        rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
-        rig.log.failures =
-                FailurePolicy.newBuilder().setReplicated(true).setMinReady(1).build();
-        rig.apply(rig.log.create("log", StateKind.STATE_DURABLE, 1, leader, ME, 2));
-        return rig;
+        return new AgentRig().replicating(leader);
     }
 
     /** Makes the calls that are due, one after the other, and returns what they were. */

@@ -4,6 +4,7 @@ import io.muster.agent.Ownership;
 import io.muster.agent.script.LogScript;
 import io.muster.config.Settings;
 import io.muster.log.v1.BrokerState;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.rpc.v1.Heartbeat;
@@ -195,6 +196,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
     long controllersLogId;
 
     boolean controllerReadsCopies = true;
+    boolean controllerIsOlder;
 
     void registered(long epoch) {
         down(SessionDown.newBuilder()
@@ -202,6 +204,8 @@ final class AgentRig implements AgentOutputs, AgentListener {
                         .setBrokerEpoch(epoch)
                         .setLogId(controllersLogId)
                         .setReadsCopyReports(controllerReadsCopies)
+                        .setRecordsLostReplicas(!controllerIsOlder)
+                        .setRetriesFailedLeads(!controllerIsOlder)
                         .setControllerEpoch(1)
                         .setHeartbeatIntervalMs(500)
                         .addAllLeaderlessResources(leaderlessResources)
@@ -324,5 +328,33 @@ final class AgentRig implements AgentOutputs, AgentListener {
 
     Ownership owned() {
         return core.ownerships().get(0);
+    }
+
+    /** The heartbeats of the next {@code ms}, which the controller confirms. */
+    List<Heartbeat> heartbeatsDuring(long ms) {
+        int before = heartbeats().size();
+        passWithLease(ms);
+        return heartbeats().stream().skip(before).toList();
+    }
+
+    /** Returns calls until none is left, and lists their kinds. */
+    List<CallbackKind> finishCalls() {
+        List<CallbackKind> kinds = new ArrayList<>();
+        while (!calls.isEmpty()) {
+            kinds.addAll(callKinds());
+            returnAll();
+        }
+        return kinds;
+    }
+
+    /** Up to a replica of the replicated "log/0", which broker 2 has too; {@code prepare} is in progress. */
+    AgentRig replicating(int leader) {
+        active();
+        apply(log.register(2, "other"));
+        apply(log.setState(2, BrokerState.UNFENCED));
+        log.failures =
+                FailurePolicy.newBuilder().setReplicated(true).setMinReady(1).build();
+        apply(log.create("log", StateKind.STATE_DURABLE, 1, leader, ME, 2));
+        return this;
     }
 }

@@ -1,0 +1,41 @@
+package io.muster.agent.core;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The application code that a replica waits for. Two values are equal only if it has made no progress in between.
+ *
+ * @param resourceId the replica's resource
+ * @param kind null for the guarded actions of a closed ownership
+ * @param id of the {@link Callback}; 0 for guarded actions
+ * @param progress the work that a {@code prepare} has reported as done
+ */
+record AwaitedCall(long resourceId, @Nullable CallbackKind kind, long id, long progress) {
+    /** Null if nothing runs. */
+    static @Nullable AwaitedCall of(LocalReplica replica) {
+        long resourceId = replica.partition().resourceId();
+        Callback call = replica.call();
+        if (call == null) {
+            return replica.isReleasing() ? new AwaitedCall(resourceId, null, 0, 0) : null;
+        }
+        PreparationHandle preparation = call.preparation();
+        return new AwaitedCall(resourceId, call.kind(), call.id(), preparation == null ? 0 : preparation.done());
+    }
+
+    String problem() {
+        return name() + " has not returned";
+    }
+
+    private String name() {
+        if (kind == null) {
+            return "a guarded action";
+        }
+        return switch (kind) {
+            case PREPARE -> "prepare";
+            case LEAD -> "lead";
+            case RELEASE -> "release";
+            case DROP -> "drop";
+            case REPLICAS_CHANGED -> "replicasChanged";
+        };
+    }
+}

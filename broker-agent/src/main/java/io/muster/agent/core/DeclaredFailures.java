@@ -1,0 +1,36 @@
+package io.muster.agent.core;
+
+import io.muster.agent.Partition;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The replica failures that the application has declared and the agent's thread has not handled yet, at most one per partition. Thread-safe. */
+final class DeclaredFailures {
+    record Failure(Partition partition, boolean dataLost, String reason) {}
+
+    private final Map<Partition, Failure> pending = new LinkedHashMap<>();
+    private volatile long sinceNs = Nanos.NEVER;
+
+    synchronized void add(Failure failure, long nowNs) {
+        pending.merge(
+                failure.partition(), failure, (first, next) -> next.dataLost() && !first.dataLost() ? next : first);
+        sinceNs = Math.min(sinceNs, nowNs);
+    }
+
+    synchronized boolean contains(Partition partition) {
+        return pending.containsKey(partition);
+    }
+
+    synchronized List<Failure> take() {
+        List<Failure> all = List.copyOf(pending.values());
+        pending.clear();
+        sinceNs = Nanos.NEVER;
+        return all;
+    }
+
+    /** When the oldest was declared; {@link Nanos#NEVER} if there is none. */
+    long sinceNs() {
+        return sinceNs;
+    }
+}

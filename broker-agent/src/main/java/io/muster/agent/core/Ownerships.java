@@ -1,0 +1,173 @@
+package io.muster.agent.core;
+
+import io.muster.agent.Partition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The ownerships of this broker: opens and closes them, and limits how long a hand-over waits for them. Not thread-safe, except for
+ * {@link #closeGuard}, {@link #closeAll} and {@link #isDrained}.
+ *
+ * <p>A lease may lapse while the image still names this broker the leader, after a pause longer than the lease and shorter than the
+ * session. When the grace period is over too, the ownership ends and {@code release} runs. When that has returned and a new lease has begun, a <em>new</em>
+ * ownership begins at the <em>same</em> leader epoch. That is safe: this broker never acknowledged a release of that epoch, so
+ * nobody else was granted the partition, and a new lease is used only with an image that is at least as new as the lease.
+ */
+final class Ownerships {
+    private final OwnershipHandle.Host host;
+    private final ReplicatedReplicas replicated;
+    private final AgentListener listener;
+    private final ReleaseTimeouts timeouts;
+
+    /** Replicas with an ownership, open or closed. */
+    private final Set<LocalReplica> owning = new LinkedHashSet<>();
+    /** Their ownerships, for other threads. */
+    private final Map<Partition, OwnershipHandle> guards = new ConcurrentHashMap<>();
+    /** Replicas whose open ownership stays valid without a lease. */
+    private final Set<LocalReplica> outliving = new HashSet<>();
+
+    private Duration releaseTime;
+    private int open;
+
+    /** @param releaseTime how long the cluster waits for {@code release} while the lease holds */
+    Ownerships(OwnershipHandle.Host host, ReplicatedReplicas replicated, Duration releaseTime, AgentListener listener) {
+        this.host = host;
+        this.replicated = replicated;
+        this.releaseTime = releaseTime;
+        this.listener = listener;
+        this.timeouts = new ReleaseTimeouts(host.nodeId());
+    }
+
+    /** How long the cluster waits from now on. */
+    void releaseTime(Duration newReleaseTime) {
+        releaseTime = newReleaseTime;
+    }
+
+    Duration releaseTime() {
+        return releaseTime;
+    }
+
+    /** Opens the ownership for {@code lead}, unless a failed {@code lead} has left one open. */
+    void own(LocalReplica replica, Tenure tenure) {
+        if (replica.grant() != null) {
+            return;
+        }
+        OwnershipHandle ownership = new OwnershipHandle(replica.partition(), replica.leadEpoch(), tenure, host);
+        ownership.outliveLease(replica.target().servesWithoutQuorum());
+        replica.own(new Grant(ownership));
+        replicated.own(replica, ownership);
+        owning.add(replica);
+        guards.put(replica.partition(), ownership);
+        open++;
+        noteOutliving(replica);
+        listener.granted(ownership);
+    }
+
+    void closeIfLost(LocalReplica replica, Standing standing, long nowNs) {
+        Grant grant = replica.grant();
+        if (grant != null && grant.closeIfLost(replica.target(), standing, nowNs)) {
+            open--;
+        }
+        noteOutliving(replica);
+    }
+
+    /** Closes or ends the replica's ownership if that is due, and starts its release timeout if a hand-over waits. */
+    void update(LocalReplica replica, Standing standing, long nowNs) {
+        closeIfLost(replica, standing, nowNs);
+        replica.takeEnded().ifPresent(ended -> {
+            owning.remove(replica);
+            guards.remove(replica.partition());
+            timeouts.stop(replica);
+            listener.released(ended.ownership(), outcomeOf(ended.ownership(), standing), nowNs - ended.closedAtNs());
+        });
+        Grant grant = replica.grant();
+        if (grant != null && replica.target().releases() && !grant.isAbandoned()) {
+            timeouts.start(
+                    replica,
+                    grant,
+                    nowNs + replica.target().releaseTimeout(releaseTime).toNanos());
+        }
+    }
+
+    private void noteOutliving(LocalReplica replica) {
+        OwnershipHandle ownership = replica.ownership();
+        if (ownership != null && ownership.outlivesLease() && !ownership.isClosed()) {
+            outliving.add(replica);
+        } else if (!outliving.isEmpty()) {
+            outliving.remove(replica);
+        }
+    }
+
+    private static ReleaseOutcome outcomeOf(OwnershipHandle ended, Standing standing) {
+        if (!ended.lease().holds()) {
+            return ReleaseOutcome.LAPSED;
+        }
+        return standing.leaving() ? ReleaseOutcome.LEFT : ReleaseOutcome.HANDED_OVER;
+    }
+
+    /** How long the cluster waits for a {@code release} that begins now. */
+    Duration timeLeft(LocalReplica replica, long nowNs) {
+        return Objects.requireNonNull(replica.ownership()).lease().holds()
+                ? timeouts.left(replica, nowNs).orElse(replica.target().releaseTimeout(releaseTime))
+                : Duration.ZERO;
+    }
+
+    ReleaseTimeouts timeouts() {
+        return timeouts;
+    }
+
+    /** Closes the partition's guard, if it has one, and does nothing else. */
+    void closeGuard(Partition partition) {
+        OwnershipHandle ownership = guards.get(partition);
+        if (ownership != null) {
+            ownership.close();
+        }
+    }
+
+    /** Closes every guard, and does nothing else. */
+    void closeAll() {
+        guards.values().forEach(OwnershipHandle::close);
+    }
+
+    /** True when every guard is closed and no guarded action is running. */
+    boolean isDrained() {
+        return guards.values().stream().allMatch(OwnershipHandle::isDrained);
+    }
+
+    /** Replicas with an ownership, open or closed; a fresh list. */
+    List<LocalReplica> owning() {
+        return List.copyOf(owning);
+    }
+
+    boolean isOwning() {
+        return !owning.isEmpty();
+    }
+
+    /** Open ownerships; a fresh list. */
+    List<OwnershipHandle> open() {
+        List<OwnershipHandle> all = new ArrayList<>(open);
+        for (LocalReplica replica : owning) {
+            OwnershipHandle ownership = replica.ownership();
+            if (ownership != null && !ownership.isClosed()) {
+                all.add(ownership);
+            }
+        }
+        return all;
+    }
+
+    int openCount() {
+        return open;
+    }
+
+    /** Open ownerships that stay valid without a lease. */
+    int outlivingCount() {
+        return outliving.size();
+    }
+}

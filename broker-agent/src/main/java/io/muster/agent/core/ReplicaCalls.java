@@ -1,0 +1,66 @@
+package io.muster.agent.core;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Starts and cancels the calls into the application, and tracks those in progress. Not thread-safe. */
+final class ReplicaCalls {
+    private final Ownerships ownerships;
+    private final ReplicatedReplicas replicated;
+    private final Reports reports;
+    private final AgentOutputs outputs;
+    private final Map<Long, LocalReplica> running = new HashMap<>();
+    private long nextId = 1;
+    private boolean cancelledAll;
+
+    ReplicaCalls(Ownerships ownerships, ReplicatedReplicas replicated, Reports reports, AgentOutputs outputs) {
+        this.ownerships = ownerships;
+        this.replicated = replicated;
+        this.reports = reports;
+        this.outputs = outputs;
+    }
+
+    void start(LocalReplica replica, CallbackKind kind, long nowNs) {
+        Callback call = new Callback(
+                nextId++,
+                kind,
+                replica.partition(),
+                replica.ownership(),
+                kind == CallbackKind.RELEASE ? ownerships.timeLeft(replica, nowNs) : Duration.ZERO,
+                kind == CallbackKind.PREPARE ? new PreparationHandle(replica.partition(), reports::addProgress) : null,
+                kind == CallbackKind.REPLICAS_CHANGED ? replicated.viewOf(replica) : null);
+        replica.begin(call);
+        running.put(call.id(), replica);
+        outputs.run(call);
+    }
+
+    /** Forgets a call that has returned. Returns its replica, or null if the call is unknown. */
+    @Nullable
+    LocalReplica remove(long callbackId) {
+        return running.remove(callbackId);
+    }
+
+    /** Cancels the replica's running {@code prepare}, if it has one. Idempotent. */
+    void cancelPrepare(LocalReplica replica) {
+        PreparationHandle preparation = replica.preparation();
+        if (preparation != null && preparation.cancel()) {
+            outputs.cancel(Objects.requireNonNull(replica.call()));
+        }
+    }
+
+    /** For a broker that is leaving, and starts no further {@code prepare}. */
+    void cancelAllPrepares() {
+        if (!cancelledAll) {
+            cancelledAll = true;
+            List.copyOf(running.values()).forEach(this::cancelPrepare);
+        }
+    }
+
+    int running() {
+        return running.size();
+    }
+}

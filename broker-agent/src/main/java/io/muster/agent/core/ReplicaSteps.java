@@ -1,0 +1,303 @@
+package io.muster.agent.core;
+
+import io.muster.agent.Partition;
+import io.muster.logging.SafeLogger;
+import io.muster.rpc.v1.Registered;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drives the replicas. Whatever changes (the image, the broker's standing, a callback that returns, time), each replica that it concerns
+ * takes its next step: one call into the application at a time. Not thread-safe, except for {@link #declare}.
+ *
+ * <p>When very many replicas are concerned at once, their guards are closed at once and the next steps are taken a slice at a time, by
+ * {@link #tick}: meanwhile the broker can send heartbeats.
+ */
+final class ReplicaSteps {
+    private static final SafeLogger LOG = SafeLogger.of(ReplicaSteps.class);
+
+    /** Most steps that are taken without a pause for heartbeats. */
+    private static final int STEPS_AT_ONCE = 1000;
+    /** With more steps waiting, the next batch waits as well, or a fast feed would fill the memory. */
+    private static final int MAX_DUE_STEPS = 10_000;
+
+    private final int me;
+    private final Map<Partition, LocalReplica> replicas = new LinkedHashMap<>();
+    private final Ownerships ownerships;
+    private final ReplicatedReplicas replicated;
+    private final CopyInventory inventory;
+    private final Reports reports;
+    private final ReplicaCalls calls;
+    private final CallOutcomes outcomes;
+    private final CallDeadlines deadlines;
+    private final Retries retries = new Retries();
+    private final DeclaredFailures declared = new DeclaredFailures();
+    private final LeadAdmission leadAdmission = new LeadAdmission();
+    private final PrepareAdmission prepareAdmission = new PrepareAdmission();
+
+    /** Replicas whose next step is to be taken by {@link #tick}. */
+    private final DueSteps due = new DueSteps();
+
+    /** Replicas that would lead if there were a lease. */
+    private final Set<LocalReplica> awaitingLease = new LinkedHashSet<>();
+
+    private Standing standing;
+
+    ReplicaSteps(
+            int me,
+            Ownerships ownerships,
+            ReplicatedReplicas replicated,
+            CopyInventory inventory,
+            Standing standing,
+            AgentOutputs outputs,
+            AgentListener listener) {
+        this.me = me;
+        this.ownerships = ownerships;
+        this.replicated = replicated;
+        this.inventory = inventory;
+        this.standing = standing;
+        this.deadlines = new CallDeadlines(me, prepareAdmission::predecessorOf);
+        this.reports = new Reports(deadlines);
+        this.calls = new ReplicaCalls(ownerships, replicated, reports, outputs);
+        this.outcomes = new CallOutcomes(me, retries, reports, listener);
+    }
+
+    /** A session begins. */
+    void registered(Registered answer, long nowNs) {
+        deadlines.registered(answer);
+        reports.losses().registered(answer);
+        convergeAll(inventory.registered(answer), nowNs);
+    }
+
+    /** The standing has changed in a way that concerns these replicas. */
+    void stand(Standing now, List<LocalReplica> concerned, long nowNs) {
+        standing = now;
+        convergeAll(concerned, nowNs);
+    }
+
+    // ---- the application
+
+    /** A call into the application has returned, or thrown {@code failure}. */
+    void callbackReturned(long callbackId, @Nullable Throwable failure, long nowNs) {
+        LocalReplica replica = calls.remove(callbackId);
+        if (replica == null) {
+            return;
+        }
+        Callback call = Objects.requireNonNull(replica.call());
+        replica.returned(failure);
+        deadlines.returned(call);
+        outcomes.returned(replica, call, failure, nowNs);
+        boolean othersWaited = call.kind() == CallbackKind.LEAD && leadAdmission.ended(replica);
+        converge(replica, nowNs);
+        if (othersWaited) {
+            leadAdmission.takeWaiting().forEach(other -> converge(other, nowNs));
+        }
+    }
+
+    /** The application has given an ownership up, or the last guarded action of a closed one has ended. */
+    void ownershipChanged(OwnershipHandle ownership, long nowNs) {
+        LocalReplica replica = replicas.get(ownership.partition());
+        if (replica != null && replica.ownership() == ownership) {
+            converge(replica, nowNs);
+        }
+    }
+
+    /** Closes the guard now, and leaves the rest to {@link #tick}. Any thread may call this. */
+    void declare(DeclaredFailures.Failure failure, long nowNs) {
+        declared.add(failure, nowNs);
+        ownerships.closeGuard(failure.partition());
+    }
+
+    /** Until the image shows this process, its replicas are not known. */
+    private long failuresDueNs() {
+        return inventory.isAdopted() ? declared.sinceNs() : Nanos.NEVER;
+    }
+
+    private void fail(DeclaredFailures.Failure failure, long nowNs) {
+        LocalReplica replica = replicas.get(failure.partition());
+        if (replica == null) {
+            inventory.unlistedFailed(failure.partition(), failure.dataLost());
+            return;
+        }
+        ownerships.closeGuard(failure.partition()); // the declaring thread may not have got that far
+        outcomes.declared(replica, failure, nowNs);
+        converge(replica, nowNs);
+    }
+
+    // ---- time
+
+    /** Takes a slice of the steps that wait, and repeats the calls that are due. */
+    void tick(long nowNs) {
+        if (failuresDueNs() != Nanos.NEVER) {
+            declared.take().forEach(failure -> fail(failure, nowNs));
+        }
+        takeSteps(nowNs);
+        if (nowNs >= replicated.nextNs()) {
+            replicated.tick(nowNs).forEach(replica -> converge(replica, nowNs));
+        }
+        if (nowNs >= ownerships.timeouts().nextNs()) {
+            convergeAll(ownerships.timeouts().expire(nowNs), nowNs);
+        }
+        if (nowNs >= deadlines.nextNs()) {
+            convergeAll(deadlines.check(ownerships.releaseTime(), nowNs), nowNs);
+        }
+        if (standing.leaving() && !ownerships.isOwning()) {
+            // Only now: an interrupt may close a file that a release still needs.
+            calls.cancelAllPrepares();
+        }
+        if (nowNs >= leadAdmission.nextNs()) {
+            leadAdmission.takeWaiting().forEach(replica -> converge(replica, nowNs));
+        }
+        retries.takeDue(replica -> replicas.get(replica.partition()) == replica, nowNs)
+                .forEach(replica -> converge(replica, nowNs));
+    }
+
+    /** There is a lease again: starts what was granted meanwhile. */
+    void leaseResumed(long nowNs) {
+        List<LocalReplica> waited = List.copyOf(awaitingLease);
+        awaitingLease.clear();
+        convergeAll(waited, nowNs);
+    }
+
+    /**
+     * The tenure is over: closes and releases every ownership that needs a lease.
+     *
+     * @return how many were open
+     */
+    int lapse(long nowNs) {
+        int before = ownerships.openCount();
+        convergeAll(ownerships.owning(), nowNs);
+        return before - ownerships.openCount();
+    }
+
+    /** When {@link #tick} has something to do; {@link Nanos#NEVER} for never. */
+    long nextNs() {
+        long next = Math.min(due.sinceNs(), failuresDueNs());
+        next = Math.min(next, Math.min(ownerships.timeouts().nextNs(), deadlines.nextNs()));
+        next = Math.min(next, Math.min(retries.nextNs(), leadAdmission.nextNs()));
+        return Math.min(next, replicated.nextNs());
+    }
+
+    // ---- the next step
+
+    void convergeAll(List<LocalReplica> some, long nowNs) {
+        // All guards first: none stays open while calls into the application are handed out.
+        for (LocalReplica replica : some) {
+            ownerships.closeIfLost(replica, standing, nowNs);
+            prepareAdmission.update(replica); // before a successor of the same name asks
+        }
+        if (some.size() > STEPS_AT_ONCE) {
+            due.add(some, nowNs);
+            return;
+        }
+        some.stream().sorted(LeadAdmission.LEAST_SUSPECTED_FIRST).forEach(replica -> converge(replica, nowNs));
+    }
+
+    /** Takes the replica's next step, if there is one now. Idempotent. */
+    private void converge(LocalReplica replica, long nowNs) {
+        ownerships.update(replica, standing, nowNs);
+        if (!replica.isAssigned() || replica.hasFailed()) {
+            calls.cancelPrepare(replica);
+        }
+        replica.resetIfFailed();
+        if (replica.forgetInsteadOfDrop()) {
+            LOG.warn(
+                    "Broker {}: {} is not assigned to this broker since the quorum was restored or recovered. Its"
+                            + " data may be the only copy, so drop is not called; see docs/backup.md",
+                    me,
+                    replica.partition());
+        }
+        replica.nextCall(standing, nowNs)
+                .filter(kind -> admits(replica, kind, nowNs))
+                .ifPresent(kind -> call(replica, kind, nowNs));
+        if (replica.waitsToLead() && !standing.tenure().holds()) {
+            awaitingLease.add(replica);
+        } else {
+            awaitingLease.remove(replica);
+        }
+        replicated.schedule(replica);
+        deadlines.update(replica, nowNs);
+        reports.update(replica, standing, nowNs);
+        inventory.update(replica);
+        retries.update(replica);
+        prepareAdmission.update(replica);
+        if (replica.isGone()) {
+            replicas.remove(replica.partition(), replica);
+            due.forget(replica);
+            retries.forget(replica);
+            leadAdmission.forget(replica);
+            prepareAdmission.takeWaiting(replica).forEach(other -> converge(other, nowNs));
+        }
+    }
+
+    private void takeSteps(long nowNs) {
+        due.take(STEPS_AT_ONCE).forEach(replica -> converge(replica, nowNs));
+    }
+
+    /** Takes steps until the backlog has room for those of another batch. */
+    void makeRoom(long nowNs) {
+        while (due.size() > MAX_DUE_STEPS) {
+            takeSteps(nowNs);
+        }
+    }
+
+    private boolean admits(LocalReplica replica, CallbackKind kind, long nowNs) {
+        if (declared.contains(replica.partition())) {
+            return false;
+        }
+        return switch (kind) {
+            case PREPARE -> prepareAdmission.admits(replica);
+            case LEAD -> leadAdmission.admits(replica, nowNs);
+            case REPLICAS_CHANGED -> replicated.hasView(replica);
+            case RELEASE, DROP -> true;
+        };
+    }
+
+    private void call(LocalReplica replica, CallbackKind kind, long nowNs) {
+        if (kind == CallbackKind.LEAD) {
+            leadAdmission.started(replica, nowNs);
+            ownerships.own(replica, standing.tenure());
+            if (declared.contains(replica.partition())) { // declared just now, when there was no guard to close
+                ownerships.closeGuard(replica.partition());
+            }
+        } else if (kind == CallbackKind.RELEASE) {
+            outcomes.reportIfGivenUp(replica, nowNs);
+        }
+        calls.start(replica, kind, nowNs);
+    }
+
+    // ---- questions
+
+    /** The live table. {@link LocalReplicas} adds to it, and a replica's last step removes it. */
+    Map<Partition, LocalReplica> replicas() {
+        return replicas;
+    }
+
+    Standing standing() {
+        return standing;
+    }
+
+    Reports reports() {
+        return reports;
+    }
+
+    /** True if the reports reflect the image and all declared failures. */
+    boolean isCaughtUp() {
+        return due.isEmpty() && standing.registered() && declared.sinceNs() == Nanos.NEVER;
+    }
+
+    /** True when no call into the application is running and nothing runs under any ownership. */
+    boolean isIdle() {
+        return calls.running() == 0 && !ownerships.isOwning() && due.isEmpty();
+    }
+
+    ReplicaCounts counts() {
+        return new ReplicaCounts(
+                replicas.size(), ownerships.openCount(), calls.running(), retries.failing(), retries.waiting());
+    }
+}

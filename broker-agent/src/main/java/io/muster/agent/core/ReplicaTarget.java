@@ -1,0 +1,117 @@
+package io.muster.agent.core;
+
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Resource;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the image asks of this broker's replica of one partition.
+ *
+ * @param resource with its policy; null for an orphan found at startup, which counts as durable
+ * @param membership the replica's place in the partition
+ * @param leaderEpoch the partition's leader epoch
+ * @param duty what this broker has to do at that epoch
+ * @param strikes owners in a row that failed while leading the partition
+ * @param unconfirmed the image may be wrong about where the data is: see {@link Assignment#unconfirmed}
+ */
+record ReplicaTarget(
+        @Nullable Resource resource,
+        Membership membership,
+        long leaderEpoch,
+        Duty duty,
+        int strikes,
+        boolean unconfirmed) {
+    static final ReplicaTarget UNASSIGNED = new ReplicaTarget(null, Membership.NONE, 0, Duty.NONE, 0, false);
+
+    enum Membership {
+        /** The image has no replica here. */
+        NONE,
+        /** A move waits for it to become ready. */
+        ADDING,
+        /** Outside the ready set. */
+        NOT_READY,
+        /** In the ready set. */
+        READY
+    }
+
+    enum Duty {
+        NONE,
+        LEAD,
+        RELEASE
+    }
+
+    ReplicaTarget next(Assignment assignment, int me) {
+        PartitionState state = assignment.state();
+        if (state == null) {
+            return unassigned().withUnconfirmed(unconfirmed && !assignment.deleted());
+        }
+        return new ReplicaTarget(
+                state.resource(),
+                membershipIn(state, me),
+                state.leaderEpoch(),
+                state.leader() == me ? Duty.LEAD : state.releasing() == me ? Duty.RELEASE : Duty.NONE,
+                assignment.strikes(),
+                // The batch that removes the replica may also grant the partition, which confirms nothing about this
+                // copy.
+                assignment.unconfirmed() || (unconfirmed && !state.hasReplica(me)));
+    }
+
+    private static Membership membershipIn(PartitionState state, int me) {
+        if (!state.hasReplica(me)) {
+            return Membership.NONE;
+        }
+        return state.isReady(me) ? Membership.READY : state.isAdding(me) ? Membership.ADDING : Membership.NOT_READY;
+    }
+
+    ReplicaTarget unassigned() {
+        return new ReplicaTarget(resource, Membership.NONE, leaderEpoch, Duty.NONE, strikes, unconfirmed);
+    }
+
+    ReplicaTarget withUnconfirmed(boolean isUnconfirmed) {
+        return new ReplicaTarget(resource, membership, leaderEpoch, duty, strikes, isUnconfirmed);
+    }
+
+    boolean isAssigned() {
+        return membership != Membership.NONE;
+    }
+
+    boolean isReady() {
+        return membership == Membership.READY;
+    }
+
+    boolean leads() {
+        return duty == Duty.LEAD;
+    }
+
+    boolean leadsAt(long epoch) {
+        return leads() && leaderEpoch == epoch;
+    }
+
+    boolean releases() {
+        return duty == Duty.RELEASE;
+    }
+
+    boolean isDurable() {
+        return resource == null || resource.stateKind() == StateKind.STATE_DURABLE;
+    }
+
+    boolean isReplicated() {
+        return resource != null && resource.isReplicated();
+    }
+
+    /** A replicated partition catches up with its leader at any time instead. */
+    boolean copiesInPrepare() {
+        return isDurable() && !isReplicated();
+    }
+
+    boolean servesWithoutQuorum() {
+        return resource != null && resource.servesWithoutQuorum();
+    }
+
+    /** How long a hand-over waits for this replica, given the cluster's release timeout. */
+    Duration releaseTimeout(Duration ofCluster) {
+        return resource == null ? ofCluster : Duration.ofMillis(resource.releaseTimeoutMs(ofCluster.toMillis()));
+    }
+}

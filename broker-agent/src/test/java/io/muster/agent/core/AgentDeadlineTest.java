@@ -1,0 +1,148 @@
+package io.muster.agent.core;
+
+import static io.muster.agent.core.AgentRig.ME;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.agent.Ownership;
+import io.muster.log.v1.BrokerState;
+import io.muster.log.v1.FailurePolicy;
+import io.muster.log.v1.StateKind;
+import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.LeadReport;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Every call that keeps a leader from serving has a deadline. */
+class AgentDeadlineTest {
+    private final AgentRig rig = new AgentRig();
+
+    private List<LeadReport> failuresDuring(long ms) {
+        return rig.heartbeatsDuring(ms).stream()
+                .flatMap(heartbeat -> heartbeat.getFailedLeadsList().stream())
+                .toList();
+    }
+
+    private void assertReportedAfter(long ms, String reason, boolean timedOut) {
+        assertThat(failuresDuring(ms - 100)).isEmpty();
+        assertThat(failuresDuring(3_000))
+                .hasSizeGreaterThan(1)
+                .allMatch(report -> report.getReason().endsWith(reason) && report.getTimedOut() == timedOut);
+    }
+
+    private void assertServedOnceItReturns() {
+        rig.finishCalls();
+        assertThat(rig.owned().isValid()).isTrue();
+        assertThat(failuresDuring(30_000)).isEmpty();
+    }
+
+    private void lapse() {
+        rig.freeze(2_100);
+        rig.tick();
+        rig.renewAfterReconnect();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PREPARE", "REPLICAS_CHANGED", "LEAD"})
+    void aSlowStartIsReportedAndLeftRunning(CallbackKind slow) {
+        rig.replicating(ME);
+        while (rig.call().kind() != slow) {
+            rig.returnAll();
+        }
+
+        assertReportedAfter(20_000, "has not returned", true);
+        assertThat(rig.cancelled).isEmpty();
+        assertServedOnceItReturns();
+    }
+
+    @Test
+    void aGuardedActionThatHangsAcrossALapseIsReported() {
+        Ownership.Hold hold = rig.leading(1, ME, 2).owned().hold();
+        lapse();
+        rig.returnAll();
+
+        assertReportedAfter(5_500, "a guarded action has not returned", false);
+        hold.close();
+        rig.core.ownershipChanged(rig.changed.get(0), rig.nowNs);
+        assertServedOnceItReturns();
+    }
+
+    @Test
+    void aReleaseAfterALapseHasTheTimeoutOfItsResource() {
+        rig.leading(1, ME, 2);
+        rig.apply(rig.log.alter("orders", FailurePolicy.newBuilder().setReleaseTimeoutMs(60_000)));
+        lapse();
+
+        assertReportedAfter(64_500, "release has not returned", false);
+        assertServedOnceItReturns();
+    }
+
+    @Test
+    void aReplicaThatHangsSinceAFenceIsReadyOnlyOnceTheCallReturns() {
+        rig.leading(1, ME, 2);
+        rig.apply(rig.log.change(
+                "orders", edit -> edit.leader(2).ready(ME, false), rig.log.state(ME, BrokerState.FENCED)));
+        rig.apply(rig.log.setState(ME, BrokerState.UNFENCED));
+
+        assertThat(rig.heartbeatsDuring(10_000)).allMatch(heartbeat -> heartbeat.getBecameReadyCount() == 0);
+        rig.returnAll();
+        assertThat(rig.heartbeatsDuring(2_000)).anyMatch(heartbeat -> heartbeat.getBecameReadyCount() == 1);
+    }
+
+    @Test
+    void theDropOfADeletedPartitionBlocksItsSuccessorOnlyUntilTheDeadline() {
+        rig.leading(1, ME, 2);
+        rig.apply(rig.log.delete("orders"));
+        rig.returnAll();
+        rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME, 2));
+
+        assertReportedAfter(20_000, "drop has not returned", false);
+        assertServedOnceItReturns();
+    }
+
+    @Test
+    void progressRestartsTheDeadline() {
+        PreparationHandle preparation =
+                Objects.requireNonNull(rig.replicating(ME).call().preparation());
+        for (int done = 1; done < 5; done++) {
+            assertThat(failuresDuring(15_000)).isEmpty();
+            preparation.reportProgress(done, 10);
+        }
+
+        assertReportedAfter(20_000, "prepare has not returned", true);
+    }
+
+    @Test
+    void aCallBehindAnAdvancingQueueIsNotLateButOneThatOthersOvertakeIs() {
+        rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, 8, ME, ME));
+        rig.returnAll();
+        while (rig.calls.size() > 1) {
+            rig.passWithLease(10_000);
+            rig.returns(rig.calls.get(1), null);
+        }
+
+        assertThat(rig.heartbeats())
+                .flatExtracting(Heartbeat::getFailedLeadsList)
+                .extracting(LeadReport::getPartition)
+                .containsOnly(rig.call().partition().number());
+    }
+
+    @Test
+    void aPauseOfTheProcessDoesNotCount() {
+        rig.replicating(ME).freeze(60_000);
+        rig.tick();
+        rig.renewAfterReconnect();
+
+        assertReportedAfter(19_000, "prepare has not returned", true);
+    }
+
+    @Test
+    void aControllerThatWouldParkThePartitionIsNotToldOfASlowStart() {
+        rig.controllerIsOlder = true;
+        rig.replicating(ME);
+
+        assertThat(failuresDuring(30_000)).isEmpty();
+    }
+}
