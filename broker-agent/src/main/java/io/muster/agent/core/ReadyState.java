@@ -43,7 +43,7 @@ public record ReadyState(
         }
         return new ReadyState(
                 state.version(),
-                state.resource().minReady(),
+                state.minReady(),
                 List.copyOf(replicas),
                 List.copyOf(ready),
                 ids(state, state.eligibleMask()),

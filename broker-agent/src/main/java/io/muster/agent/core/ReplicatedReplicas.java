@@ -117,7 +117,7 @@ final class ReplicatedReplicas {
                 new Follower(host.nodeId(), brokerEpoch.getAsLong(), state.leaderEpoch(), state.version()),
                 routes.leaderOf(resource, state.partition()).orElse(null),
                 routes.replicasOf(resource, state.partition()),
-                state.resource().minReady());
+                state.minReady());
         return new ViewDelivery(view, mayNeedUncleanElection(image, state));
     }
 

@@ -15,6 +15,7 @@ import io.muster.rpc.v1.ReadyChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -120,6 +121,22 @@ class AgentReplicationTest {
         rig.pass(1500);
         assertThat(write).isCompleted();
         assertThat(rig.heartbeats()).isNotEmpty().allMatch(heartbeat -> heartbeat.getReadyChangesCount() == 0);
+    }
+
+    @Test
+    void aWriteDoesNotWaitForTheNewReplicaOfARaisedMinimum() throws Exception {
+        AgentRig rig = new AgentRig().active();
+        rig.apply(rig.log.register(2, "other"));
+        rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
+        rig.log.failures =
+                FailurePolicy.newBuilder().setReplicated(true).setMinReady(2).build();
+        rig.apply(rig.log.create("log", StateKind.STATE_DURABLE, 1, ME, ME, 2));
+        rig.apply(rig.log.change("log", edit -> edit.ready(2, false).adding(2, true)));
+        work(rig);
+        assertThat(rig.owned().readySet().mayAcknowledge(Set.of(ME))).isTrue();
+
+        rig.apply(rig.log.change("log", edit -> edit.adding(2, false)));
+        assertThat(rig.owned().readySet().mayAcknowledge(Set.of(ME))).isFalse();
     }
 
     @Test

@@ -145,7 +145,7 @@ public final class View {
         addAll(state.replicas(), info::addReplicas);
         addAll(state.readyBrokers(), info::addReady);
         if (state.resource().isReplicated()) {
-            info.setMinReady(state.resource().minReady());
+            info.setMinReady(state.minReady());
             addAll(state.brokersIn(state.eligibleMask()), info::addEligible);
         }
         addAll(state.brokersIn(state.addingMask()), info::addAdding);

@@ -207,7 +207,16 @@ public sealed class PartitionState {
 
     /** True if it is replicated and led, and has too few ready replicas to acknowledge a write. */
     public boolean isBelowMinReady() {
-        return resource.isReplicated() && leader != NONE && readyCount() < resource.minReady();
+        return resource.isReplicated() && leader != NONE && readyCount() < minReady();
+    }
+
+    /**
+     * The ready replicas that a write needs: the resource's minimum, or all established replicas while a raised replica count has not yet
+     * produced that many. A new replica is established once it has caught up. Eligible replicas count, so no write passes one by.
+     */
+    public int minReady() {
+        int copying = Integer.bitCount(adding & ~(ready | eligibleMask()));
+        return Math.min(resource.minReady(), Math.max(1, replicas.length - copying));
     }
 
     public int addingMask() {
@@ -295,7 +304,7 @@ public sealed class PartitionState {
     }
 
     /** The same partition with another policy. If a lower minimum lets writes resume, the eligible replicas will miss them. */
-    PartitionState of(Resource altered) {
+    public PartitionState of(Resource altered) {
         return new PartitionState(
                         altered, partition, replicas, leader, leaderEpoch, ready, adding, removing, releasing, target)
                 .withReplication(readyCount() < altered.minReady() ? eligibleMask() : 0, version());

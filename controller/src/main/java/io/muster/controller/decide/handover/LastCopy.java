@@ -102,6 +102,14 @@ final class LastCopy {
         for (int id : after.readyBrokers()) {
             edit.ready(id, id == after.leader() || Blocker.runs(image, id));
         }
+        // A replica that lost its disk while there was no leader is marked as being added. That must not lower the
+        // minimum.
+        for (int id : after.brokersIn(after.addingMask() & ~after.readyMask())) {
+            if (after.resource().isReplicated()
+                    && edit.build().minReady() < after.resource().minReady()) {
+                edit.adding(id, false);
+            }
+        }
         return edit.build();
     }
 

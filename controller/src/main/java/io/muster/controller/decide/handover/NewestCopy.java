@@ -156,8 +156,7 @@ final class NewestCopy {
         }
         long found = holders.stream().filter(Copy::hasData).count();
         int replicas = state.resource().replicationFactor();
-        int copiesOfEachWrite =
-                state.resource().isReplicated() ? Math.max(1, state.resource().minReady()) : 1;
+        int copiesOfEachWrite = state.resource().isReplicated() ? state.minReady() : 1;
         return replicas - found < copiesOfEachWrite
                 ? ""
                 : "only " + found + " of its " + replicas + " copies were found";

@@ -14,6 +14,7 @@ import io.muster.log.v1.PinRecord;
 import io.muster.log.v1.ProofOfDeath;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Affinity;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.image.resource.ResourcePolicy;
@@ -104,13 +105,37 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
             return Decision.nothing(reply(image, altered, -1, "Nothing changes for resource " + old.name()));
         }
         check(old, altered, image, context);
-        String sentence = "Resource " + old.name() + " " + words(image, old.policy(), altered.policy());
+        String sentence = Sentences.join(
+                "Resource " + old.name() + " " + words(image, old.policy(), altered.policy()),
+                effectOnWrites(image, old, altered));
         return new Decision<>(
                 Decision.cause(CauseKind.RESOURCE_CHANGE, Decision.CONTROLLER, sentence),
                 List.of(Record.newBuilder()
                         .setResourcePolicy(altered.policy().toRecord(old.id()))
                         .build()),
                 offset -> reply(image, altered, offset, sentence));
+    }
+
+    /** What a higher minimum means for the writes of a replicated resource; empty if every partition meets it. */
+    private static String effectOnWrites(MetadataImage image, Resource old, Resource altered) {
+        if (!altered.isReplicated() || altered.minReady() <= old.minReady()) {
+            return "";
+        }
+        int growing = 0;
+        int refusing = 0;
+        for (int p = 0; p < old.partitions(); p++) {
+            PartitionState state = image.partitionAt(old.slotOf(p)).of(altered);
+            growing += state.minReady() < altered.minReady() ? 1 : 0;
+            refusing += state.isBelowMinReady() ? 1 : 0;
+        }
+        return Sentences.join(
+                growing == 0
+                        ? ""
+                        : "the minimum of " + Sentences.count(growing, "partition")
+                                + " rises as the new replicas catch up",
+                refusing == 0
+                        ? ""
+                        : Sentences.count(refusing, "partition") + " will refuse writes until more replicas are ready");
     }
 
     /** The policy changes with the last piece, so the resource stays paused until every choice is in the log. */

@@ -1,0 +1,84 @@
+package io.muster.controller.decide.handover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.log.v1.FailurePolicy;
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.ReadyChange;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RaisedMinimumTest {
+    private static DurableCluster cluster(int replicas, int minReady) {
+        return new DurableCluster(
+                4, 1, replicas, FailurePolicy.newBuilder().setReplicated(true).setMinReady(minReady));
+    }
+
+    private static void raise(DurableCluster cluster, int replicas, int minReady) {
+        cluster.alter(AlterResourceRequest.newBuilder()
+                .setReplicas(replicas)
+                .setFailures(FailurePolicy.newBuilder().setMinReady(minReady)));
+    }
+
+    private static void admitNewReplica(DurableCluster cluster) {
+        PartitionState state = cluster.at(0);
+        int id = state.brokersIn(state.addingMask())[0];
+        ReadyChange.Builder change = ReadyChange.newBuilder()
+                .setResourceId(state.resource().id())
+                .setLeaderEpoch(state.leaderEpoch())
+                .setVersion(state.version());
+        change.addAdmittedBuilder().setBrokerId(id).setBrokerEpoch(cluster.decider.epoch(id));
+        cluster.decider.run(
+                new ChangeReadySets(state.leader(), cluster.decider.epoch(state.leader()), List.of(change.build())));
+    }
+
+    @Test
+    void theMinimumRisesWithEachReplicaThatHasCaughtUp() {
+        DurableCluster cluster = cluster(1, 1);
+        raise(cluster, 3, 3);
+        assertThat(cluster.decider.sentence())
+                .endsWith("the minimum of 1 partition rises as the new replicas catch up");
+        for (int copies = 1; copies < 3; copies++) {
+            cluster.decider.balance();
+            assertThat(cluster.at(0).minReady()).isEqualTo(copies);
+            assertThat(cluster.decider.image().sets().belowMinReadyCount()).isZero();
+            admitNewReplica(cluster);
+            assertThat(cluster.at(0).minReady()).isEqualTo(copies + 1);
+        }
+    }
+
+    @Test
+    void noWritePassesAnEligibleReplicaDuringTheCopy() {
+        DurableCluster cluster = cluster(2, 1);
+        int follower = cluster.at(0).replica(1);
+        raise(cluster, 3, 3);
+        cluster.decider.balance();
+        cluster.kill(follower);
+        assertThat(cluster.at(0).isBelowMinReady()).isTrue();
+        admitNewReplica(cluster);
+        assertThat(cluster.at(0).isComplete(follower)).isTrue();
+        assertThat(cluster.at(0).isBelowMinReady()).isTrue();
+    }
+
+    @Test
+    void theReplyWarnsIfWritesStop() {
+        DurableCluster cluster = cluster(2, 1);
+        cluster.kill(cluster.at(0).replica(1));
+        raise(cluster, 3, 2);
+        assertThat(cluster.decider.sentence()).contains("1 partition will refuse writes");
+    }
+
+    @Test
+    void lostDisksDoNotLowerTheMinimum() {
+        DurableCluster cluster = cluster(3, 2);
+        int[] ids = cluster.at(0).replicas();
+        cluster.kill(ids[2], ids[1], ids[0]);
+        cluster.startBlank(ids[1]);
+        cluster.startBlank(ids[2]);
+        cluster.restart(ids[0]);
+        cluster.unfence(ids[0]);
+        assertThat(cluster.at(0).leader()).isEqualTo(ids[0]);
+        assertThat(cluster.at(0).isBelowMinReady()).isTrue();
+    }
+}
