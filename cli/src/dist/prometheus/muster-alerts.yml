@@ -77,10 +77,10 @@ groups:
         expr: muster_fencing_held == 1
         for: 5s
         labels:
-          severity: critical
+          severity: warning
         annotations:
-          summary: "Controller {{ $labels.instance }} is holding fencing, because too many brokers appear dead at the same time"
-          description: "Their partitions are not served until the brokers return or an operator fences them. The likely cause is the network between them and the controller."
+          summary: "Controller {{ $labels.instance }} has a fencing hold, because too many brokers failed at the same time"
+          description: "Their partitions fail over if a healthy broker is left. New copies and automatic unclean elections wait until the other brokers are stable."
           runbook: docs/runbooks/MusterFencingHeld.md
       - alert: MusterBrokersUnreachable
         expr: muster_brokers_unreachable > 0 and on (job, instance) muster_controller_active == 1

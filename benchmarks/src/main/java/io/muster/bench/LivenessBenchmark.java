@@ -1,9 +1,9 @@
 package io.muster.bench;
 
 import io.muster.controller.confirm.Appends;
+import io.muster.controller.decide.FencingLimits;
 import io.muster.controller.liveness.DeathSigns;
 import io.muster.controller.liveness.FencingDecision;
-import io.muster.controller.liveness.FencingLimits;
 import io.muster.controller.liveness.Liveness;
 import io.muster.controller.liveness.Renewal;
 import io.muster.controller.liveness.RenewalSink;
@@ -93,7 +93,7 @@ public class LivenessBenchmark {
         nowNs += BROKERS;
         liveness.tick(nowNs);
         liveness.tick(nowNs + 1);
-        List<FencingDecision> decisions = liveness.failures().brokersToFence(false, nowNs + 2);
+        List<FencingDecision> decisions = liveness.failures().brokersToFence(nowNs + 2, 0);
         if (!decisions.isEmpty() || sink.newest != sequence) {
             throw new IllegalStateException("a heartbeat was not answered: " + decisions);
         }

@@ -13,28 +13,28 @@ public final class ControllerKeys {
             KeyTypes.share(),
             "0.5",
             Role.VOTERS,
-            "The controller holds (suspends) fencing when too many brokers appear dead at the same time, because the "
-                    + "fault is then more likely its own. The threshold is more than this fraction of four or more brokers, or "
-                    + "all of three or more. A broker appears dead when it sends no heartbeats, does not apply the log, or "
-                    + "reports an unhealthy application. While fencing is held, an error is logged and `muster_fencing_held` is "
-                    + "1. Fencing resumes when at most half this fraction has appeared dead for a session timeout. Brokers that "
-                    + "are proved dead are always fenced. With `1`, only the rule for all brokers applies. An operator can fence"
-                    + " one broker with `muster brokers fence`, or resume fencing with `muster brokers lift-hold`.");
+            "A fencing hold starts when more than this fraction of four or more brokers, or all of three or "
+                    + "more, fail at about the same time. A broker fails when it dies, sends no heartbeats, does not "
+                    + "apply the log, or reports an unhealthy application. During a hold, partitions fail over at a "
+                    + "limited rate, but new copies, automatic unclean elections and the forgetting of brokers wait. "
+                    + "The hold ends when enough brokers are back, or after `fencing.lost.window.ms` without a further "
+                    + "loss. With `1`, only the rule for all brokers applies.");
 
     public static final ConfigKey<Double> MAX_LOST_SHARE_RACK = withDefault(
             "fencing.max.lost.share.rack",
             KeyTypes.share(),
             "1",
             Role.VOTERS,
-            "The same limit for the brokers of a single rack; fencing is then held for that rack only. The default, "
-                    + "`1`, disables it, so that replicas in other racks take over when a whole rack fails.");
+            "The same threshold for the brokers of a single rack. The hold that it starts applies to the "
+                    + "whole cluster. The default, `1`, disables it.");
 
     public static final ConfigKey<Long> LOST_WINDOW_MS = withDefault(
             "fencing.lost.window.ms",
             KeyTypes.millis(0, DAY_MS),
             "10000",
             Role.VOTERS,
-            "How long a fenced broker that has not rejoined still counts towards the two limits above.");
+            "Losses of brokers that are less than this far apart count together towards the two thresholds "
+                    + "above. A fencing hold ends this long after the last loss.");
 
     public static final ConfigKey<Integer> FLAP_FREE_LOSSES = withDefault(
             "fencing.flap.free.losses",

@@ -120,31 +120,27 @@ class ObservedPageIT {
 
     @Test
     void silentBrokersWhileFencingIsHeld() throws IOException {
-        int controller = cluster.controller();
-        List<Integer> others = IntStream.rangeClosed(1, NODES)
-                .filter(id -> id != controller)
-                .boxed()
-                .toList();
+        List<Integer> all = IntStream.rangeClosed(1, NODES).boxed().toList();
         browser.open(page);
         browser.sees("#verdict", "Healthy");
-        others.forEach(cluster::cut);
+        all.forEach(cluster::cut);
 
         browser.sees("#fencing", "Held");
         browser.sees("#verdict", "is suspended on broker");
-        browser.sees("#brokers", "3 silent", "1 up");
-        browser.sees("#partitions", "Unserved 6", "Under-replicated 8");
-        browser.sees("#charts", "Brokers up: 1", "Unserved partitions: 6");
+        browser.sees("#brokers", "4 silent");
+        browser.sees("#partitions", "Unserved 8", "Under-replicated 8");
+        browser.sees("#charts", "Brokers up: 0", "Unserved partitions: 8");
         browser.screen(1440, 1500, "dark");
         browser.inspect("suspended-overview-dark");
         browser.press("Unserved");
         browser.sees("#partition-list", "suspended on", "no heartbeats");
         browser.inspectLayouts("suspended-partitions");
-        assertThat(muster("health")).contains("1 of 4 brokers up; 8 partitions, 6 unserved\n");
+        assertThat(muster("health")).contains("0 of 4 brokers up; 8 partitions, 8 unserved\n");
         assertThat(muster("partitions list --under-replicated")).hasLineCount(9);
 
-        others.forEach(cluster::heal);
+        all.forEach(cluster::heal);
         browser.sees("#partition-list", "Nothing matches");
-        browser.open(page + "brokers/" + others.get(0));
+        browser.open(page + "brokers/" + all.get(0));
         browser.sees("#broker", "Lapses in 5 min 1");
         browser.inspect("lapsed-broker");
     }

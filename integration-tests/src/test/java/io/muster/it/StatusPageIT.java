@@ -229,10 +229,11 @@ class StatusPageIT {
             browser.sees("#moves", "drain broker 1", "Pause…");
             browser.inspectLayouts("large");
 
+            Distribution.run("settings", "set", "fencing.lost.window.ms=600000", "--bootstrap", cluster.bootstrap());
             others.silenceFrom(100);
-            browser.sees("#fencing", "Held", "would fence 201 brokers", "would get another leader");
+            browser.sees("#fencing", "Held", "New copies", "No silent broker is left to fence");
             assertThat(browser.evaluate("document.querySelectorAll('a.tile.out').length"))
-                    .as("the silent brokers and the draining one")
+                    .as("the fenced brokers and the draining one")
                     .isEqualTo("202");
             browser.inspectLayouts("large-held");
             browser.press("Lift the hold…");

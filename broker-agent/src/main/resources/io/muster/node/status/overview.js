@@ -106,11 +106,10 @@ function fencing(cluster) {
   if (!cluster.fencingHold) {
     return card('fencing', 'Fencing', '', html`<p>${badge('good', 'Not held')} Dead brokers are fenced automatically.</p>`);
   }
-  const dead = cluster.brokers.filter(looksDead);
-  return card('fencing', 'Fencing', '', html`<p class="big error">Held</p>
-    <p>Lifting the hold would fence ${count(dead.length, 'broker')}. Their ${count(ledByTheSilent(cluster),  'partition')} would get another
-      leader. Those whose state only the silent brokers have would get none.</p>
-    <p class="quiet">Lift it only if the silent brokers are really dead.</p>`,
+  const silent = cluster.brokers.filter(looksDead).length;
+  return card('fencing', 'Fencing', '', html`<p>${badge('warn', 'Held')} New copies and automatic unclean elections wait.</p>
+    <p>${silent ? `Not fenced yet: ${count(silent, 'silent broker')}, leading ${count(ledByTheSilent(cluster), 'partition')}.` : 'No silent broker is left to fence.'}</p>
+    <p class="quiet">Partitions fail over if a healthy broker is left. The hold ends by itself when the other brokers are stable.</p>`,
   action('Lift the hold', 'muster brokers lift-hold --for 10m', 'LiftFencingHold', {durationMs: 600_000}));
 }
 

@@ -110,7 +110,12 @@ public final class Findings {
 
     private void brokers(ClusterStatus cluster) {
         if (!cluster.getFencingHold().isEmpty()) {
-            add(CRITICAL, cluster.getFencingHold(), "muster brokers list", "MusterFencingHeld");
+            // A controller without observed status is of a release whose hold stops failover.
+            add(
+                    cluster.hasObserved() ? WARNING : CRITICAL,
+                    cluster.getFencingHold(),
+                    "muster brokers list",
+                    "MusterFencingHeld");
         }
         List<BrokerInfo> fenced = new ArrayList<>();
         for (BrokerInfo broker : cluster.getBrokersList()) {

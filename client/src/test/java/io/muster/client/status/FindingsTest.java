@@ -114,6 +114,14 @@ class FindingsTest {
     }
 
     @Test
+    void aFencingHoldIsCriticalOnlyInAReleaseWhereItStopsFailover() {
+        cluster.setFencingHold("held").clearObserved();
+        assertThat(Findings.judge(report.clone(), failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.CRITICAL);
+        cluster.getObservedBuilder().setServed(1);
+        assertThat(Findings.judge(report, failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.WARNING);
+    }
+
+    @Test
     void anOldAnswerIsNotJudged() {
         cluster.setFencingHold("held");
         failure = new MusterException(ErrorCode.NOT_CONTROLLER, "none");

@@ -12,12 +12,13 @@ import io.muster.controller.placement.PlacementRules;
  * @param rules which broker may get a replica, may lead, and has a share
  * @param evidence which brokers respond, and which copies they confirm
  * @param copies what brokers store of partitions without a leader
+ * @param hold whether copying and other irreversible steps wait after a mass failure
  */
 public record DecisionContext(
-        long clockMs, int pieceBytes, PlacementRules rules, Evidence evidence, CopyReports copies) {
+        long clockMs, int pieceBytes, PlacementRules rules, Evidence evidence, CopyReports copies, FencingHold hold) {
     /** For a hypothetical cluster, whose brokers confirm whatever the log lists. */
     public DecisionContext(long clockMs, int pieceBytes, PlacementRules rules) {
-        this(clockMs, pieceBytes, rules, Evidence.ASSUMED, CopyReports.ASSUMED);
+        this(clockMs, pieceBytes, rules, Evidence.ASSUMED, CopyReports.ASSUMED, FencingHold.NONE);
     }
 
     /** With the rules that hold in every cluster. */
@@ -32,15 +33,19 @@ public record DecisionContext(
 
     /** For a decision that changes few partitions, all of them in one batch. */
     public DecisionContext inOnePiece() {
-        return new DecisionContext(clockMs, Integer.MAX_VALUE, rules, evidence, copies);
+        return new DecisionContext(clockMs, Integer.MAX_VALUE, rules, evidence, copies, hold);
     }
 
     public DecisionContext withRules(PlacementRules other) {
-        return new DecisionContext(clockMs, pieceBytes, other, evidence, copies);
+        return new DecisionContext(clockMs, pieceBytes, other, evidence, copies, hold);
     }
 
     /** With the reports of real brokers. */
     public DecisionContext withReports(Evidence confirmed, CopyReports reported) {
-        return new DecisionContext(clockMs, pieceBytes, rules, confirmed, reported);
+        return new DecisionContext(clockMs, pieceBytes, rules, confirmed, reported, hold);
+    }
+
+    public DecisionContext withHold(FencingHold current) {
+        return new DecisionContext(clockMs, pieceBytes, rules, evidence, copies, current);
     }
 }

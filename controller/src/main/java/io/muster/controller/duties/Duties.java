@@ -134,7 +134,7 @@ public final class Duties {
             initialize(committed, nowNs);
         }
         recordTiming(committed, nowNs);
-        fencing.run(committed, clockMs < committed.fencingLiftedUntilMs(), nowNs);
+        fencing.run(committed, nowNs, clockMs);
         releases.run(committed, nowNs);
         leaderless.run(committed, nowNs);
         resources.run(committed, nowNs);

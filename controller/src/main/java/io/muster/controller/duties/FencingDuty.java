@@ -1,6 +1,8 @@
 package io.muster.controller.duties;
 
+import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.cluster.EndHold;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.liveness.FailureDetector;
 import io.muster.controller.liveness.FencingDecision;
@@ -32,11 +34,14 @@ final class FencingDuty {
 
     private final BackOff<Integer> backOff = new BackOff<>();
 
+    private boolean wasHeld;
+
     FencingDuty(DutyCommands commands, FailureDetector failures, Supplier<DutySettings> settings, DutyEvents events) {
         this.commands = commands;
         this.failures = failures;
         this.settings = settings;
         this.events = events;
+        this.wasHeld = failures.hold().isActive();
     }
 
     void load(MetadataImage image) {
@@ -59,17 +64,29 @@ final class FencingDuty {
         }
     }
 
-    /** @param holdLifted an operator said to fence however many look dead */
-    void run(MetadataImage committed, boolean holdLifted, long nowNs) {
-        for (FencingDecision failed : failures.brokersToFence(holdLifted, nowNs)) {
+    void run(MetadataImage committed, long nowNs, long clockMs) {
+        for (FencingDecision failed : failures.brokersToFence(nowNs, clockMs)) {
             fence(failed, nowNs);
         }
+        followHold(failures.hold(), nowNs);
         for (int id : halfFenced) {
             Broker broker = committed.broker(id).orElse(null);
             if (broker != null && !underWay.contains(id) && nowNs - backOff.untilNs(id, nowNs) >= 0) {
                 finish(broker, nowNs);
             }
         }
+    }
+
+    private void followHold(FencingHold hold, long nowNs) {
+        if (hold.isActive() && !wasHeld) {
+            LOG.warn("{}", hold.description());
+        } else if (!hold.isActive() && wasHeld) {
+            commands.urgent(new EndHold(), nowNs, done -> LOG.info("The fencing hold has ended."), error -> {
+                wasHeld |= Errors.passes(error);
+                Errors.tell(LOG, error, "Could not record the end of the fencing hold");
+            });
+        }
+        wasHeld = hold.isActive();
     }
 
     private void fence(FencingDecision failed, long nowNs) {

@@ -2,12 +2,12 @@ package io.muster.controller.forecast;
 
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
+import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.balance.ReplacementDelay;
 import io.muster.controller.decide.cluster.SetSettings;
-import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.SetCordon;
@@ -17,7 +17,6 @@ import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.ForecastReply;
@@ -27,7 +26,10 @@ import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SetSettingsRequest;
 import io.muster.rpc.v1.SettingChange;
 import io.muster.rpc.v1.Supposition;
+import io.muster.text.Lengths;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -40,8 +42,9 @@ public final class Forecast {
     private final Settings node;
     private final List<SettingChange> settings = new ArrayList<>();
     private final Voters voters;
-    private final List<String> quorumNotes = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
     private long awayMs;
+    private boolean hasLost;
 
     private Forecast(MetadataImage image, Voters voters, long clockMs, Settings node) {
         this.voters = voters;
@@ -66,7 +69,12 @@ public final class Forecast {
             ForecastRequest request,
             BooleanSupplier isLate) {
         Forecast forecast = new Forecast(image, voters, clockMs, node);
-        request.getSuppositionsList().forEach(forecast::suppose);
+        Set<Integer> lost = lost(request, image);
+        lost.forEach(id -> KnownBrokers.named(image, id));
+        // Settings come first: they determine the hold and the delay, whatever their place in the request.
+        request.getSuppositionsList().stream()
+                .sorted(Comparator.comparing(one -> !one.hasSettings()))
+                .forEachOrdered(one -> forecast.suppose(one, lost));
         while (forecast.cluster.goOn()) {
             if (isLate.getAsBoolean()) {
                 throw new MusterException(ErrorCode.TIMED_OUT, "The forecast timed out; retry with a longer timeout.");
@@ -107,21 +115,20 @@ public final class Forecast {
                         .stream()
                         .toList())
                 .addAllNotes(SettingNotes.of(settings, after))
-                .addAllNotes(quorumNotes)
+                .addAllNotes(notes)
                 .setClusterId(before.clusterId())
                 .addAllSuppositions(request.getSuppositionsList())
                 .build();
     }
 
-    private void suppose(Supposition supposition) {
+    private void suppose(Supposition supposition, Set<Integer> lost) {
         switch (supposition.getWhatCase()) {
             case OPERATION -> start(new StartOperation(supposition.getOperation(), voters));
             case CORDON -> cluster.decide(new SetCordon(supposition.getCordon()));
             case CREATION -> cluster.decide(new CreateResource(supposition.getCreation()));
             case ALTERATION -> cluster.decide(AlterResource.of(supposition.getAlteration()));
             case TRAITS -> cluster.decide(new SetTraits(supposition.getTraits()));
-            case LOST_BROKER -> lose(List.of(KnownBrokers.named(before, supposition.getLostBroker())));
-            case LOST_RACK -> lose(inRack(before, supposition.getLostRack()));
+            case LOST_BROKER, LOST_RACK -> lose(lost);
             case NEW_BROKER -> join(supposition.getNewBroker());
             case SETTINGS -> set(supposition.getSettings());
             case WHAT_NOT_SET ->
@@ -146,15 +153,25 @@ public final class Forecast {
 
     private void start(StartOperation operation) {
         cluster.decide(operation);
-        operation.voterNotes().forEach(note -> quorumNotes.add(note + "."));
+        operation.voterNotes().forEach(note -> notes.add(note + "."));
     }
 
-    /** They die together and stay away until their replicas are replaced. */
-    private void lose(List<Broker> brokers) {
-        for (Broker broker : brokers) {
-            cluster.decide(new FenceBroker(broker.id(), broker.epoch(), CauseKind.SESSION_TIMEOUT, "it is lost"));
+    /** All lost brokers of a request fail together, and stay away until their replicas are replaced. */
+    private void lose(Set<Integer> brokers) {
+        if (hasLost) {
+            return;
         }
+        hasLost = true;
+        FencingHold hold = cluster.lose(brokers);
         awayMs = new ReplacementDelay(cluster.settings().get(ControllerKeys.REPLACEMENT_DELAY_MS)).longestMs(before);
+        if (hold.isActive() && hold.hasSurvivor()) {
+            long windowMs = cluster.settings().get(ControllerKeys.LOST_WINDOW_MS);
+            awayMs = Math.max(awayMs, windowMs);
+            notes.add("The loss of " + hold.extent()
+                    + " starts a fencing hold: partitions fail over, but new copies and automatic "
+                    + "unclean elections wait until no broker has failed for "
+                    + Lengths.words(Duration.ofMillis(windowMs)) + ".");
+        }
         cluster.advance(awayMs);
     }
 

@@ -2,6 +2,8 @@ package io.muster.controller.forecast;
 
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
+import io.muster.controller.decide.FencingHold;
+import io.muster.controller.decide.FencingLimits;
 import io.muster.controller.decide.balance.ReplacementDelay;
 import io.muster.controller.decide.membership.Flapping;
 import io.muster.controller.placement.FinalReplicas;
@@ -135,7 +137,10 @@ final class ReplayedBatches {
     }
 
     private static boolean isAway(Settings settings, MetadataImage image, Broker broker, long clockMs) {
-        return new ReplacementDelay(settings.get(ControllerKeys.REPLACEMENT_DELAY_MS)).isOver(image, broker, clockMs);
+        FencingLimits limits = FencingLimits.of(settings);
+        // During a fencing hold, only what was due before it has started to move.
+        long untilMs = FencingHold.of(image, limits, clockMs).isActive() ? clockMs - limits.windowMs() : clockMs;
+        return new ReplacementDelay(settings.get(ControllerKeys.REPLACEMENT_DELAY_MS)).isOver(image, broker, untilMs);
     }
 
     private void end(Broker broker, MetadataImage image, long clockMs, boolean isBack) {

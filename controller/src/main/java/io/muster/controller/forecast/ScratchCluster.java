@@ -6,15 +6,19 @@ import io.muster.config.Settings;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.FencingHold;
+import io.muster.controller.decide.FencingLimits;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.handover.ChangeReadySets;
 import io.muster.controller.decide.handover.ExpiredLease;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.handover.ReportReleased;
+import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.Cause;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -28,7 +32,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * A copy of an image on which commands are decided as the controller decides them. Its brokers do at once what they are asked, and as
@@ -40,6 +46,7 @@ final class ScratchCluster {
     private final Settings node;
     private MetadataImage image;
     private long clockMs;
+    private FencingHold hold = FencingHold.NONE;
 
     /** @param node what the controller's own node is configured with; the settings of the cluster win over it */
     ScratchCluster(MetadataImage image, long clockMs, Settings node) {
@@ -71,11 +78,28 @@ final class ScratchCluster {
         clockMs += ms;
     }
 
+    /** These brokers fall silent together, and are fenced. Returns the hold that this causes; later decisions are made after its end. */
+    FencingHold lose(Set<Integer> ids) {
+        List<Broker> brokers =
+                ids.stream().flatMap(id -> image.broker(id).stream()).toList();
+        Set<Integer> silent = brokers.stream()
+                .filter(broker -> !broker.isFenced())
+                .map(Broker::id)
+                .collect(Collectors.toSet());
+        FencingHold caused = FencingHold.of(image, FencingLimits.of(settings()), silent, silent, clockMs);
+        hold = caused;
+        for (Broker broker : brokers) {
+            decide(new FenceBroker(broker.id(), broker.epoch(), CauseKind.SESSION_TIMEOUT, "it is lost"));
+        }
+        hold = FencingHold.NONE;
+        return caused;
+    }
+
     /** Decides a command, all of it. */
     <R> R decide(Command<R> command) {
         Command<R> next = command;
         while (true) {
-            Decision<R> decision = next.decide(image, new DecisionContext(clockMs, ALL));
+            Decision<R> decision = next.decide(image, new DecisionContext(clockMs, ALL).withHold(hold));
             R reply = decision.reply().apply(image.nextOffset());
             if (!decision.isEmpty()) {
                 apply(decision.cause(), decision.records());

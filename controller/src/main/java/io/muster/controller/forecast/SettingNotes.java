@@ -28,10 +28,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Says of supposed settings that they have no influence on a forecast, and why. Stateless. */
 final class SettingNotes {
-    private static final String FENCED = "a forecast fences every broker that is assumed lost";
     private static final String STAYS_AWAY = "in a forecast, a lost broker does not come back";
     private static final String TAKES = "a forecast shows the final placement, not the time to reach it";
     private static final String LEADS = "in a forecast, no broker fails to lead a partition";
@@ -39,11 +39,13 @@ final class SettingNotes {
     /** Why a forecast does not depend on a key. */
     private static final Map<String, String> REASONS = reasons();
 
+    private static final Set<String> AFTER_A_LOSS = Set.of(
+            REPLACEMENT_DELAY_MS.name(), MAX_LOST_SHARE.name(), MAX_LOST_SHARE_RACK.name(), LOST_WINDOW_MS.name());
+
     private SettingNotes() {}
 
     private static Map<String, String> reasons() {
         Map<String, String> reasons = new HashMap<>();
-        put(reasons, FENCED, MAX_LOST_SHARE, MAX_LOST_SHARE_RACK, LOST_WINDOW_MS);
         put(reasons, STAYS_AWAY, FLAP_FREE_LOSSES, FLAP_WINDOW_MS, FLAP_WAIT_MS, FLAP_WAIT_MAX_MS);
         put(reasons, "only brokers without replicas are forgotten", ControllerKeys.FORGET_AFTER_MS);
         put(reasons, LEADS, PARKING_OWNERS, PARKING_WINDOW_MS, PARKING_MAX_SHARE);
@@ -71,7 +73,7 @@ final class SettingNotes {
         List<String> notes = new ArrayList<>();
         for (SettingChange setting : settings) {
             String why = REASONS.get(setting.getKey());
-            if (why == null && setting.getKey().equals(REPLACEMENT_DELAY_MS.name()) && !isAnyFenced(after)) {
+            if (why == null && AFTER_A_LOSS.contains(setting.getKey()) && !isAnyFenced(after)) {
                 why = "no broker is down or assumed lost";
             }
             if (why != null) {

@@ -83,7 +83,7 @@ final class BrokerTrack {
     boolean probing;
     long nextProbeNs;
 
-    /** The next process of its directory asks for its place. */
+    /** Another process has asked for its node id since it was last heard. */
     boolean successorWaits;
 
     /** What proves that the process is gone, one sentence. */
@@ -145,6 +145,7 @@ final class BrokerTrack {
 
     /** Moves the last contact forward, never back. */
     void contact(long arrivalNs, LivenessSettings settings) {
+        successorWaits = false;
         if (isLive() && arrivalNs - lastContactNs > settings.lateRenewalNs()) {
             late(arrivalNs);
         }

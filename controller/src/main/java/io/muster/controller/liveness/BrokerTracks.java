@@ -2,6 +2,7 @@ package io.muster.controller.liveness;
 
 import io.muster.controller.confirm.Appends;
 import io.muster.controller.confirm.ConfirmationQueue;
+import io.muster.controller.decide.FencingHold;
 import io.muster.metadata.image.ImageDelta.BrokerChange;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
@@ -41,10 +42,16 @@ final class BrokerTracks {
     /** Next look at the clocks; used by the decision loop only. */
     long nextScanNs;
 
+    /** As of the last scan. */
+    volatile FencingHold hold = FencingHold.NONE;
+
+    final FencingPace pace;
+
     BrokerTracks(long epoch, MetadataImage image, long nowNs, Supplier<LivenessSettings> settings, Appends appends) {
         this.epoch = epoch;
         this.image = image;
         waiting = new ConfirmationQueue<>(appends, epoch, () -> settings.get().heartbeatIntervalNs() / 2, nowNs);
+        pace = new FencingPace(nowNs);
         clockFloorNs = nowNs;
         lastTickNs = nowNs;
         nextScanNs = nowNs;

@@ -1,6 +1,8 @@
 package io.muster.controller.liveness;
 
 import io.muster.controller.confirm.Appends;
+import io.muster.controller.decide.FencingHold;
+import io.muster.controller.decide.FencingLimits;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
@@ -29,6 +31,7 @@ public final class Liveness {
     private static final SafeLogger LOG = SafeLogger.of(Liveness.class);
 
     private final Supplier<LivenessSettings> settings;
+    private final Supplier<FencingLimits> lossLimits;
     private final Appends appends;
     private final Runnable wake;
     private final CurrentTerm term;
@@ -41,7 +44,7 @@ public final class Liveness {
 
     /**
      * @param settings as of now: operators change them while this runs
-     * @param lossLimits how many may look dead at once before fencing is held, as of now
+     * @param lossLimits the thresholds of the fencing hold, as of now
      * @param wake called when {@link #tick} has work before {@link #nextTickNs}; from any thread
      * @param wakeLoop called when {@link FailureDetector#brokersToFence} has work before its time; from any thread
      */
@@ -53,6 +56,7 @@ public final class Liveness {
             Runnable wake,
             Runnable wakeLoop) {
         this.settings = settings;
+        this.lossLimits = lossLimits;
         this.appends = appends;
         this.wake = wake;
         this.term = new CurrentTerm(BrokerTracks.none(settings, appends));
@@ -84,7 +88,9 @@ public final class Liveness {
     /** This voter leads: every clock starts now (invariant 7). */
     public void activate(long epoch, MetadataImage image, long nowNs) {
         appends.start(epoch, nowNs);
-        term.begin(new BrokerTracks(epoch, image, nowNs, settings, appends));
+        BrokerTracks tracks = new BrokerTracks(epoch, image, nowNs, settings, appends);
+        tracks.hold = FencingHold.of(image, lossLimits.get(), image.clockMs());
+        term.begin(tracks);
         wake.run();
     }
 
@@ -111,7 +117,8 @@ public final class Liveness {
         }
         appends.applied(applied.offset(), term);
         boolean isTimedAnew = applied.before().settings() != applied.after().settings();
-        if (isTimedAnew) {
+        if (isTimedAnew
+                || applied.before().fencingLiftedUntilMs() != applied.after().fencingLiftedUntilMs()) {
             // What was due by the old timings may be due sooner.
             tracks.attention.set(true);
         }

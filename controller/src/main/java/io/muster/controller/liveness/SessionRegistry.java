@@ -190,8 +190,8 @@ public final class SessionRegistry {
     }
 
     /**
-     * A process asks for the place of the last one of its directory. If that one has no session it is fenced as soon as its last
-     * lease is over, whatever is held.
+     * A new process registers with the id of a broker, from the same directory or another one. Unless the previous process is heard
+     * again, it is fenced once its session and lease are over, also during a fencing hold.
      */
     public void successorAsks(Registration next) {
         BrokerTracks tracks = term.tracks();
@@ -200,9 +200,6 @@ public final class SessionRegistry {
             return;
         }
         synchronized (track) {
-            if (track.sink != null) {
-                return;
-            }
             track.successorWaits = true;
         }
         tracks.attention.set(true);
@@ -212,8 +209,7 @@ public final class SessionRegistry {
     private static boolean isSuccessor(Registration next, @Nullable Broker old) {
         return old != null
                 && !old.incarnation().equals(next.getIncarnation())
-                && old.directoryId().equals(next.getDirectoryId())
-                && old.startNumber() < next.getStartNumber();
+                && (!old.directoryId().equals(next.getDirectoryId()) || old.startNumber() < next.getStartNumber());
     }
 
     /** Whether the broker's image holds all that it must before it may be given a lease. */

@@ -110,15 +110,14 @@ public final class ControllerMetrics implements ControllerEvents {
         });
         gauge(
                 "muster.fencing.held",
-                "1 while fencing is held because too many brokers look dead at once; alert on it: their partitions are "
-                        + "unserved until they return or an operator intervenes",
+                "1 during a fencing hold: too many brokers failed at once, so new copies wait until the others are stable",
                 controller,
-                u -> u.liveness().failures().hold().isEmpty() ? 0 : 1);
+                u -> u.liveness().failures().hold().isActive() ? 1 : 0);
         gauge(
                 "muster.fencing.held.brokers",
-                "Brokers that look dead and are not fenced because fencing is held",
+                "Brokers that look dead and are not fenced yet during a fencing hold",
                 controller,
-                u -> u.liveness().failures().heldBrokers());
+                u -> u.liveness().failures().hold().failing().size());
         gauge(
                 "muster.brokers.unreachable",
                 "Brokers with a session that the controller cannot reach at their advertised address; alert on it: "

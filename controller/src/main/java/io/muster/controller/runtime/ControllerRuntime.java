@@ -130,6 +130,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         observed.setbacks().absorb(image, environment.nanoClock().getAsLong());
         Observation observation = observe(image);
         return new DecisionContext(clockMs, pieceBytes)
+                .withHold(liveness.failures().hold())
                 .withReports(
                         observation,
                         copies.view(image, observation, environment.nanoClock().getAsLong()));

@@ -3,8 +3,8 @@ package io.muster.controller.runtime;
 import io.muster.config.ClusterKeys;
 import io.muster.config.Contradiction;
 import io.muster.config.Settings;
+import io.muster.controller.decide.FencingLimits;
 import io.muster.controller.duties.DutySettings;
-import io.muster.controller.liveness.FencingLimits;
 import io.muster.controller.liveness.LivenessSettings;
 import io.muster.controller.loop.LoopSettings;
 import io.muster.controller.session.SessionSettings;
@@ -17,7 +17,7 @@ import java.util.Map;
  * @param node what this node is configured with
  * @param sessions the part that concerns brokers' sessions
  * @param liveness the part that concerns liveness
- * @param lossLimits how many brokers may look dead at once before fencing is held
+ * @param lossLimits the thresholds of the fencing hold
  * @param duties the part that concerns the controller's duties
  * @param loop the part that concerns the decision loop; nothing an operator configures
  */

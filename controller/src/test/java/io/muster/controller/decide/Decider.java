@@ -64,6 +64,12 @@ public final class Decider {
     private Evidence evidence = Evidence.ASSUMED;
     private CopyReports copies = CopyReports.ASSUMED;
 
+    private FencingHold hold = FencingHold.NONE;
+
+    public void hold(FencingHold current) {
+        hold = current;
+    }
+
     public MetadataImage image() {
         return image;
     }
@@ -133,7 +139,7 @@ public final class Decider {
     }
 
     private DecisionContext context() {
-        return new DecisionContext(wallMs, pieceBytes, rules, evidence, copies);
+        return new DecisionContext(wallMs, pieceBytes, rules, evidence, copies, hold);
     }
 
     /** Decides by these reports from now on, instead of believing the log. */

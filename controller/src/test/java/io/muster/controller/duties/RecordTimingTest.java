@@ -98,6 +98,7 @@ class RecordTimingTest {
         second.pass(1200);
         assertThat(noted()).isEqualTo(1500);
 
+        second.pass(10_000); // a third loss within the window would start a fencing hold
         Rig.Client client = second.client(7);
         client.beat();
         second.pass(10);

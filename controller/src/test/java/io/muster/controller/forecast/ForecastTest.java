@@ -62,6 +62,34 @@ class ForecastTest {
                 .build();
     }
 
+    @Test
+    void brokersThatAreLostTogetherFailOverAndStartAHold() {
+        cluster("a", "a", "a", "b", "b");
+        decider.create("orders", 60, 2);
+        decider.settle();
+        Supposition.Builder one = Supposition.newBuilder().setLostBroker(1);
+        Supposition.Builder two = Supposition.newBuilder().setLostBroker(2);
+        Supposition.Builder rack = Supposition.newBuilder().setLostRack("a");
+        Supposition.Builder noHold = Supposition.newBuilder();
+        noHold.getSettingsBuilder()
+                .addChangesBuilder()
+                .setKey("fencing.max.lost.share")
+                .setValue("1");
+
+        for (ForecastReply reply : List.of(
+                forecast(rack), forecast(one, two, Supposition.newBuilder().setLostBroker(3)))) {
+            assertThat(reply.getNotesList())
+                    .singleElement()
+                    .asString()
+                    .contains("3 of 5 brokers starts a fencing hold", "10 s");
+            assertThat(reply.getBrokersList())
+                    .extracting(BrokerLoad::getLeadersAfter)
+                    .containsExactly(0, 0, 0, 30, 30);
+        }
+        assertThat(forecast(one, two).getNotesList()).isEmpty();
+        assertThat(forecast(rack, noHold).getNotesList()).isEmpty();
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"DRAIN", "DECOMMISSION", "DRAIN_LEADERS"})
     void whatIsForecastThenHappens(OperationKind kind) {

@@ -152,31 +152,11 @@ class LivenessRulesTest {
     }
 
     @Test
-    void whenEverybodyFallsSilentNobodyIsFencedByTimeoutButProofStillCounts() {
-        List<Rig.Client> clients = List.of(rig.client(2), rig.client(3), rig.client(4));
-        clients.forEach(Rig.Client::beat);
-        rig.pass(6000);
-        assertThat(clients)
-                .allSatisfy(c -> assertThat(rig.brokerState(c.id).isUnfenced()).isTrue());
-        assertThat(rig.controller.liveness().failures().hold()).contains("3 of 3 brokers");
-
-        clients.get(1).die();
-        rig.pass(50);
-        assertThat(rig.brokerState(3).isFenced()).isTrue();
-
-        // One that is back is not calm yet: it must last a session timeout.
-        beating(3300, clients.get(0));
-        assertThat(rig.controller.liveness().failures().hold()).isEmpty();
-        assertThat(rig.brokerState(2).isUnfenced()).isTrue();
-        assertThat(rig.brokerState(4).isFenced()).isTrue();
-    }
-
-    @Test
     void theHoldLiftsByAnOperatorAndFencesOneByHandAtAnyTime() {
         List<Rig.Client> clients = List.of(rig.client(2), rig.client(3), rig.client(4));
         clients.forEach(Rig.Client::beat);
         rig.pass(4000);
-        assertThat(rig.controller.liveness().failures().heldBrokers()).isEqualTo(3);
+        assertThat(rig.controller.liveness().failures().hold().failing()).hasSize(3);
         rig.ask(new SetFence(
                 SetBrokerFenceRequest.newBuilder().setId(3).setFenced(true).build()));
         assertThat(rig.brokerState(3).isFenced()).isTrue();
@@ -190,7 +170,7 @@ class LivenessRulesTest {
         rig.pass(300);
         assertThat(clients)
                 .allSatisfy(c -> assertThat(rig.brokerState(c.id).isFenced()).isTrue());
-        assertThat(rig.controller.liveness().failures().hold()).isEmpty();
+        assertThat(rig.controller.liveness().failures().hold().description()).isEmpty();
     }
 
     @Test
@@ -214,7 +194,7 @@ class LivenessRulesTest {
         rig.pass(300);
         assertThat(clients)
                 .allSatisfy(c -> assertThat(rig.brokerState(c.id).isUnfenced()).isTrue());
-        assertThat(rig.controller.liveness().failures().hold()).contains("4 of 4 brokers");
+        assertThat(rig.controller.liveness().failures().hold().description()).contains("4 of 4 brokers");
     }
 
     @Test

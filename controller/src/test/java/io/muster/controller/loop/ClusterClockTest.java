@@ -67,7 +67,7 @@ class ClusterClockTest {
         rig.wallOffMs = -Duration.ofHours(2).toMillis();
         pass(61_000, clients);
         rig.pass(5000);
-        assertThat(rig.controller.liveness().failures().hold()).contains("3 of 3 brokers");
+        assertThat(rig.controller.liveness().failures().hold().description()).contains("3 of 3 brokers");
     }
 
     @Test

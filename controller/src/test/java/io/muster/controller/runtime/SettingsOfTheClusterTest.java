@@ -48,7 +48,7 @@ class SettingsOfTheClusterTest {
         assertThat(second.controller.settings().duties().movesInFlightMax()).isEqualTo(9);
     }
 
-    /** Three of four fall silent: more than half of them, so nobody is fenced, until the operator allows more. */
+    /** Three of four fall silent: more than half of them, so there is a hold until the operator allows more. */
     @Test
     void fencingGoesByTheNewLimitsAtOnce() {
         leads(1, first);
@@ -56,12 +56,11 @@ class SettingsOfTheClusterTest {
         List<Rig.Client> dying = List.of(first.client(6), first.client(7), first.client(8));
         first.pass(100, () -> dying.forEach(Rig.Client::beat));
         first.pass(5000, living::beat);
-        assertThat(first.controller.liveness().failures().hold()).contains("3 of 4 brokers");
-        assertThat(first.brokerState(6).isUnfenced()).isTrue();
+        assertThat(first.controller.liveness().failures().hold().description()).contains("3 of 4 brokers");
 
         set(first, "fencing.max.lost.share", "1");
-        first.pass(4000, living::beat);
-        assertThat(first.controller.liveness().failures().hold()).isEmpty();
+        first.pass(100, living::beat);
+        assertThat(first.controller.liveness().failures().hold().description()).isEmpty();
         assertThat(first.brokerState(6).isFenced()).isTrue();
         assertThat(first.brokerState(5).isUnfenced()).isTrue();
     }

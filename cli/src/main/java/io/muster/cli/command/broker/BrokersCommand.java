@@ -306,16 +306,16 @@ public final class BrokersCommand extends GroupCommand {
     @Command(
             name = "lift-hold",
             description =
-                    "Let the controller fence brokers that look dead, however many they are. When too many look dead "
-                            + "at once, the controller holds fencing, because the fault is more likely its own. Use "
-                            + "this command when you know that the brokers really are dead.")
+                    "End the fencing hold early, and prevent another for a limited time. After too many brokers have "
+                            + "failed at once, the hold limits the rate of failover, and delays new copies and automatic "
+                            + "unclean elections. It ends by itself when the other brokers are stable.")
     static final class LiftHold extends ChangeCommand {
         @Option(
                 names = "--for",
                 paramLabel = "DURATION",
                 converter = DurationConverter.class,
                 defaultValue = "10m",
-                description = "How long fencing stays unrestricted, at most one day. Default: ${DEFAULT-VALUE}.")
+                description = "How long the hold stays lifted, at most one day. Default: ${DEFAULT-VALUE}.")
         private Duration duration = Duration.ofMinutes(10);
 
         @Option(names = "--end", description = "End an earlier 'lift-hold' now.")

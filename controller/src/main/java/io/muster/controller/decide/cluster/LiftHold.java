@@ -17,8 +17,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * An operator lifts the hold of fencing: until the time is up, the controller, and whoever follows it, fences however many
- * brokers look dead.
+ * An operator lifts the fencing hold: until the time is up, this controller and its successors treat a mass failure like any other.
  *
  * @param request for how long
  */
@@ -45,9 +44,9 @@ public record LiftHold(LiftFencingHoldRequest request) implements AdminCommand<C
         }
         String why = Sentences.clause(request.getReason());
         String sentence = (forMs == 0
-                        ? "The fencing hold applies again: while too many brokers look dead at once, none is fenced"
+                        ? "The fencing hold applies again: if too many brokers fail at once, new copies wait"
                         : "The fencing hold is lifted for " + Lengths.words(Duration.ofMillis(forMs))
-                                + ": all brokers that look dead are fenced")
+                                + ": all brokers that look dead are fenced, and copies and unclean elections do not wait")
                 + Sentences.because(why);
         Record record = Record.newBuilder()
                 .setFencingLift(FencingLiftRecord.newBuilder().setUntilMs(forMs == 0 ? 0 : context.clockMs() + forMs))

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.decide.FencingHold;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.LeaderChoice;
 import io.muster.metadata.image.PartitionEdit;
@@ -21,8 +22,6 @@ final class Adoption implements LeaderChoice.Adopter {
     static final long LOSS_SETTLES_MS = 1000;
     /** The brokers of a cluster that is started come within this time after the first, milliseconds. */
     static final long START_MS = 5000;
-    /** Fewest partitions that a decision may give away when more brokers are gone than live. */
-    static final int FEWEST_AT_ONCE = 1000;
 
     private final BrokerIndex brokers;
     private final long clockMs;
@@ -64,7 +63,7 @@ final class Adoption implements LeaderChoice.Adopter {
             return Long.MAX_VALUE;
         }
         boolean waits = isWithin(lastLossMs, LOSS_SETTLES_MS) || isWithin(firstUnfencedMs, START_MS);
-        return waits ? 0 : Math.max(FEWEST_AT_ONCE, led / 4);
+        return waits ? 0 : FencingHold.takeOversAtOnce(led);
     }
 
     /** Since when the broker is in the state that this decision leaves it in. */

@@ -55,6 +55,9 @@ public record ElectByPosition(List<ReplicaPosition> positions) implements Comman
     /** What does not fit into this batch is reported again. */
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
+        if (context.hold().isActive()) {
+            return Decision.nothing(false);
+        }
         PartitionTransitions transitions = new PartitionTransitions(image, context);
         Candidates candidates = new Candidates(image, positions);
         List<PartitionState> elected = new ArrayList<>();

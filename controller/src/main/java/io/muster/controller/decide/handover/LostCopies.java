@@ -66,7 +66,8 @@ final class LostCopies {
      * {@code prepare} is retried, unless an eligible replica can lead or the resource prefers an unclean election. Returns false if nothing changes.
      */
     boolean unready(PartitionState s, int id) {
-        if (s.dependsOn(id) && (s.leader() != id || (choice.ready(s, id) == NONE && choice.unclean(s, id) == NONE))) {
+        if (s.dependsOn(id)
+                && (s.leader() != id || (choice.ready(s, id) == NONE && transitions.unclean(s, id) == NONE))) {
             return false;
         }
         if (s.leader() == id) {

@@ -49,6 +49,7 @@ public final class PartitionTransitions {
         this.context = context;
         this.brokers = new BrokerIndex(image, context.rules());
         brokers.setSetbacks(context.evidence().setbacks());
+        context.hold().excludeSilent(brokers);
         this.changes = new PartitionChanges(image);
         this.adoption = new Adoption(brokers, context.clockMs());
         this.neighbours = new Neighbourhood(image, changes);
@@ -283,7 +284,7 @@ public final class PartitionTransitions {
             next = choice.unready(s, NONE);
         }
         if (next == NONE) {
-            next = choice.unclean(s, NONE);
+            next = unclean(s, NONE);
         }
         if (next == NONE && blocker == Blocker.NO_READY_REPLICA) {
             next = lostCopies.recover(s);
@@ -316,6 +317,11 @@ public final class PartitionTransitions {
         }
     }
 
+    /** The winner of an unclean election by policy. There is none during a fencing hold, because the data may be back soon. */
+    int unclean(PartitionState s, int except) {
+        return context.hold().isActive() ? NONE : choice.unclean(s, except);
+    }
+
     private boolean noReplicaMayLead(PartitionState s) {
         for (int i = 0; i < s.replicaCount(); i++) {
             if (brokers.mayLead(s, s.replica(i))) {
@@ -345,7 +351,7 @@ public final class PartitionTransitions {
             next = choice.unready(s, except);
         }
         if (next == NONE) {
-            next = choice.unclean(s, except);
+            next = unclean(s, except);
         }
         if (next == NONE) {
             tally.ownerless();

@@ -67,7 +67,7 @@ public record ForgetBrokers(List<Integer> silent, long afterMs) implements Comma
     @Override
     public Decision<Integer> decide(MetadataImage image, DecisionContext context) {
         List<Broker> due = due(image, context.clockMs());
-        if (due.isEmpty()) {
+        if (due.isEmpty() || context.hold().isActive()) {
             return Decision.nothing(0);
         }
         List<Record> records = due.stream()

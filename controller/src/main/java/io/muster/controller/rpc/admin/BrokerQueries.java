@@ -35,7 +35,7 @@ final class BrokerQueries {
             ListBrokersReply.Builder list = ListBrokersReply.newBuilder()
                     .setOffset(image.nextOffset())
                     .addAllRefusedBrokers(controller.observed().refusedBrokers(System.nanoTime()))
-                    .setFencingHold(controller.liveness().failures().hold());
+                    .setFencingHold(controller.liveness().failures().hold().description());
             Set<Integer> voters = reads.voters();
             image.brokers().forEach(broker -> list.addBrokers(reads.info(image, broker, voters)));
             return list.build();

@@ -89,7 +89,7 @@ public final class StatusSummary implements LogListener {
                 .setObserved(observation.sets().counts())
                 .addAllRefusedBrokers(controller.observed().refusedBrokers(nanoClock.getAsLong()))
                 .setControllerSinceMs(controllerSinceMs)
-                .setFencingHold(controller.liveness().failures().hold())
+                .setFencingHold(controller.liveness().failures().hold().description())
                 .putAllWeights(weights.of(image, nanoClock.getAsLong()))
                 .setLeaseMs(liveness.leaseMs())
                 .setSessionTimeoutMs(TimeUnit.NANOSECONDS.toMillis(liveness.sessionTimeoutNs()));

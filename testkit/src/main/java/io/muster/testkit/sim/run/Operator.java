@@ -158,7 +158,8 @@ final class Operator {
     /** Lifts a fencing hold that keeps a broker with a new directory from registering. Such a hold does not end by itself. */
     void admitNewDisks() {
         SimVoter controller = cluster.controller();
-        if (controller == null || controller.unit().liveness().failures().hold().isEmpty()) {
+        if (controller == null
+                || !controller.unit().liveness().failures().hold().isActive()) {
             return;
         }
         for (Broker broker : controller.image().brokers()) {

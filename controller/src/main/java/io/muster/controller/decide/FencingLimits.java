@@ -1,14 +1,14 @@
-package io.muster.controller.liveness;
+package io.muster.controller.decide;
 
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 
 /**
- * How many brokers may look dead at once before the controller doubts itself rather than them.
+ * The thresholds of the {@link FencingHold}.
  *
  * @param ofCluster share of the cluster's brokers, above 0; 1 leaves only "all of them"
  * @param ofRack the same for the brokers of one rack; 1 never holds a rack of its own
- * @param windowMs how long a broker that was fenced counts as lost, milliseconds
+ * @param windowMs how long no broker must be lost before the survivors count as stable
  */
 public record FencingLimits(double ofCluster, double ofRack, long windowMs) {
     /** The documented defaults. */
