@@ -152,12 +152,10 @@ class ReplicatedClusterTest {
         owned.clear();
         List.of(1, 2, 3).forEach(cluster::restart);
         cluster.await(() -> !owned.isEmpty());
-        assertThat(owned).containsOnlyKeys(3);
-    }
+        var history = Answers.await(cluster.admin().readRecentHistory(ReadHistoryRequest.getDefaultInstance()));
+        assertThat(owned).as(history::toString).containsOnlyKeys(3);
 
-    @MusterTest(nodes = 3)
-    void afterReportedLossesOfAllReplicasTheElectionNeedsConsent(TestCluster cluster) throws Exception {
-        start(cluster, 3, 2);
+        // After a reported loss, the election needs consent.
         List.of(1, 2, 3).forEach(cluster::kill);
 
         List.of(1, 2, 3)

@@ -173,6 +173,12 @@ final class NewestCopy {
         if (all.size() < state.replicaCount() && !maySkipAbsent(state, all)) {
             return List.of();
         }
+        // A replica that was opened empty may have been filled by replication since, so its presence alone proves
+        // nothing.
+        if (state.resource().isReplicated()
+                && all.stream().anyMatch(copy -> copy.end().equals(ReplicaPosition.getDefaultInstance()))) {
+            return List.of();
+        }
         List<Copy> holders = all.stream().filter(copy -> !copy.isEmpty(state)).toList();
         if (holders.isEmpty()) {
             return mayBeStoredElsewhere(state, all)
@@ -181,11 +187,8 @@ final class NewestCopy {
         }
         if (!holders.stream().allMatch(copy -> copy.end().hasPosition())) {
             Copy first = all.get(0);
-            boolean awaitsPosition =
-                    state.resource().isReplicated() && reports.positions(state).isEmpty();
-            return state.replicaCount() == 1 && first.mayHaveData() && !awaitsPosition
-                    ? List.of(first.broker())
-                    : List.of();
+
+            return state.replicaCount() == 1 && first.mayHaveData() ? List.of(first.broker()) : List.of();
         }
         Copy best = Collections.max(holders, Copy.BY_POSITION);
         return holders.stream()

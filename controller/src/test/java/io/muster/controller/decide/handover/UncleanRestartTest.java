@@ -63,6 +63,7 @@ class UncleanRestartTest {
         restartUncleanly(1, 2, 3);
         reports.endsAt(1, 5, 900);
         reports.endsAt(2, 6, 20);
+        reports.has(Presence.ABSENT, 3);
         assertThat(leader()).isEqualTo(NONE);
         reports.endsAt(3, 6, 30);
         assertThat(leader()).isEqualTo(3);
@@ -131,6 +132,7 @@ class UncleanRestartTest {
                     id, CopyReport.newBuilder().setPresence(Presence.MISSING).setAwaitsCorrection(true));
         }
         List.of(1, 2, 3).forEach(id -> restart(id, "data"));
+        List.of(1, 2, 3).forEach(id -> reports.endsAt(id, 0, 0));
         reports.has(Presence.ABSENT, 1, 2, 3);
         assertThat(leader()).isNotEqualTo(NONE);
     }
@@ -138,6 +140,7 @@ class UncleanRestartTest {
     @Test
     void emptyReplicasDoNotOverruleAnOrphan() {
         restartUncleanly(1, 2, 3);
+        List.of(1, 2, 3).forEach(id -> reports.endsAt(id, 0, 0));
         reports.has(Presence.ABSENT, 1, 2, 3);
         reports.has(Presence.STORED, 4);
         assertThat(leader()).isEqualTo(NONE);
