@@ -10,7 +10,7 @@ seconds=${1:-600}
 dir=$PWD/target/torment
 java="java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '$PWD/target/classes:$PWD/target/lib/*'"
 
-[[ -d target/lib ]] || mvn -B -q package
+[[ -d target/lib ]] || mvn -B -q package -DskipTests
 rm -rf "$dir"
 mkdir -p "$dir"/data-{1,2,3}
 trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT

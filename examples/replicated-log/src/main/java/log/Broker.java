@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -22,6 +23,10 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Broker implements Workload {
     private record Replica(Log log, Fetcher fetcher) {}
 
+    /** Callbacks may start before {@code join} returns. */
+    final CompletableFuture<Muster> joined = new CompletableFuture<>();
+
+    private final Disk disk;
     private final Storage storage;
 
     /** By name, such as "orders/3". */
@@ -29,8 +34,9 @@ public final class Broker implements Workload {
 
     private final Map<String, Leadership> led = new ConcurrentHashMap<>();
 
-    private Broker(Storage storage) {
-        this.storage = storage;
+    Broker(Path dir, Disk disk) {
+        this.disk = disk;
+        this.storage = new Storage(dir, disk);
     }
 
     /**
@@ -48,8 +54,7 @@ public final class Broker implements Workload {
                     "Waiting for the data directory " + dir + ". Mount its disk, or create it for a new broker.");
             Thread.sleep(1000);
         }
-        Storage storage = new Storage(dir);
-        Broker broker = new Broker(storage);
+        Broker broker = new Broker(dir, new Disk());
         String address = Wire.serve(args.length > 2 ? Integer.parseInt(args[2]) : 0, broker::answer);
         String endpoints = "client=" + address + ",replica=" + (args.length > 3 ? args[3] : address);
         Muster.Builder member = Muster.builder(Path.of(args[0])).set("broker.endpoints", endpoints);
@@ -57,12 +62,17 @@ public final class Broker implements Workload {
         if (clusterId != null) {
             member.formatIfBlank(clusterId);
         }
-        member.data(storage.inspect()).join(broker).awaitExit();
+        broker.joined.complete(member.data(broker.storage.inspect()).join(broker));
+        broker.joined.join().awaitExit();
     }
 
     @Override
     public void prepare(Partition partition) throws IOException {
-        Log log = storage.open(partition);
+        close(partition.toString()); // a replica that has failed is prepared again
+        Log log = storage.open(partition, failure -> {
+            boolean dataLost = failure instanceof Log.CorruptException;
+            joined.join().failReplica(partition, dataLost, "the data disk has failed: " + failure.getMessage());
+        });
         replicas.put(partition.toString(), new Replica(log, new Fetcher(log)));
     }
 
@@ -91,15 +101,25 @@ public final class Broker implements Workload {
 
     @Override
     public void drop(Partition partition) throws IOException {
-        Replica replica = replicas.remove(partition.toString());
+        close(partition.toString());
+        storage.delete(partition);
+    }
+
+    /** A hung disk blocks every log, so the whole broker is fenced until the write returns. */
+    @Override
+    public String unhealthyReason() {
+        return disk.hangs() ? "A write to the data disk hangs." : "";
+    }
+
+    private void close(String name) throws IOException {
+        Replica replica = replicas.remove(name);
         if (replica != null) { // an orphan was never opened
             replica.fetcher().close();
             replica.log().close();
         }
-        storage.delete(partition);
     }
 
-    private List<String> answer(List<String> words) throws Exception {
+    List<String> answer(List<String> words) throws Exception {
         return switch (words.get(0) + words.size()) {
             case "PRODUCE3" -> produce(words.get(1), words.get(2));
             case "CONSUME3" -> consume(words.get(1), Long.parseUnsignedLong(words.get(2)));

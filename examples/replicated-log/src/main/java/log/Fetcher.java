@@ -47,12 +47,12 @@ final class Fetcher {
         }
     }
 
-    /** Null when the replica is closed. */
+    /** Null when the replica is closed or has failed. */
     private synchronized String awaitLeader() throws InterruptedException {
         while (address == null && !closed) {
             wait();
         }
-        return closed ? null : address;
+        return closed || !log.isOpen() ? null : address;
     }
 
     private synchronized ReplicaView current(String leader, Wire connection) throws IOException {

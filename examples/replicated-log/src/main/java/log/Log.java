@@ -1,6 +1,6 @@
 package log;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -12,22 +12,57 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.zip.CRC32;
 
 /**
  * One replica's log: a file with a line for each entry, and a copy in memory. Each change is forced to disk. A
- * position is a number of entries. Thread-safe.
+ * position is a number of entries. A write that fails closes the log. Thread-safe.
  */
 final class Log implements Closeable {
-    /** A message, and the epoch of the leader that wrote it. */
-    record Entry(long epoch, String message) {
+    /** A message, and the epoch of the leader that wrote it. Older files have entries without a checksum. */
+    record Entry(long epoch, String message, boolean hasChecksum) {
+        Entry(long epoch, String message) {
+            this(epoch, message, true);
+        }
+
         byte[] line() {
-            return Wire.line(List.of(Long.toString(epoch), message));
+            return Wire.line(hasChecksum ? List.of(checksum(), "" + epoch, message) : List.of("" + epoch, message));
+        }
+
+        private String checksum() {
+            CRC32 crc = new CRC32();
+            crc.update(new Entry(epoch, message, false).line());
+            return "c" + Long.toHexString(crc.getValue());
+        }
+
+        static Entry parse(String line) throws CorruptException {
+            try {
+                List<String> words = Wire.words(line);
+                int at = line.startsWith("c") ? 1 : 0;
+                Entry entry = new Entry(Long.parseLong(words.get(at)), words.get(at + 1), at == 1);
+                if (!new String(entry.line(), ISO_8859_1).equals(line + "\n")) {
+                    throw new CorruptException("an entry has a wrong checksum");
+                }
+                return entry;
+            } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+                throw new CorruptException("an entry is malformed");
+            }
+        }
+    }
+
+    /** The file no longer has the entries that were written. */
+    static final class CorruptException extends IOException {
+        CorruptException(String why) {
+            super("the log is corrupt: " + why);
         }
     }
 
     /** The epoch of an entry and the position after it; 0, 0 for no entry. */
     record End(long epoch, long position) {}
 
+    private final Disk disk;
+    private final Consumer<IOException> onFailure;
     private final FileChannel file;
     private final List<Entry> entries = new ArrayList<>();
     private long bytes;
@@ -35,15 +70,17 @@ final class Log implements Closeable {
     /** Changes by leaders of lower epochs are refused. */
     private long leaderEpoch;
 
-    Log(Path path) throws IOException {
-        String text = Files.exists(path) ? Files.readString(path, UTF_8) : "";
+    Log(Path path, Disk disk, Consumer<IOException> onFailure) throws IOException {
+        this.disk = disk;
+        this.onFailure = onFailure;
+        String text = Files.exists(path) ? Files.readString(path, ISO_8859_1) : "";
         String whole = text.substring(0, text.lastIndexOf('\n') + 1); // a crash may have cut the last line
-        whole.lines()
-                .map(Wire::words)
-                .forEach(words -> entries.add(new Entry(Long.parseLong(words.get(0)), words.get(1))));
+        for (String line : whole.lines().toList()) {
+            entries.add(Entry.parse(line));
+        }
         bytes = whole.length();
         file = FileChannel.open(path, CREATE, WRITE);
-        file.truncate(bytes).force(true);
+        write(() -> file.truncate(bytes).force(true));
     }
 
     synchronized void fence(long epoch) {
@@ -61,16 +98,17 @@ final class Log implements Closeable {
         if (position != entries.size()) {
             throw new IOException("the log ends at " + entries.size() + ", not at " + position);
         }
-        file.truncate(bytes); // an append that failed may have left some
-        long end = bytes;
-        for (Entry entry : more) {
-            for (ByteBuffer line = ByteBuffer.wrap(entry.line()); line.hasRemaining(); ) {
-                end += file.write(line, end);
-            }
-        }
         if (!more.isEmpty()) {
-            file.force(false);
-            bytes = end;
+            write(() -> {
+                long end = bytes;
+                for (Entry entry : more) {
+                    for (ByteBuffer line = ByteBuffer.wrap(entry.line()); line.hasRemaining(); ) {
+                        end += file.write(line, end);
+                    }
+                }
+                file.force(false);
+                bytes = end;
+            });
             entries.addAll(more);
             notifyAll();
         }
@@ -83,12 +121,34 @@ final class Log implements Closeable {
         List<Entry> tail = entries.subList((int) position, entries.size());
         long rest =
                 bytes - tail.stream().mapToLong(entry -> entry.line().length).sum();
-        file.truncate(rest).force(true);
+        write(() -> file.truncate(rest).force(true));
         bytes = rest;
         tail.clear();
     }
 
+    private void write(Disk.Write write) throws IOException {
+        try {
+            disk.write(write);
+        } catch (IOException e) {
+            try (file) {
+                // After a failed force, the page cache may show entries that the disk lacks.
+                disk.write(() -> file.truncate(bytes));
+            } catch (IOException again) {
+                e.addSuppressed(again);
+            }
+            onFailure.accept(e);
+            throw e;
+        }
+    }
+
+    boolean isOpen() {
+        return file.isOpen();
+    }
+
     private void check(long epoch) throws IOException {
+        if (!isOpen()) {
+            throw new IOException("the log is closed");
+        }
         if (epoch < leaderEpoch) {
             throw new IOException("leader epoch " + epoch + " is fenced by " + leaderEpoch);
         }
@@ -121,7 +181,7 @@ final class Log implements Closeable {
     }
 
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
         file.close();
     }
 }

@@ -6,8 +6,11 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -17,9 +20,11 @@ final class Storage {
     private static final Pattern MARKER = Pattern.compile("(.+)\\.(\\d+)\\.(\\d+)\\.created");
 
     private final Path dir;
+    private final Disk disk;
 
-    Storage(Path dir) {
+    Storage(Path dir, Disk disk) {
         this.dir = dir;
+        this.disk = disk;
     }
 
     /** What Muster needs to know at the start: whether the data is intact, and which partitions are here. */
@@ -41,12 +46,30 @@ final class Storage {
         return data.stored(stored);
     }
 
-    Log open(Partition partition) throws IOException {
-        Log log = new Log(file(partition, ".log"));
-        sync();
-        Files.write(file(partition, ".created"), new byte[0]);
-        sync();
-        return log;
+    /** Also calls {@code onFailure} if the log is corrupt. It is then set aside, and the next attempt starts empty. */
+    Log open(Partition partition, Consumer<IOException> onFailure) throws IOException {
+        disk.requireSpace(dir);
+        Path path = file(partition, ".log");
+        Path marker = file(partition, ".created");
+        try {
+            if (Files.notExists(marker)) {
+                Files.write(path, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                sync();
+                Files.createFile(marker);
+                sync();
+            } else if (Files.notExists(path)) {
+                throw new Log.CorruptException("its file is missing");
+            }
+            return new Log(path, disk, onFailure);
+        } catch (Log.CorruptException e) {
+            onFailure.accept(e);
+            Files.delete(marker); // if this process ends now, the next one does not declare the partition
+            sync();
+            if (Files.exists(path)) {
+                Files.move(path, Path.of(path + ".corrupt"), StandardCopyOption.REPLACE_EXISTING);
+            }
+            throw e;
+        }
     }
 
     void delete(Partition partition) throws IOException {
@@ -62,7 +85,7 @@ final class Storage {
 
     private void sync() throws IOException {
         try (FileChannel directory = FileChannel.open(dir)) {
-            directory.force(true);
+            disk.write(() -> directory.force(true));
         }
     }
 }
