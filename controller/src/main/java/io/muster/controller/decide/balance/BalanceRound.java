@@ -70,7 +70,7 @@ final class BalanceRound {
     /** False if there is more to do than one batch may change. */
     boolean run() {
         dropSuspicions();
-        if (!goOn() || !transitions.grantLeaderless(false) || !policies.pause() || !policies.drop()) {
+        if (!goOn() || !transitions.grants().grantLeaderless(false) || !policies.pause() || !policies.drop()) {
             return false;
         }
         ClusterPlan plan = new ClusterPlan(image, transitions::now, transitions.brokers(), budget);

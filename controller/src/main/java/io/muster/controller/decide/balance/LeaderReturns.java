@@ -54,7 +54,7 @@ final class LeaderReturns {
     void begin(PartitionState state, int to) {
         ofBroker[transitions.brokers().indexOf(state.leader())]++;
         ofBroker[transitions.brokers().indexOf(to)]++;
-        transitions.revoke(state, to);
+        transitions.grants().revoke(state, to);
         count++;
     }
 

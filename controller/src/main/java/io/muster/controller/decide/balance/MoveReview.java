@@ -97,7 +97,7 @@ final class MoveReview {
     }
 
     private void cancel(PartitionState state, int target) {
-        transitions.cancelTarget(state, target);
+        transitions.moves().cancelTarget(state, target);
         abandonedTargets.add(target);
         cancelled++;
     }

@@ -42,7 +42,7 @@ final class PolicyRound {
                 if (transitions.isFull()) {
                     return false;
                 }
-                transitions.park(state);
+                transitions.grants().park(state);
                 paused++;
                 led--;
             }

@@ -1,7 +1,9 @@
 package io.muster.controller.decide.handover;
 
 import io.muster.controller.placement.Blocker;
+import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
 import java.util.Arrays;
 import java.util.Collection;
@@ -16,11 +18,13 @@ public final class Departure {
 
     private final MetadataImage image;
     private final PartitionTransitions transitions;
+    private final Grants grants;
     private final int broker;
 
     public Departure(PartitionTransitions transitions, int broker) {
         this.image = transitions.image();
         this.transitions = transitions;
+        this.grants = transitions.grants();
         this.broker = broker;
         transitions.brokers().setLive(broker, false);
     }
@@ -45,7 +49,7 @@ public final class Departure {
             PartitionState state = image.partitionAt(slot);
             if (hasPart(state)
                     || (owner.hasLostData() && (state.leader() == PartitionState.NONE || state.isComplete(broker)))) {
-                transitions.take(transitions.now(slot), broker, owner);
+                take(transitions.now(slot), broker, owner);
             }
         }
         return true;
@@ -99,7 +103,7 @@ public final class Departure {
             busy |= before.releasing() == broker || before.leader() == broker;
             PartitionState now = transitions.now(slot);
             if (now.leader() == broker && room > 0 && !transitions.isFull()) {
-                transitions.handOver(now);
+                startHandOver(now);
                 room -= transitions.now(slot).isHandingOver() ? 1 : 0;
             }
         }
@@ -116,10 +120,10 @@ public final class Departure {
         PrimitiveIterator.OfInt slots = image.work(broker).iterator();
         while (slots.hasNext()) {
             PartitionState now = transitions.now(slots.nextInt());
-            if (now.leader() == broker && transitions.hasSuccessor(now)) {
+            if (now.leader() == broker && grants.hasSuccessor(now)) {
                 busy = true;
                 if (room > 0 && !transitions.isFull() && !now.isMoving()) {
-                    transitions.handOver(now);
+                    startHandOver(now);
                     room--;
                 }
             }
@@ -134,5 +138,66 @@ public final class Departure {
             count += transitions.now(slots.nextInt()).releasing() == broker ? 1 : 0;
         }
         return count;
+    }
+
+    /** Takes from a broker what it has of a partition. It leaves the ready set, unless it has the {@link LastCopy}. */
+    private void take(PartitionState state, int id, FormerOwner owner) {
+        PartitionState s = state.hasReplica(id) ? transitions.lostCopies().after(owner, state, id) : state;
+        if (s.isAdding(id) && !state.isAdding(id)) {
+            return; // its broker is just registering, and must not be taken for the lost target of a move
+        }
+        PartitionState anchor = transitions.anchor(s);
+        if (anchor != null && anchor.leader() == id) {
+            take(anchor, id, owner); // first, for its next leader is to lead this one too
+        }
+        boolean leads = s.leader() == id;
+        boolean releases = s.releasing() == id;
+        boolean unreadies = s.isReady(id);
+        if (!leads && !releases && !unreadies && s.target() != id && !s.isMoving()) {
+            return;
+        }
+        PartitionEdit edit = s.edit();
+        if (unreadies) {
+            edit.ready(id, false);
+        }
+        boolean declined = owner == FormerOwner.PROVED_DEAD && s.resource().declinesProofOfDeath();
+        if (leads) {
+            grants.count(id, -1);
+            boolean waits = declined
+                    || (owner == FormerOwner.MAY_STILL_ACT && s.resource().ownership() != OwnershipMode.TOKEN_FENCED);
+            if (waits) {
+                grants.revoke(s, edit, PartitionState.NONE);
+            } else {
+                grants.grant(s, edit.releasing(PartitionState.NONE), id);
+            }
+        } else if (releases && owner != FormerOwner.MAY_STILL_ACT && !declined) {
+            grants.grant(s, edit.releasing(PartitionState.NONE), id);
+        } else if (s.target() == id) {
+            edit.target(grants.choose(s, id));
+        }
+        transitions.settle(edit.build());
+    }
+
+    /**
+     * The leader wants to leave. A ready replica gets the partition at once. An exclusive partition has none: another broker
+     * becomes one first, so that nobody waits while it warms up; {@link MoveSteps} goes on when it is ready. A replica that is
+     * being made ready already is waited for, too.
+     */
+    private void startHandOver(PartitionState state) {
+        PartitionState anchor = transitions.anchor(state);
+        if (anchor != null && anchor.leader() == state.leader() && !anchor.isMoving()) {
+            startHandOver(anchor);
+        }
+        // A replica that was being added for a move that has lost its goal would be one too many beside a new one.
+        PartitionState s = transitions.moves().withoutLostTargets(state);
+        int leader = s.leader();
+        int next = grants.choice().successor(s, leader);
+        if (grants.choice().ready(s, leader) != PartitionState.NONE || next == PartitionState.NONE) {
+            grants.revoke(s, PartitionState.NONE);
+        } else if (!s.hasReplica(next) && !s.isMoving()) {
+            transitions.tally().preparing();
+            transitions.brokers().addReplica(transitions.brokers().indexOf(next), 1);
+            transitions.settle(s.edit().addReplica(next).removing(leader, true).build());
+        }
     }
 }

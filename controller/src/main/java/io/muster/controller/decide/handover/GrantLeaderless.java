@@ -21,7 +21,7 @@ public record GrantLeaderless() implements Command<Boolean> {
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         PartitionTransitions transitions = new PartitionTransitions(image, context);
-        boolean done = transitions.grantLeaderless(false);
+        boolean done = transitions.grants().grantLeaderless(false);
         if (transitions.isEmpty()) {
             return Decision.nothing(false);
         }

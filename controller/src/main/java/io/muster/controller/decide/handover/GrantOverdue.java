@@ -50,7 +50,7 @@ public record GrantOverdue(int id, List<Released> missed) implements Command<Boo
             image.partition(late.getResourceId(), late.getPartition())
                     .filter(now -> now.releasing() == id && now.leaderEpoch() == late.getLeaderEpoch())
                     .filter(now -> now.resource().ownership() == OwnershipMode.TOKEN_FENCED)
-                    .ifPresent(transitions::released);
+                    .ifPresent(transitions.grants()::released);
         }
         if (transitions.isEmpty()) {
             return Decision.nothing(false);

@@ -39,7 +39,7 @@ public record LeaseOver(ExpiredLease lease, String reason, boolean byProof) impl
         while (slots.hasNext() && !transitions.isFull()) {
             PartitionState state = image.partitionAt(slots.nextInt());
             if (!byProof || !state.resource().declinesProofOfDeath()) {
-                transitions.released(state);
+                transitions.grants().released(state);
             }
         }
         if (transitions.isEmpty()) {

@@ -67,11 +67,12 @@ final class LostCopies {
      */
     boolean unready(PartitionState s, int id) {
         if (s.dependsOn(id)
-                && (s.leader() != id || (choice.ready(s, id) == NONE && transitions.unclean(s, id) == NONE))) {
+                && (s.leader() != id
+                        || (choice.ready(s, id) == NONE && transitions.grants().unclean(s, id) == NONE))) {
             return false;
         }
         if (s.leader() == id) {
-            transitions.revoke(forget(s, id), NONE);
+            transitions.grants().revoke(forget(s, id), NONE);
         } else {
             transitions.put(s.edit().ready(id, false).build());
         }
@@ -89,7 +90,7 @@ final class LostCopies {
      */
     void electUnclean(PartitionState s, int next) {
         transitions.tally().unclean(s);
-        transitions.grantTo(choose(s, next), next);
+        transitions.grants().grantTo(choose(s, next), next);
     }
 
     /** Makes {@code holder} the only ready replica, in the place of another if it is not a replica. */

@@ -92,7 +92,7 @@ public record MoveLeader(MovePartitionRequest request) implements AdminCommand<C
 
     private static String handOver(PartitionTransitions transitions, PartitionState preferred, int to, String what) {
         if (preferred.leader() != NONE) {
-            transitions.revoke(preferred, to);
+            transitions.grants().revoke(preferred, to);
             return "Broker " + preferred.leader() + " hands " + what + " over to broker " + to;
         }
         if (preferred.isHandingOver()) {

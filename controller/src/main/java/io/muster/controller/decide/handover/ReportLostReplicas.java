@@ -68,7 +68,7 @@ public record ReportLostReplicas(int id, long epoch, List<LostReplica> lost) imp
 
     private void forget(PartitionTransitions transitions, PartitionState state) {
         if (state.leader() == id) {
-            transitions.revoke(state, NONE);
+            transitions.grants().revoke(state, NONE);
         } else if (state.leader() != NONE) {
             // The new version voids an admission that the leader has proposed for the lost data.
             transitions.put(state.edit().nextVersion().build());

@@ -81,7 +81,7 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
             return state.isReady(id);
         }
         if (state.resource().stateKind() != StateKind.STATE_DURABLE) {
-            return transitions.mayRetryElsewhere(state);
+            return transitions.grants().mayRetryElsewhere(state);
         }
         return Integer.bitCount(state.readyMask() | state.eligibleMask()) > 1
                 || transitions.evidence().setbacks().leadFailures(state).isDue();
@@ -135,7 +135,7 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
             return false;
         }
         PartitionState now = state.edit().ready(id, true).build();
-        if (now.leader() != NONE || now.isHandingOver() || !transitions.grantLeaderless(now, false)) {
+        if (now.leader() != NONE || now.isHandingOver() || !transitions.grants().grantLeaderless(now, false)) {
             transitions.settle(now);
         }
         return true;

@@ -45,7 +45,7 @@ public record ReportReleased(int id, long epoch, List<Released> released) implem
             // Read through the changes: the same ack may be there twice.
             PartitionState now = state == null ? null : transitions.now(state.slot());
             if (now != null && now.releasing() == id && now.leaderEpoch() == ack.getLeaderEpoch()) {
-                transitions.released(now);
+                transitions.grants().released(now);
                 acks++;
             }
         }

@@ -279,7 +279,7 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
                 int id = broker.getBrokerId();
                 String reason = "The process of broker " + id + " exited while starting to lead the partition";
                 if (suspicions.strike(state, id, report.getLeaderEpoch(), reason)) {
-                    transitions.park(state);
+                    transitions.grants().park(state);
                 }
             }
         }

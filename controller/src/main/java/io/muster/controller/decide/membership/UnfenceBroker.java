@@ -38,7 +38,7 @@ public record UnfenceBroker(int id, long epoch, String reason) implements Comman
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context);
         transitions.brokers().setLive(id, true);
-        boolean done = transitions.grantLeaderless(true);
+        boolean done = transitions.grants().grantLeaderless(true);
         List<Record> records = new ArrayList<>();
         if (broker.isFenced()) {
             records.add(StateRecords.of(broker, BrokerState.UNFENCED, reason));

@@ -110,7 +110,7 @@ public final class OperationProgress {
             PrimitiveIterator.OfInt slots = image.work(id).iterator();
             while (slots.hasNext()) {
                 PartitionState state = image.partitionAt(slots.nextInt());
-                staying += state.leader() == id && !transitions.hasSuccessor(state) ? 1 : 0;
+                staying += state.leader() == id && !transitions.grants().hasSuccessor(state) ? 1 : 0;
             }
         }
         return staying;

@@ -38,7 +38,7 @@ public record ReleasePartition(ReleasePartitionRequest request) implements Admin
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
         if (suspect.parked()) {
-            transitions.unpark(state);
+            transitions.grants().unpark(state);
         }
         List<Record> records = new ArrayList<>();
         records.add(Suspicions.cleared(state.slot()));

@@ -53,8 +53,8 @@ public record ReportLeads(int id, long epoch, List<LeadReport> failed, List<Lead
         int moved = 0;
         for (LeadReport report : failed) {
             PartitionState state = meant(transitions, report);
-            if (state != null && transitions.mayRetryElsewhere(state)) {
-                transitions.revoke(state, PartitionState.NONE);
+            if (state != null && transitions.grants().mayRetryElsewhere(state)) {
+                transitions.grants().revoke(state, PartitionState.NONE);
                 head = "Broker " + id + " failed to lead " + Sentences.some(List.of(state.name()), ++moved) + ": "
                         + Sentences.clause(Sentences.brief(report.getReason()));
             }

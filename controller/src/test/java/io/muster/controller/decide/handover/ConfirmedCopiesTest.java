@@ -72,7 +72,7 @@ class ConfirmedCopiesTest {
         c.pause(true);
         c.decider.settle();
         var transitions = new PartitionTransitions(c.decider.image(), DecisionContext.at(0));
-        transitions.unpark(c.at(0));
+        transitions.grants().unpark(c.at(0));
         transitions.put(c.at(0).edit().leader(1).build());
         assertThat(transitions.now(c.at(0).slot()).leader()).isEqualTo(NONE);
     }

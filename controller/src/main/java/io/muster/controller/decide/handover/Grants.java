@@ -1,0 +1,253 @@
+package io.muster.controller.decide.handover;
+
+import static io.muster.metadata.image.PartitionState.NONE;
+
+import io.muster.controller.decide.FencingHold;
+import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.LeaderChoice;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionEdit;
+import io.muster.metadata.image.PartitionState;
+import java.util.BitSet;
+import java.util.PrimitiveIterator;
+
+/**
+ * Grants, revokes and parks leaderships. While a partition is being released, nobody is granted it (invariant 5). Not thread-safe; lives for
+ * one decision.
+ */
+public final class Grants {
+    private final PartitionTransitions transitions;
+    private final LeaderChoice choice;
+    private final Adoption adoption;
+    private final FencingHold hold;
+    private final MetadataImage image;
+    private final BrokerIndex brokers;
+    private final ChangeTally tally;
+    private final BitSet parkedNow = new BitSet();
+    private final BitSet releasedNow = new BitSet();
+
+    Grants(PartitionTransitions transitions, LeaderChoice choice, Adoption adoption, FencingHold hold) {
+        this.transitions = transitions;
+        this.choice = choice;
+        this.adoption = adoption;
+        this.hold = hold;
+        this.image = transitions.image();
+        this.brokers = transitions.brokers();
+        this.tally = transitions.tally();
+    }
+
+    LeaderChoice choice() {
+        return choice;
+    }
+
+    /** Takes leadership back so that {@code target} can have it next, or whoever is best if that is {@link PartitionState#NONE}. */
+    public void revoke(PartitionState s, int target) {
+        count(s.leader(), -1);
+        transitions.put(revoke(s, s.edit(), target).build());
+    }
+
+    PartitionEdit revoke(PartitionState s, PartitionEdit edit, int target) {
+        tally.revoked();
+        int next = target != NONE ? target : choose(s, s.leader());
+        int index = brokers.indexOf(next);
+        if (index >= 0) {
+            // Counted now, so that the partitions of one decision spread; what is granted later is not counted twice.
+            brokers.addLeader(index, 1);
+        }
+        return edit.leader(NONE).releasing(s.leader()).target(next);
+    }
+
+    /** Takes leadership back and gives it to nobody until the partition is released. */
+    public void park(PartitionState s) {
+        parkedNow.set(s.slot());
+        releasedNow.clear(s.slot());
+        if (s.leader() == NONE) {
+            transitions.put(s.edit().target(NONE).build());
+        } else {
+            count(s.leader(), -1);
+            transitions.put(
+                    s.edit().leader(NONE).releasing(s.leader()).target(NONE).build());
+        }
+    }
+
+    /** Lets a parked partition be led again: grants it if it can be. */
+    public void unpark(PartitionState s) {
+        releasedNow.set(s.slot());
+        parkedNow.clear(s.slot());
+        if (!s.isHandingOver()) {
+            grantLeaderless(s, true);
+        }
+    }
+
+    boolean isParked(PartitionState s) {
+        return s.resource().isPaused()
+                || parkedNow.get(s.slot())
+                || (image.isParked(s.slot()) && !releasedNow.get(s.slot()));
+    }
+
+    /** The last owner has released, or its lease is over: grants to the target, or to who can lead instead. */
+    void released(PartitionState s) {
+        transitions.settle(grant(s, s.edit().releasing(NONE), s.releasing()).build());
+    }
+
+    /**
+     * Grants what nobody leads or releases, as of this decision; false if it is full before all was looked at.
+     *
+     * @param unreadyToo also to replicas that live and are not ready
+     */
+    public boolean grantLeaderless(boolean unreadyToo) {
+        PrimitiveIterator.OfInt leaderless = image.sets().leaderless();
+        while (leaderless.hasNext()) {
+            if (transitions.isFull()) {
+                return false;
+            }
+            PartitionState state = transitions.now(leaderless.nextInt());
+            if (state.leader() == NONE && !state.isHandingOver()) {
+                grantLeaderless(state, unreadyToo);
+            }
+        }
+        return true;
+    }
+
+    /** Grants a partition that nobody leads or releases. True if somebody can lead it. */
+    boolean grantLeaderless(PartitionState s, boolean unreadyToo) {
+        if (isParked(s)) {
+            return false;
+        }
+        PartitionState anchor = transitions.anchor(s);
+        if (anchor != null && anchor.leader() == NONE && !anchor.isHandingOver()) {
+            grantLeaderless(anchor, unreadyToo);
+        }
+        Blocker blocker = Blocker.of(image, s);
+        if (blocker == Blocker.UNCONFIRMED) {
+            return grantRestored(s);
+        }
+        int next = choice.ready(s);
+        if (next == NONE && (unreadyToo || noReplicaMayLead(s))) {
+            next = choice.unready(s, NONE);
+        }
+        if (next == NONE) {
+            next = unclean(s, NONE);
+        }
+        if (next == NONE && blocker == Blocker.NO_READY_REPLICA) {
+            next = transitions.lostCopies().recover(s);
+        }
+        if (next == NONE) {
+            return false;
+        }
+        transitions.settle(give(s, s.edit(), next).build());
+        return true;
+    }
+
+    /** The ready set of a restored partition may be stale, so only a chosen copy leads, or one that the reports prove to be the newest. */
+    private boolean grantRestored(PartitionState s) {
+        int next = s.target();
+        if (LastCopy.needsChoice(image, s)) {
+            NewestCopy.Choice newest = transitions.newestCopy().afterRestore(s);
+            next = newest.doubt().isEmpty() ? newest.broker() : NONE;
+        }
+        if (next == NONE || !brokers.mayLeadInNeed(s, next)) {
+            return false;
+        }
+        grantTo(transitions.lostCopies().choose(s, next), next);
+        return true;
+    }
+
+    /** Grants a partition that nobody leads or releases to {@code next}, unless it is paused or parked. */
+    void grantTo(PartitionState s, int next) {
+        if (!isParked(s)) {
+            transitions.settle(give(s, s.edit(), next).build());
+        }
+    }
+
+    /** The winner of an unclean election by policy. There is none during a fencing hold, because the data may be back soon. */
+    int unclean(PartitionState s, int except) {
+        return hold.isActive() ? NONE : choice.unclean(s, except);
+    }
+
+    private boolean noReplicaMayLead(PartitionState s) {
+        for (int i = 0; i < s.replicaCount(); i++) {
+            if (brokers.mayLead(s, s.replica(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    PartitionEdit grant(PartitionState s, PartitionEdit edit, int except) {
+        if (isParked(s)) {
+            return edit.leader(NONE).target(NONE);
+        }
+        int next = mayLead(s, s.target(), except) ? s.target() : NONE;
+        boolean hasFailed = brokers.setbacks().hasLastLeaderFailed(s);
+        if (next == NONE) {
+            next = hasFailed ? choice.afterFailure(s, except) : choice.ready(s, except);
+        }
+        if (hasFailed && next != NONE && s.resource().isReplicated() && s.isReady(except)) {
+            edit.ready(except, false); // or its successor's writes would wait for it until the lag time is over
+        }
+        if (next == NONE && s.isReady(except) && brokers.mayLeadInNeed(s, except)) {
+            // The owner gave it back for somebody who is gone since; it is ready and may have it again.
+            next = except;
+        }
+        if (next == NONE) {
+            next = choice.unready(s, except);
+        }
+        if (next == NONE) {
+            next = unclean(s, except);
+        }
+        if (next == NONE) {
+            tally.ownerless();
+            return edit.leader(NONE).target(NONE);
+        }
+        return give(s, edit, next);
+    }
+
+    PartitionEdit give(PartitionState s, PartitionEdit edit, int next) {
+        if (s.resource().stateKind() == StateKind.STATE_DURABLE && !s.isComplete(next)) {
+            tally.unclean(s);
+            LostCopies.clearReady(s, edit);
+        }
+        if (!s.hasReplica(next)) {
+            adoption.take(edit, s, next);
+        }
+        tally.granted(brokers.indexOf(next));
+        count(next, 1);
+        return edit.ready(next, true).leader(next).target(NONE);
+    }
+
+    /** Who is to lead after {@code except}: the best ready replica, else who can lead without. */
+    int choose(PartitionState s, int except) {
+        if (brokers.setbacks().hasLastLeaderFailed(s)) {
+            return choice.afterFailure(s, except);
+        }
+        int next = choice.ready(s, except);
+        return next != NONE ? next : choice.unready(s, except);
+    }
+
+    /** True if another broker could lead what its leader cannot serve, and the backoff allows trying it now. */
+    public boolean mayRetryElsewhere(PartitionState s) {
+        return brokers.setbacks().leadFailures(s).isDue() && choice.afterFailure(s, s.leader()) != NONE;
+    }
+
+    boolean mayLead(PartitionState s, int broker, int except) {
+        if (broker == NONE || broker == except || !brokers.mayLead(s, broker)) {
+            return false;
+        }
+        return s.hasReplica(broker) ? s.isReady(broker) : choice.mayTake(s, broker, except);
+    }
+
+    void count(int id, int by) {
+        int index = brokers.indexOf(id);
+        if (index >= 0) {
+            brokers.addLeader(index, by);
+        }
+    }
+
+    /** True if a broker that may lead can follow the partition's leader, at once or when it is ready. */
+    public boolean hasSuccessor(PartitionState s) {
+        return choice.readyAndFree(s, s.leader()) != NONE || choice.successor(s, s.leader()) != NONE;
+    }
+}
