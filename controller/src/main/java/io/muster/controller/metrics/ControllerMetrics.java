@@ -14,7 +14,6 @@ import io.muster.log.v1.CauseKind;
 import io.muster.logging.FlightRecording;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.metadata.image.resource.Resource;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -148,8 +147,8 @@ public final class ControllerMetrics implements ControllerEvents {
                     .register(registry);
         }
         partitions(controller, "all", i -> i.partitionCount());
-        partitions(controller, "leaderless", i -> i.sets().leaderlessCount() - paused(i));
-        partitions(controller, "paused", ControllerMetrics::paused);
+        partitions(controller, "leaderless", i -> i.sets().leaderlessCount() - i.pausedLeaderlessCount());
+        partitions(controller, "paused", MetadataImage::pausedLeaderlessCount);
         partitions(controller, "unsettled", i -> i.sets().unsettledCount());
         partitions(controller, "not_preferred", i -> i.sets().notPreferredCount());
         partitions(controller, "not_ready", i -> i.sets().notReadyCount());
@@ -178,15 +177,6 @@ public final class ControllerMetrics implements ControllerEvents {
                 controller,
                 u -> u.observed().refusedBrokers(System.nanoTime()).size());
         gauge("muster.resources", "Resources", controller, u -> u.image().resourceCount());
-    }
-
-    /** Partitions without a leader because an operator has paused their resource. */
-    private static int paused(MetadataImage image) {
-        int paused = 0;
-        for (Resource resource : image.resourceIndex().paused()) {
-            paused += image.sets().leaderlessIn(resource);
-        }
-        return paused;
     }
 
     private void partitions(ControllerRuntime controller, String state, ToDoubleFunction<MetadataImage> count) {

@@ -470,4 +470,13 @@ public final class MetadataImage {
         }
         return slots;
     }
+
+    /** Partitions without a leader because an operator has paused their resource. */
+    public int pausedLeaderlessCount() {
+        int paused = 0;
+        for (Resource resource : resourceIndex().paused()) {
+            paused += sets().leaderlessIn(resource);
+        }
+        return paused;
+    }
 }

@@ -42,7 +42,7 @@ final class PartitionProblems {
     }
 
     private static int leaderless(MetadataImage image) {
-        int count = image.sets().leaderlessCount() - image.resourceIndex().pausedPartitions();
+        int count = image.sets().leaderlessCount() - image.pausedLeaderlessCount();
         for (Suspect suspect : image.suspects()) {
             count -= suspect.parked()
                             && !image.partitionAt(suspect.slot()).resource().isPaused()

@@ -32,6 +32,9 @@ class PartitionProblemsTest {
                 .setName("paused")
                 .setPaused(true)
                 .build()));
+        assertThat(PartitionProblems.count(decider.image(), PartitionTrouble.Kind.LEADERLESS))
+                .as("while a paused partition is still led")
+                .isEqualTo(1);
         decider.balance();
         assertThat(decider.image().work(2).releasingCount()).isEqualTo(1);
         assertThat(PartitionProblems.count(decider.image(), PartitionTrouble.Kind.LEADERLESS))
