@@ -5,9 +5,11 @@ import static io.muster.log.v1.StateKind.STATE_DURABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.CreateResourceRequest;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -159,6 +161,21 @@ class MoveProgressTest {
         c.run(3);
         c.kill(1);
         c.run(40);
+        assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
+    }
+
+    @Test
+    void aFencingHoldStartsNoCopyAndDiscardsNone() {
+        addHungBroker();
+        c.decider.hold(new FencingHold("3 of 5 brokers", Set.of(), Set.of(), true));
+        c.kill(1);
+        c.kill(5);
+        c.run(20);
+        assertThat(c.copiesStarted).isEqualTo(10);
+        assertThat(c.copiesDiscarded).isZero();
+
+        c.decider.hold(FencingHold.NONE);
+        c.run(6);
         assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
     }
 }

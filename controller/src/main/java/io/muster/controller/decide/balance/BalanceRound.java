@@ -37,6 +37,7 @@ final class BalanceRound {
     private final MetadataImage image;
     private final Balance limits;
     private final long clockMs;
+    private final boolean isHeld;
     private final PartitionTransitions transitions;
     private final LeaderReturns returns;
     /** By replacement delay, the brokers, by their index, that have been away for longer. */
@@ -56,6 +57,7 @@ final class BalanceRound {
     BalanceRound(MetadataImage image, Balance limits, DecisionContext context) {
         this.image = image;
         this.limits = limits;
+        this.isHeld = context.hold().isActive();
         this.transitions = new PartitionTransitions(image, context);
         this.policies = new PolicyRound(image, transitions);
         transitions.brokers().setAbsences(this::isAway);
@@ -72,6 +74,9 @@ final class BalanceRound {
         dropSuspicions();
         if (!goOn() || !transitions.grants().grantLeaderless(false) || !policies.pause() || !policies.drop()) {
             return false;
+        }
+        if (isHeld) {
+            return true;
         }
         ClusterPlan plan = new ClusterPlan(image, transitions::now, transitions.brokers(), budget);
         review.redirect(plan, budget);
@@ -135,7 +140,7 @@ final class BalanceRound {
     }
 
     private boolean isAway(int broker, Resource resource) {
-        return away(limits.replacementDelay().of(resource)).get(broker);
+        return !isHeld && away(limits.replacementDelay().of(resource)).get(broker);
     }
 
     private BitSet away(ReplacementDelay delay) {

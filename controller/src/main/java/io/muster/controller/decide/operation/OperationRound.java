@@ -62,7 +62,7 @@ final class OperationRound {
             case REPLACE -> {
                 if (isEmpty(operation)) {
                     endCordoned(operation);
-                } else if (operation.hasReplacement()) {
+                } else if (operation.hasReplacement() && !context.hold().isActive()) {
                     giveSeats(operation);
                 }
             }

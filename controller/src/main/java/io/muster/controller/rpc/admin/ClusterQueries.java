@@ -2,6 +2,7 @@ package io.muster.controller.rpc.admin;
 
 import io.grpc.stub.StreamObserver;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.cluster.ClusterSoftware;
 import io.muster.controller.duties.DutySettings;
 import io.muster.controller.explain.BlockedPartitions;
@@ -27,6 +28,7 @@ import io.muster.rpc.v1.ListRevocationsReply;
 import io.muster.rpc.v1.ListRevocationsRequest;
 import io.muster.rpc.v1.ListSettingsReply;
 import io.muster.rpc.v1.ListSettingsRequest;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -127,13 +129,19 @@ final class ClusterQueries {
         reads.answerSlowly(request.getStrict(), reply, image -> {
             long clockMs = AdminReads.clockMs(image);
             Observation observation = controller.observe(image);
+            FencingHold hold = controller.liveness().failures().hold();
             int changes = duties.balance()
-                    .decide(image, DecisionContext.at(clockMs).withReports(observation, CopyReports.ASSUMED))
+                    .decide(
+                            image,
+                            DecisionContext.at(clockMs)
+                                    .withReports(observation, CopyReports.ASSUMED)
+                                    .withHold(hold))
                     .reply()
                     .apply(image.nextOffset());
             return DescribeBalanceReply.newBuilder()
                     .setPausedMs(Math.max(0, image.balancePausedUntilMs() - clockMs))
                     .setMoving(image.sets().unsettledCount())
+                    .addAllWaiting(hold.isActive() ? List.of(hold.description()) : List.of())
                     .addAllWaiting(BlockedPartitions.describe(image, observation.setbacks()))
                     .setMovesAtOnce(duties.movesInFlightMax())
                     .setNotPreferred(image.sets().notPreferredCount())
