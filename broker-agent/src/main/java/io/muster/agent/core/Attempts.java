@@ -57,6 +57,11 @@ final class Attempts {
         return nowNs >= retryAtNs;
     }
 
+    /** A retry is scheduled and not due yet. */
+    boolean isBackingOff(long nowNs) {
+        return (failures > 0 || isWaiting()) && !isDue(nowNs);
+    }
+
     /** The application asked for time, and has not used it up. */
     boolean isWaiting() {
         return waitingSinceNs != Nanos.NEVER && failures == 0;

@@ -27,7 +27,9 @@ final class CallOutcomes {
         boolean isRetried =
                 switch (call.kind()) {
                     case PREPARE, LEAD -> true;
-                    case REPLICAS_CHANGED -> !replica.target().leads();
+                    case REPLICAS_CHANGED ->
+                        !replica.target().leads()
+                                && (failure != null || !replica.attempts().isBackingOff(nowNs));
                     case RELEASE, DROP -> false;
                 };
         if (isRetried && !replica.hasFailed()) {

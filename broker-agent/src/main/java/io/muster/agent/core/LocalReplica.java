@@ -244,11 +244,9 @@ final class LocalReplica {
     }
 
     private boolean owesView(Standing standing, long nowNs) {
-        if (replication == null || !standing.registered()) {
-            return false;
-        }
-        return replication.owesView()
-                || (!target.leads() && !replication.viewFailure().isEmpty() && attempts.isDue(nowNs));
+        return replication != null
+                && standing.registered()
+                && replication.owesView(target.leads(), attempts.isBackingOff(nowNs));
     }
 
     private static Optional<CallbackKind> onlyIf(boolean holds, CallbackKind kind) {

@@ -57,6 +57,10 @@ final class ReplicatedReplicas {
             return;
         }
         replication.outdateView();
+        replication.dispensable(state != null
+                && state.leader() != PartitionState.NONE
+                && !state.isBelowMinReady()
+                && !state.isReady(host.nodeId()));
         if (replica.isAssigned()) {
             all.add(replica);
         } else {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Replication {
     private final Partition partition;
     private boolean owesView;
+    private boolean isDispensable;
     private String viewFailure = "";
     private @Nullable ViewDelivery telling;
     private @Nullable ReplicaPosition position;
@@ -61,8 +62,17 @@ final class Replication {
         return viewFailure;
     }
 
-    boolean owesView() {
-        return owesView;
+    /** Whether the replica is outside the ready set of a partition that accepts writes without it. */
+    void dispensable(boolean dispensable) {
+        isDispensable = dispensable;
+    }
+
+    /**
+     * A dispensable replica does not follow during a backoff. A leader that has just given up is still caught up, so its successor would
+     * readmit it at once, and writes would wait for it.
+     */
+    boolean owesView(boolean isLeader, boolean isBackingOff) {
+        return isBackingOff ? owesView && !isDispensable : owesView || (!isLeader && !viewFailure.isEmpty());
     }
 
     void begin(ViewDelivery delivery) {

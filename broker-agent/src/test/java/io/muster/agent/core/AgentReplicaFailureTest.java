@@ -88,6 +88,30 @@ class AgentReplicaFailureTest {
         assertCalledAfter(1_000, PREPARE);
     }
 
+    private void giveUpToBroker2() {
+        rig.replicating(ME).finishCalls();
+        rig.owned().giveUp("its disk is full");
+        rig.core.ownershipChanged(rig.changed.get(0), rig.nowNs);
+        rig.apply(rig.log.change("log", edit -> edit.leader(NONE).releasing(ME)));
+        assertThat(rig.finishCalls()).containsExactly(RELEASE, REPLICAS_CHANGED);
+        rig.apply(rig.log.change("log", edit -> edit.releasing(NONE).leader(2).ready(ME, false)));
+    }
+
+    @Test
+    void aLeaderThatGaveUpFollowsOnlyAfterItsBackoff() {
+        giveUpToBroker2();
+
+        assertCalledAfter(4_000, REPLICAS_CHANGED);
+    }
+
+    @Test
+    void aLeaderThatGaveUpFollowsAtOnceIfWritesNeedIt() {
+        giveUpToBroker2();
+        rig.apply(rig.log.alter("log", rig.log.failures.toBuilder().setMinReady(2)));
+
+        assertThat(rig.callKinds()).containsExactly(REPLICAS_CHANGED);
+    }
+
     @Test
     void aRunningPrepareIsCancelled() {
         rig.replicating(2);

@@ -9,6 +9,7 @@ import io.muster.agent.ReplicaView;
 import io.muster.agent.Workload;
 import io.muster.config.Settings;
 import io.muster.log.v1.BrokerState;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.ReadyChange;
