@@ -36,7 +36,8 @@ final class LogVerifier implements Consumer<Item> {
             Map.entry(19, "the log does not record leases"),
             Map.entry(20, "the log does not record the application's data"),
             Map.entry(21, "the log does not record the observed status"),
-            Map.entry(22, "the log does not record the application's data")));
+            Map.entry(22, "the log does not record the application's data"),
+            Map.entry(23, "the log does not record which brokers were healthy")));
 
     private final Invariants invariants = new Invariants(1);
     /** Snapshots on the same disk that the log passes: index to image. */

@@ -102,7 +102,29 @@ public enum FaultKind {
     /** {@code lead} of one partition throws on every broker until all faults end. */
     POISON,
     /** One kind of callback of a broker, or its guarded actions, do not return until all faults end. */
-    ENDLESS_CALL;
+    ENDLESS_CALL,
+    /** {@code lead} of one partition kills its process until all faults end. A supervisor restarts the process. */
+    CRASH_IN_LEAD,
+    /** The owners of a resource or of one partition give up, and its {@code lead} throws everywhere for 15 s. */
+    DEPENDENCY_OUTAGE,
+    /** {@code prepare} or {@code lead} of one resource throws on two brokers. */
+    BROKEN_REPLICAS,
+    /** The hosts of a rack, or of most brokers, disappear. */
+    LOST_BROKERS,
+    /** All hosts restart. Brokers with a data id may lose their last writes. */
+    POWER_CUT,
+    /** All hosts restart, and the brokers that are not voters have empty disks. */
+    EMPTY_DISKS,
+    /** A broker's data disk is full, and the application reports its durable replicas as failed. */
+    FULL_DISK,
+    /** The application reports that one replica has lost its data. */
+    CORRUPT_REPLICA,
+    /** A follower of replicated partitions falls behind again and again. */
+    LAGGING_FOLLOWER,
+    /** A leader of replicated partitions reaches the controller, but no other replica. */
+    BROKEN_REPLICATION_LINK,
+    /** Copies of durable partitions take long, and report their progress. */
+    SLOW_COPIES;
 
     /** The name for people: "one way cut". */
     public String label() {

@@ -13,6 +13,7 @@ final class FaultRound {
     private final EventQueue queue;
     private final SplittableRandom random;
     private long number;
+    private boolean permanent;
 
     FaultRound(EventQueue queue, SplittableRandom random) {
         this.queue = queue;
@@ -22,6 +23,18 @@ final class FaultRound {
     /** Starts a new round; pending actions of the last one are dropped. */
     void next() {
         number++;
+    }
+
+    /** From now on, {@link #repairWithin} repairs nothing. */
+    void makePermanent() {
+        permanent = true;
+    }
+
+    /** Schedules a repair that would need a person. */
+    void repairWithin(long maxMs, Runnable repair) {
+        if (!permanent) {
+            within(maxMs, repair);
+        }
     }
 
     /** Runs an action at a random moment within this time. */

@@ -2,7 +2,6 @@ package io.muster.testkit.sim.nemesis;
 
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.world.SimNetwork;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
@@ -31,23 +30,19 @@ final class LinkFaults {
         return true;
     }
 
-    /** Cuts off a rack, or three fifths of the brokers. A majority of the voters stays connected. */
+    /** Cuts many brokers off from all other nodes. */
     boolean isolateMany() {
-        List<Integer> brokers = new ArrayList<>(cluster.liveBrokers());
-        int most = (3 * brokers.size() + 4) / 5;
-        brokers.removeIf(id -> id <= cluster.shape().voters() / 2 + 1);
-        int rack = cluster.settings().rackOf(victims.anyBroker());
-        if (random.nextInt(3) == 0) {
-            brokers.removeIf(id -> cluster.settings().rackOf(id) != rack);
-        }
-        while (brokers.size() > most) {
-            brokers.remove(random.nextInt(brokers.size()));
-        }
+        List<Integer> brokers = victims.rackOrMost();
         if (brokers.size() < 2) {
             return false;
         }
         round.after(random.nextLong(10_000, 40_000) * MS, cutOff(brokers));
         return true;
+    }
+
+    /** Cuts a broker off until its lease has expired, and in half of the cases until it is fenced. */
+    void expireLease(int id) {
+        round.after((random.nextBoolean() ? 2300 : 5000) * MS, cutOff(List.of(id)));
     }
 
     boolean flap() {

@@ -4,6 +4,7 @@ import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
 import io.muster.testkit.sim.node.SimVoter;
+import io.muster.testkit.sim.work.CallFaults;
 import io.muster.testkit.sim.world.SimMachine;
 import io.muster.testkit.sim.world.SimProcess;
 import java.util.EnumMap;
@@ -35,6 +36,8 @@ public final class Nemesis {
     private final QuorumFaults quorum;
     private final DiskFaults disks;
     private final GenerationFaults generations;
+    private final SiteFaults site;
+    private final ReplicationFaults replication;
     private final Map<FaultKind, Long> struck = new EnumMap<>(FaultKind.class);
 
     /** @param everyMs mean pause between faults */
@@ -57,6 +60,8 @@ public final class Nemesis {
         this.quorum = new QuorumFaults(cluster, random, victims, round);
         this.disks = new DiskFaults(cluster, random, victims, round);
         this.generations = new GenerationFaults(cluster, random, victims, round);
+        this.site = new SiteFaults(cluster, random, victims, round);
+        this.replication = new ReplicationFaults(cluster, random, victims, round);
     }
 
     public void start() {
@@ -76,6 +81,25 @@ public final class Nemesis {
             }
             strikeNowAndThen();
         });
+    }
+
+    /** Injects one fault. From now on, nobody repairs lost hosts, full disks, broken replicas or replication links. */
+    public void strikeForGood(FaultKind kind) {
+        round.makePermanent();
+        if (strike(kind)) {
+            hit(kind);
+        }
+    }
+
+    /** One kind of call of a broker never returns again. A restart or an expired lease then makes its partitions depend on that call. */
+    public void hangForGood(CallFaults.Blocked call) {
+        int id = victims.anyBroker();
+        boolean isPrepare = call == CallFaults.Blocked.PREPARE;
+        cluster.trace(() -> call + " hangs on broker " + id);
+        arm(
+                isPrepare ? FaultKind.ENDLESS_PREPARE : FaultKind.ENDLESS_CALL,
+                onHit -> cluster.calls().block(id, call, onHit));
+        round.after(5000 * MS, isPrepare ? () -> callbacks.restart(id) : () -> links.expireLease(id));
     }
 
     private void hit(FaultKind kind) {
@@ -134,6 +158,17 @@ public final class Nemesis {
             case ENDLESS_CALL -> arm(kind, callbacks::blockCall);
             case LEAD_FAILS -> arm(kind, callbacks::failLead);
             case POISON -> arm(kind, callbacks::poison);
+            case CRASH_IN_LEAD -> arm(kind, callbacks::crashInLead);
+            case DEPENDENCY_OUTAGE -> arm(kind, callbacks::failDependency);
+            case BROKEN_REPLICAS -> arm(kind, callbacks::breakReplicas);
+            case LOST_BROKERS -> site.loseBrokers();
+            case POWER_CUT -> site.cutPower();
+            case EMPTY_DISKS -> site.emptyDisks();
+            case FULL_DISK -> arm(kind, replication::fillDisk);
+            case CORRUPT_REPLICA -> arm(kind, replication::corrupt);
+            case LAGGING_FOLLOWER -> arm(kind, replication::lag);
+            case BROKEN_REPLICATION_LINK -> arm(kind, replication::breakLink);
+            case SLOW_COPIES -> arm(kind, replication::slowCopies);
             case FLAPPING_LINK -> links.flap();
             case MASS_ISOLATION -> links.isolateMany();
             case MISSING_PARTITION -> disks.loseFile();
@@ -173,6 +208,7 @@ public final class Nemesis {
             cluster.runFor(100 * MS);
         }
         cluster.calls().heal();
+        cluster.data().faults().heal();
         cluster.world().network().healAll();
         cluster.world().addresses().healAll();
         cluster.stopCopies();

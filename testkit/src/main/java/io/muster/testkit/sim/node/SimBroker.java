@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.node;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
 import io.muster.agent.core.AgentCore;
 import io.muster.agent.core.AgentListener;
 import io.muster.agent.core.AgentOutputs;
@@ -228,6 +229,15 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         work.hang(on);
     }
 
+    /** See {@link BrokerWork#corruptReplica}. */
+    public void corruptReplica(Runnable onHit) {
+        input(() -> {
+            if (work.corruptReplica()) {
+                onHit.run();
+            }
+        });
+    }
+
     // ---- the session
 
     @Override
@@ -341,6 +351,12 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         @Override
         public void input(Runnable action) {
             SimBroker.this.input(action);
+        }
+
+        @Override
+        public void failReplica(Partition partition, boolean dataLost, String reason) {
+            world.trace(() -> "broker " + id() + " fails its replica of " + partition + ": " + reason);
+            input(() -> core.failReplica(partition, dataLost, reason, nowNs()));
         }
 
         @Override

@@ -53,7 +53,7 @@ public final class SimNode {
     }
 
     /** True if it runs on a copy of another node's directory. */
-    boolean isCopy() {
+    public boolean isCopy() {
         return brokerId != id();
     }
 

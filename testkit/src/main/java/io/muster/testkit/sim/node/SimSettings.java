@@ -44,7 +44,12 @@ public final class SimSettings {
     Settings broker(int id, SimFeatures features) {
         Settings settings =
                 features.has(SimFeature.RACKS) ? common.with(BrokerKeys.RACK, "rack-" + rackOf(id)) : common;
-        return features.has(SimFeature.TAGS) && id % 4 != 3 ? settings.with(BrokerKeys.TAGS, TAGS) : settings;
+        return hasTags(id, features) ? settings.with(BrokerKeys.TAGS, TAGS) : settings;
+    }
+
+    /** True if the broker has the {@link #TAGS}. */
+    public static boolean hasTags(int id, SimFeatures features) {
+        return features.has(SimFeature.TAGS) && id % 4 != 3;
     }
 
     /** There are two or three racks, whether or not the brokers declare them. */

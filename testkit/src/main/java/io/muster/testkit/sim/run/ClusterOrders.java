@@ -106,9 +106,9 @@ final class ClusterOrders {
         }
     }
 
-    private void addBroker(int addedMax, IntConsumer onStarted) {
+    void addBroker(int addedMax, IntConsumer onStarted) {
         SimVoter controller = cluster.controller();
-        if (controller == null || cluster.nodeIds().size() >= cluster.shape().nodes() + addedMax) {
+        if (controller == null || cluster.nodeIds().size() - cluster.shape().nodes() >= addedMax) {
             return;
         }
         AssignNodeIdRequest request = AssignNodeIdRequest.newBuilder()

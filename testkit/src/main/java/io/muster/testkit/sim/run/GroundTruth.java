@@ -5,6 +5,7 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.Callback;
+import io.muster.agent.core.PreparationHandle;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
@@ -144,6 +145,14 @@ final class GroundTruth {
 
     /** Changes whenever a replica may have changed between two samples. */
     private record Version(SimBroker process, long calls, long leaseGaps, long leaderEpoch) {}
+
+    /** A running call. A copy that advances is not stuck. */
+    private record Progress(Callback call, long done) {
+        static Progress of(Callback call) {
+            PreparationHandle preparation = call.preparation();
+            return new Progress(call, preparation == null ? 0 : preparation.done());
+        }
+    }
 
     private final SimCluster cluster;
     private final SimVoter controller;
@@ -285,6 +294,7 @@ final class GroundTruth {
         facts.isGood = facts.good.sample(isGood ? version : null, nowNs) >= REPORTED_NS;
         facts.isLost = facts.lacking.sample(lacksData ? version : null, nowNs) >= REPORTED_NS;
         facts.isFailing = facts.failure.sample(fails ? version : null, nowNs) >= REPORTED_NS;
-        facts.isStuck = facts.call.sample(led == null ? running : null, nowNs) >= STUCK_NS;
+        facts.isStuck =
+                facts.call.sample(led == null && running != null ? Progress.of(running) : null, nowNs) >= STUCK_NS;
     }
 }

@@ -2,8 +2,11 @@ package io.muster.testkit.sim.run;
 
 import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.work.SimFeature;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -12,8 +15,13 @@ import java.util.SplittableRandom;
  * fault hides their consequences.
  *
  * @param commands for each request, the operator draws a group and then one of its commands
+ * @param incidents the run ends with the first one or two of these that are possible in its cluster
  */
-record Mix(Set<SimFeature> features, Set<FaultKind> faults, List<List<OperatorCommand>> commands) {
+record Mix(
+        Set<SimFeature> features,
+        Set<FaultKind> faults,
+        List<List<OperatorCommand>> commands,
+        List<Incident> incidents) {
     /** For a user's workload: nothing that deletes its data, or needs the generated application. */
     static final Mix REHEARSAL = new Mix(
             Set.of(),
@@ -50,6 +58,15 @@ record Mix(Set<SimFeature> features, Set<FaultKind> faults, List<List<OperatorCo
             SimFeature.COMBINED_VOTERS,
             SimFeature.DEDICATED_VOTERS);
 
+    /** Without incidents. */
+    Mix(Set<SimFeature> features, Set<FaultKind> faults, List<List<OperatorCommand>> commands) {
+        this(features, faults, commands, List.of());
+    }
+
+    Mix endingWith(List<Incident> candidates) {
+        return new Mix(features, faults, commands, candidates);
+    }
+
     static Mix draw(long seed) {
         SplittableRandom random = new SplittableRandom(seed).split();
         Set<SimFeature> features = subset(SimFeature.class, 0.55, random);
@@ -63,7 +80,7 @@ record Mix(Set<SimFeature> features, Set<FaultKind> faults, List<List<OperatorCo
             commands.add(OperatorCommand.FINALIZE_LEVEL);
         }
         if (features.contains(SimFeature.PARKING)) {
-            faults.add(FaultKind.POISON);
+            faults.add(FaultKind.CRASH_IN_LEAD);
         }
         if (features.contains(SimFeature.FENCING_HOLD)) {
             faults.add(FaultKind.MASS_ISOLATION);
@@ -73,7 +90,9 @@ record Mix(Set<SimFeature> features, Set<FaultKind> faults, List<List<OperatorCo
                 || (features.contains(SimFeature.REPLICATED) && faults.contains(FaultKind.CLONED_DIRECTORY))) {
             features.add(SimFeature.DATA_IDS);
         }
-        return of(features, faults, commands);
+        List<Incident> incidents = Arrays.asList(Incident.values());
+        Collections.shuffle(incidents, new Random(random.nextLong()));
+        return of(features, faults, commands).endingWith(incidents);
     }
 
     /** All commands are equally likely. */

@@ -34,7 +34,6 @@ import io.muster.rpc.v1.SetBrokerTraitsRequest;
 import io.muster.rpc.v1.SettingChange;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.node.SimCluster;
-import io.muster.testkit.sim.node.SimVoter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -144,32 +143,18 @@ final class Operator {
         }
     }
 
-    /** Has the replicas of lost brokers replaced soon, however many are lost, and only {@code moves} at a time. */
-    void replaceSoon(int moves) {
-        liftHold(LIFT_MS);
+    /** Has the replicas of lost brokers replaced after {@code delayMs}, and only {@code moves} at a time. */
+    void replaceAfter(long delayMs, int moves) {
         orders.set(
-                SettingChange.newBuilder().setKey("replacement.delay.ms").setValue("1000"),
+                SettingChange.newBuilder().setKey("replacement.delay.ms").setValue(Long.toString(delayMs)),
                 requests.options().setDryRun(false));
         orders.set(
                 SettingChange.newBuilder().setKey("moves.in.flight.max").setValue(Integer.toString(moves)),
                 requests.options().setDryRun(false));
     }
 
-    /** Lifts a fencing hold that keeps a broker with a new directory from registering. Such a hold does not end by itself. */
-    void admitNewDisks() {
-        SimVoter controller = cluster.controller();
-        if (controller == null
-                || !controller.unit().liveness().failures().hold().isActive()) {
-            return;
-        }
-        for (Broker broker : controller.image().brokers()) {
-            if (!broker.isFenced()
-                    && !broker.directoryId()
-                            .equals(cluster.node(broker.id()).machine().disk().id())) {
-                liftHold(LIFT_MS);
-                return;
-            }
-        }
+    ClusterOrders orders() {
+        return orders;
     }
 
     Runbook runbook() {

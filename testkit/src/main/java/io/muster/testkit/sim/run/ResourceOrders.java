@@ -211,10 +211,19 @@ final class ResourceOrders {
 
     void setReplicas(MetadataImage image) {
         if (image.resourceCount() > 0) {
-            ask(
-                    AlterResourceRequest.newBuilder().setName(any(image).name()).setReplicas(1 + random.nextInt(3)),
-                    requests.options());
+            Resource resource = any(image);
+            setReplicas(resource, 1 + random.nextInt(3), resource.isReplicated() && random.nextBoolean());
         }
+    }
+
+    /** @param requiresAll also sets the minimum of ready replicas to that number */
+    void setReplicas(Resource resource, int replicas, boolean requiresAll) {
+        AlterResourceRequest.Builder request =
+                AlterResourceRequest.newBuilder().setName(resource.name()).setReplicas(replicas);
+        if (requiresAll) {
+            request.getFailuresBuilder().setMinReady(replicas);
+        }
+        ask(request, requests.options());
     }
 
     /** Pauses a resource for a while; one with a parked partition, if there is any. */

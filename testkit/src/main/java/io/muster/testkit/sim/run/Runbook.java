@@ -47,6 +47,7 @@ final class Runbook {
     private final Map<Long, Integer> resumes = new HashMap<>();
 
     private boolean started;
+    private boolean stopped;
 
     Runbook(SimCluster cluster, SplittableRandom random, OperatorRequests requests) {
         this.cluster = cluster;
@@ -62,7 +63,15 @@ final class Runbook {
         }
     }
 
+    /** Ends the inspections for the rest of the run. */
+    void stop() {
+        stopped = true;
+    }
+
     private void inspect() {
+        if (stopped) {
+            return;
+        }
         cluster.queue().after(EVERY_NS, this::inspect);
         if (cluster.controller() == null || cluster.isReformatted()) {
             return;

@@ -5,6 +5,7 @@ import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
 import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.nemesis.Nemesis;
 import io.muster.testkit.sim.node.PlantedBugs;
@@ -12,10 +13,10 @@ import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
 import io.muster.testkit.sim.work.SimApplication;
+import io.muster.testkit.sim.work.SimData;
 import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.world.DiskState;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run for one seed. The cluster forms, and then there are rounds of faults, repair and quiet, each with its own
- * checks. Throws {@link SimulationFailed} if an invariant is violated. Not thread-safe.
+ * checks. It ends with faults that nobody repairs.
+ * Throws {@link SimulationFailed} if an invariant is violated. Not thread-safe.
  */
 public final class Simulation {
     private static final long SECOND = 1_000_000_000;
@@ -41,10 +43,6 @@ public final class Simulation {
 
     /** Where pieces hold a few partitions, a decision may wait after six of them until brokers say how far they are. */
     private static final long SMALL_PIECE_MS = 40;
-
-    /** After these, the operator releases the parked partitions. */
-    private static final Set<FaultKind> PARKING_FAULTS =
-            Set.of(FaultKind.POISON, FaultKind.LEAD_FAILS, FaultKind.ENDLESS_CALL);
 
     private final SimPlan plan;
     private final SimCluster cluster;
@@ -98,6 +96,9 @@ public final class Simulation {
             form();
             while (cluster.queue().nowNs() < end && goOn.getAsBoolean()) {
                 round();
+            }
+            if (!plan.mix().incidents().isEmpty() && goOn.getAsBoolean()) {
+                leaveUnattended();
             }
         } catch (RuntimeException | AssertionError e) {
             throw new SimulationFailed(plan.shape().toString(), seed(), duration, cluster.trace(), e);
@@ -162,7 +163,7 @@ public final class Simulation {
         operator.stop();
         converge("after the last fault");
         repair(cluster.liveBrokers(), "after the last fault");
-        nothingParked();
+
         cluster.invariants().checkAll();
         quiet();
         if (application != null) {
@@ -177,11 +178,22 @@ public final class Simulation {
         }
     }
 
-    /** Invariants 18 and 19. */
-    private void contain() {
+    /** Invariant 23. */
+    private void leaveUnattended() {
+        awaitReverts();
+        repair(cluster.liveBrokers(), "before the incidents");
+        new HealingTrial(cluster, nemesis, operator, random).run(plan.mix().incidents());
+    }
+
+    private void awaitReverts() {
         while (operator.isReverting()) {
             cluster.runFor(SECOND);
         }
+    }
+
+    /** Invariants 18 and 19. */
+    private void contain() {
+        awaitReverts();
         ContainmentTrials trials = new ContainmentTrials(cluster, nemesis, random);
         if (random.nextBoolean()) {
             trials.bystanders();
@@ -217,10 +229,8 @@ public final class Simulation {
         if (live.size() < 4 || 2 * lostVoters >= plan.shape().voters()) {
             return;
         }
-        while (operator.isReverting()) {
-            cluster.runFor(SECOND);
-        }
-        operator.replaceSoon(2);
+        awaitReverts();
+        operator.replaceAfter(1000, 2);
         cluster.runFor(SECOND);
         for (int victim : victims) {
             cluster.kill(victim);
@@ -242,25 +252,12 @@ public final class Simulation {
             if (missing.isEmpty()) {
                 return;
             }
-            if (deadline - cluster.queue().nowNs() < CONVERGE_SECONDS * SECOND / 2) {
-                operator.admitNewDisks();
-            }
         }
         cluster.invariants()
                 .judge(
                         12,
                         false,
                         "not converged " + CONVERGE_SECONDS + " s " + when + ": " + missing.orElse("it just has"));
-    }
-
-    /** Only a partition that harms its owners may be parked, whatever else happened. */
-    private void nothingParked() {
-        int parked = cluster.invariants().image().parkedCount();
-        cluster.invariants()
-                .judge(
-                        12,
-                        parked == 0 || releaseParked(),
-                        parked + " partitions are parked, and none harms its owners");
     }
 
     private Optional<String> missing() {
@@ -295,14 +292,19 @@ public final class Simulation {
         return cluster.invariants().notConverged(brokers).or(operator.runbook()::pending);
     }
 
-    /** True if there was something to release. A broker that waits to retry a {@code lead} may report its old failures after the repair. */
+    /** Only a partition that has killed processes may be parked, and is released after its repair. Returns true if there was one. */
     private boolean releaseParked() {
-        boolean isExplained = cluster.invariants().image().parkedCount() > 0
-                && !Collections.disjoint(nemesis.faults().keySet(), PARKING_FAULTS);
-        if (isExplained) {
-            operator.runbook().releaseParked();
+        List<PartitionState> parked =
+                Runbook.parked(cluster.invariants().image()).toList();
+        for (PartitionState state : parked) {
+            cluster.invariants()
+                    .judge(
+                            12,
+                            cluster.calls().hasKilled(SimData.name(state)),
+                            () -> state + " is parked, and has killed no process");
         }
-        return isExplained;
+        operator.runbook().releaseParked();
+        return !parked.isEmpty();
     }
 
     /** Just after a restart the image still shows the previous process, with all its work. */

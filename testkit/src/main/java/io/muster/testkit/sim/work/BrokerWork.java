@@ -32,7 +32,7 @@ public abstract class BrokerWork {
     public final void run(Callback callback) {
         copies.began(callback);
         journal.began(callback);
-        if (callback.kind() == CallbackKind.PREPARE && faults.failsPrepare(host.brokerId())) {
+        if (callback.kind() == CallbackKind.PREPARE && faults.failsPrepare(host.brokerId(), callback.partition())) {
             host.process()
                     .after(MS, () -> host.returned(callback, new IOException("planted: the disk is not mounted")));
         } else {
@@ -86,6 +86,11 @@ public abstract class BrokerWork {
     /** What the application said about its data when it started. */
     public LocalData data() {
         return LocalData.UNKNOWN;
+    }
+
+    /** The application finds one of its durable replicas corrupt. Returns false if it has none that the simulator can damage. */
+    public boolean corruptReplica() {
+        return false;
     }
 
     public final CallJournal journal() {

@@ -3,10 +3,13 @@ package io.muster.testkit.sim.work;
 import io.muster.agent.Partition;
 import io.muster.agent.core.CallbackKind;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +39,18 @@ public final class CallFaults {
 
     private record Block(int broker, Blocked call) {}
 
+    private record OnBroker(int id) implements BiPredicate<Integer, Partition> {
+        @Override
+        public boolean test(Integer broker, Partition partition) {
+            return broker == id;
+        }
+    }
+
     private Function<Partition, Poison> poison = partition -> Poison.NONE;
     // Each fault has an action that runs whenever it hits a call.
-    private final Map<Integer, Runnable> failingPrepare = new HashMap<>();
+    private final Map<BiPredicate<Integer, Partition>, Runnable> failingPrepare = new LinkedHashMap<>();
+    private final Map<Partition, IntConsumer> deadly = new HashMap<>();
+    private final Set<Partition> killers = new HashSet<>();
     private final Map<Block, Runnable> blocked = new HashMap<>();
     private final Map<BiPredicate<Integer, Partition>, Runnable> failingLead = new LinkedHashMap<>();
 
@@ -54,13 +66,41 @@ public final class CallFaults {
     }
 
     Poison poisonOf(int broker, Partition partition) {
-        for (var fault : failingLead.entrySet()) {
+        IntConsumer onCrash = deadly.get(partition);
+        if (onCrash != null) {
+            killers.add(partition);
+            onCrash.accept(broker);
+            return Poison.KILLS;
+        }
+        return hit(find(failingLead, broker, partition)) ? Poison.THROWS : poison.apply(partition);
+    }
+
+    /** Until {@link #heal}, {@code lead} of the partition kills its process. {@code onCrash} gets the broker when that call begins. */
+    public void crashInLead(Partition partition, IntConsumer onCrash) {
+        deadly.put(partition, onCrash);
+    }
+
+    /** True if {@link #crashInLead} has ever hit the partition. */
+    public boolean hasKilled(Partition partition) {
+        return killers.contains(partition);
+    }
+
+    /** True if some call of the broker for this partition would throw, hang or crash. */
+    public boolean affects(int broker, Partition partition) {
+        return deadly.containsKey(partition)
+                || find(failingLead, broker, partition) != null
+                || find(failingPrepare, broker, partition) != null
+                || blocked.keySet().stream().anyMatch(block -> block.broker() == broker);
+    }
+
+    private static @Nullable Runnable find(
+            Map<BiPredicate<Integer, Partition>, Runnable> faults, int broker, Partition partition) {
+        for (var fault : faults.entrySet()) {
             if (fault.getKey().test(broker, partition)) {
-                fault.getValue().run();
-                return Poison.THROWS;
+                return fault.getValue();
             }
         }
-        return poison.apply(partition);
+        return null;
     }
 
     /** Turns occasional failures of the generated application on or off. */
@@ -70,8 +110,13 @@ public final class CallFaults {
 
     /** Every {@code prepare} of the broker throws, also in its next process. Returns the repair. */
     public Runnable failPrepare(int broker, Runnable onHit) {
-        failingPrepare.put(broker, onHit);
-        return () -> failingPrepare.remove(broker);
+        return failPrepare(new OnBroker(broker), onHit);
+    }
+
+    /** {@code prepare} throws for these brokers and partitions. Returns the repair. */
+    public Runnable failPrepare(BiPredicate<Integer, Partition> where, Runnable onHit) {
+        failingPrepare.put(where, onHit);
+        return () -> failingPrepare.remove(where);
     }
 
     /** {@code lead} throws for these brokers and partitions. Returns the repair. */
@@ -101,17 +146,18 @@ public final class CallFaults {
         failingPrepare.clear();
         failingLead.clear();
         blocked.clear();
+        deadly.clear();
     }
 
-    boolean failsPrepare(int broker) {
-        return hit(failingPrepare.get(broker));
+    boolean failsPrepare(int broker, Partition partition) {
+        return hit(find(failingPrepare, broker, partition));
     }
 
     boolean blocks(int broker, Blocked call) {
         return hit(blocked.get(new Block(broker, call)));
     }
 
-    private static boolean hit(@Nullable Runnable fault) {
+    static boolean hit(@Nullable Runnable fault) {
         if (fault != null) {
             fault.run();
         }

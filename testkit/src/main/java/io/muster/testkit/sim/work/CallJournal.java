@@ -98,6 +98,11 @@ public final class CallJournal {
         }
     }
 
+    /** The application has reported that the replica failed. */
+    void replicaFailed(Partition partition) {
+        of(partition).prepared = false;
+    }
+
     void actionBegan(Partition partition) {
         of(partition).actions++;
     }

@@ -8,6 +8,7 @@ import io.muster.agent.ReplicationTracker;
 import io.muster.agent.Workload;
 import io.muster.testkit.invariant.InvariantBroken;
 import io.muster.testkit.sim.work.PartitionLog.Write;
+import io.muster.testkit.sim.work.ReplicaFaults.Defect;
 import io.muster.testkit.sim.world.SimNetwork;
 import io.muster.testkit.sim.world.SimProcess;
 import java.time.Duration;
@@ -26,6 +27,9 @@ public final class LocalLogs implements Workload {
     private static final long POLL_NS = 250 * MS;
     /** Every third period has no writes, so that an outdated position still looks current. */
     private static final int POLLS_PER_PERIOD = 40;
+
+    /** A lagging follower fetches in one of three periods of this length. */
+    private static final int POLLS_PER_LAG_PERIOD = 8;
 
     /** One ownership. */
     private final class Term {
@@ -63,6 +67,7 @@ public final class LocalLogs implements Workload {
     private final SimLogs cluster;
     private final SimProcess process;
     private final SimNetwork network;
+    private final ReplicaFaults faults;
     private final WorkBugs bugs;
     private final SplittableRandom random;
     private final Set<Partition> opened = new HashSet<>();
@@ -71,10 +76,17 @@ public final class LocalLogs implements Workload {
     private boolean polling;
     private long polls;
 
-    LocalLogs(SimLogs cluster, SimProcess process, SimNetwork network, WorkBugs bugs, SplittableRandom random) {
+    LocalLogs(
+            SimLogs cluster,
+            SimProcess process,
+            SimNetwork network,
+            ReplicaFaults faults,
+            WorkBugs bugs,
+            SplittableRandom random) {
         this.cluster = cluster;
         this.process = process;
         this.network = network;
+        this.faults = faults;
         this.bugs = bugs;
         this.random = random;
     }
@@ -152,9 +164,15 @@ public final class LocalLogs implements Workload {
 
     @Override
     public void drop(Partition partition) {
+        close(partition);
+        cluster.of(partition).drop(machine());
+    }
+
+    /** Stops all reads and writes of the log until the next {@code prepare}. */
+    void close(Partition partition) {
         opened.remove(partition);
         views.remove(partition);
-        cluster.of(partition).drop(machine());
+        terms.remove(partition);
     }
 
     private static long epochBefore(List<Write> log, int end) {
@@ -166,7 +184,7 @@ public final class LocalLogs implements Workload {
         LocalLogs leader = view.leaderToFollow()
                 .map(known -> cluster.server(known.nodeId()))
                 .orElse(null);
-        if (leader == null) {
+        if (leader == null || (polls / POLLS_PER_LAG_PERIOD % 3 != 0 && faults.hits(machine(), Defect.LAGGING))) {
             return;
         }
         Fetch fetch = new Fetch(view, log.size(), epochBefore(log, log.size()));
@@ -177,7 +195,9 @@ public final class LocalLogs implements Workload {
     }
 
     private void send(LocalLogs to, long delayMs, Runnable message) {
-        if (network.connected(machine(), to.machine())) {
+        if (network.connected(machine(), to.machine())
+                && !faults.hits(machine(), Defect.BROKEN_LINK)
+                && !faults.hits(to.machine(), Defect.BROKEN_LINK)) {
             to.process.after(delayMs * MS, message);
         }
     }

@@ -7,8 +7,11 @@ import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.LocalData;
 import io.muster.agent.core.OwnershipHandle;
+import io.muster.agent.core.PreparationHandle;
 import io.muster.agent.core.UnfinishedLead;
 import io.muster.agent.work.Application;
+import io.muster.testkit.sim.work.ReplicaFaults.Defect;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -26,12 +29,15 @@ final class MadeUpWork extends BrokerWork {
     private static final int WRITES_AT_ONCE = 6;
 
     private static final double BUSY = 8;
+    private static final String NO_SPACE = "planted: no space left on device";
+    private static final long PROGRESS_EVERY_NS = 1000 * MS;
 
     /** While calls fail, an owner gives a partition up once in so many turns. */
     private static final int GIVES_UP_ONE_IN = 100;
 
     private final RetryLater noSource = new RetryLater(Duration.ofSeconds(1), "no leader to copy from");
     private final SimStore store;
+    private final SimData disks;
     private final WorkBugs bugs;
     private final LocalLogs logs;
     private final LocalData data;
@@ -40,6 +46,7 @@ final class MadeUpWork extends BrokerWork {
             WorkHost host, SimWork work, LocalCopies copies, LocalLogs logs, LocalData data, SplittableRandom random) {
         super(host, work.faults(), copies, random);
         this.store = work.store();
+        this.disks = work.data();
         this.bugs = work.bugs();
         this.logs = logs;
         this.data = data;
@@ -100,8 +107,16 @@ final class MadeUpWork extends BrokerWork {
 
     /** The copy is complete halfway through the call, so the leader may change before the call returns. */
     private void prepare(Callback callback, long takesNs) {
-        if (!Objects.requireNonNull(callback.preparation()).start()) {
+        PreparationHandle preparation = Objects.requireNonNull(callback.preparation());
+        if (preparation.isCancelled() || !preparation.start()) {
             host.process().after(0, () -> host.returned(callback, new CancellationException()));
+            return;
+        }
+        if (isNewCopy(callback.partition()) && disks.faults().slowsCopyTo(logs.machine())) {
+            host.process().after(PROGRESS_EVERY_NS, () -> {
+                host.input(() -> preparation.reportProgress(preparation.done() + 1, Integer.MAX_VALUE));
+                prepare(callback, takesNs);
+            });
             return;
         }
         host.process().after(takesNs / 2, () -> {
@@ -114,7 +129,53 @@ final class MadeUpWork extends BrokerWork {
         });
     }
 
+    private boolean isDurable(Partition partition) {
+        return logs.isReplicated(partition) || disks.find(partition) != null;
+    }
+
+    private boolean isNewCopy(Partition partition) {
+        return isDurable(partition)
+                && host.image()
+                        .partition(partition.resourceId(), partition.number())
+                        .filter(state -> !state.isReady(host.brokerId()))
+                        .isPresent()
+                && !disks.stored(logs.machine()).contains(partition);
+    }
+
+    private boolean isDiskFull() {
+        return disks.faults().hits(logs.machine(), Defect.FULL_DISK);
+    }
+
+    /** The durable replicas that are prepared, and for which no call runs. */
+    private List<Partition> openReplicas() {
+        return disks.stored(logs.machine()).stream()
+                .filter(partition -> journal().of(partition).isPrepared()
+                        && journal().of(partition).running() == null)
+                .toList();
+    }
+
+    @Override
+    public boolean corruptReplica() {
+        List<Partition> open = openReplicas();
+        if (open.isEmpty()) {
+            return false;
+        }
+        Partition corrupt = open.get(random.nextInt(open.size()));
+        disks.discard(logs.machine(), corrupt);
+        failReplica(corrupt, true, "planted: wrong checksum");
+        return true;
+    }
+
+    private void failReplica(Partition partition, boolean dataLost, String reason) {
+        logs.close(partition);
+        journal().replicaFailed(partition);
+        host.failReplica(partition, dataLost, reason);
+    }
+
     private @Nullable Throwable failure(Callback callback, Poison poison) {
+        if (callback.kind() == CallbackKind.PREPARE && isDurable(callback.partition()) && isDiskFull()) {
+            return new IOException(NO_SPACE);
+        }
         boolean fails = faults.isThrowing()
                 && random.nextInt(200) == 0
                 && callback.kind() != CallbackKind.DROP
@@ -144,6 +205,11 @@ final class MadeUpWork extends BrokerWork {
     /** Writes for some of the broker's partitions, and runs a guarded action for one of them. */
     @Override
     public void turn() {
+        if (disks.faults().has(logs.machine(), Defect.FULL_DISK)
+                && !openReplicas().isEmpty()
+                && isDiskFull()) {
+            openReplicas().forEach(partition -> failReplica(partition, false, NO_SPACE));
+        }
         copies.writeAll();
         List<Ownership> owned = host.ownerships();
         int first = owned.isEmpty() ? 0 : random.nextInt(owned.size());

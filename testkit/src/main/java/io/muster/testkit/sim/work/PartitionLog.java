@@ -3,9 +3,11 @@ package io.muster.testkit.sim.work;
 import io.muster.agent.Partition;
 import io.muster.testkit.invariant.Invariants;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The logs of one replicated partition on all disks, by machine, and its acknowledged writes. Not thread-safe. */
@@ -43,6 +45,12 @@ final class PartitionLog {
     /** A fault has destroyed a copy since the last acknowledgement. */
     private boolean damaged;
 
+    /** That fault was the loss of unflushed writes. */
+    private boolean lostTail;
+
+    /** Machines that have deleted a corrupt log and not created it again. The controller may not know yet. */
+    private final Set<Integer> discarded = new HashSet<>();
+
     PartitionLog(Partition partition, Invariants invariants) {
         this.partition = partition;
         this.invariants = invariants;
@@ -50,6 +58,7 @@ final class PartitionLog {
 
     /** Creates the log if it is missing. Only this class may shorten it. */
     List<Write> open(int machine) {
+        discarded.remove(machine);
         return logs.computeIfAbsent(machine, unused -> new ArrayList<>());
     }
 
@@ -78,6 +87,7 @@ final class PartitionLog {
         latest.removeIf(write -> write.isIn(log));
         latest.add(log.get(end - 1));
         damaged = false;
+        lostTail = false;
     }
 
     private boolean mustSurvive(Write write) {
@@ -143,6 +153,7 @@ final class PartitionLog {
         List<Write> log = logs.get(machine);
         if (log != null) {
             damaged = true;
+            lostTail = true;
             log.subList(Math.max(0, log.size() - writes), log.size()).clear();
         }
     }
@@ -150,5 +161,18 @@ final class PartitionLog {
     /** A fault destroys the log on a disk. */
     void lose(int machine) {
         damaged |= logs.remove(machine) != null;
+    }
+
+    void discard(int machine) {
+        lose(machine);
+        discarded.add(machine);
+    }
+
+    boolean isDiscarded(int machine) {
+        return discarded.contains(machine);
+    }
+
+    boolean hasLostTail() {
+        return lostTail;
     }
 }

@@ -7,6 +7,7 @@ import io.muster.agent.core.LocalData;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.DataIds;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
@@ -14,6 +15,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.testkit.invariant.Invariants;
+import io.muster.testkit.sim.world.SimDisk;
 import io.muster.testkit.sim.world.SimMachine;
 import io.muster.testkit.sim.world.SimProcess;
 import io.muster.testkit.sim.world.SimWorld;
@@ -50,6 +52,7 @@ public final class SimData {
 
     private final SimFeatures features;
     private final SimLogs logs;
+    private final ReplicaFaults faults = new ReplicaFaults();
     /** The brokers of which a clone has started with another data id. */
     private final Set<Integer> cloned = new HashSet<>();
 
@@ -62,6 +65,10 @@ public final class SimData {
 
     public SimLogs logs() {
         return logs;
+    }
+
+    public ReplicaFaults faults() {
+        return faults;
     }
 
     public static Partition name(PartitionState state) {
@@ -125,7 +132,16 @@ public final class SimData {
         OptionalLong logId = declares && stored.isEmpty()
                 ? OptionalLong.empty()
                 : machine.disk().dataLogId();
-        return new LocalData(machine.dataId(), stored, declares, true, logId, machine.disk()::setDataLogId);
+        return new LocalData(dataId(machine.id()), stored, declares, true, logId, machine.disk()::setDataLogId);
+    }
+
+    /** Changes whenever the application's data may have lost writes. */
+    public String dataId(int machine) {
+        SimDisk disk = world.machine(machine).disk();
+        String origin = "data-" + machine + "-" + disk.replacements();
+        return disk.uncleanStops() == 0
+                ? origin
+                : DataIds.afterUncleanStop(origin, Integer.toString(disk.uncleanStops()));
     }
 
     // ---- what operators see and do
@@ -173,7 +189,7 @@ public final class SimData {
     public void loseTails(int broker, int writes) {
         partitions.values().forEach(data -> data.loseTail(broker));
         logs.damage(broker, (partition, log) -> log.loseTail(broker, writes));
-        world.machine(broker).disk().countDataLoss();
+        world.machine(broker).disk().countUncleanStop();
     }
 
     /** True if a fault has deleted a durable partition that the metadata still lists as ready on the broker. */
@@ -195,6 +211,12 @@ public final class SimData {
                 log.lose(broker);
             }
         });
+    }
+
+    /** A running broker finds a partition corrupt, and deletes it. */
+    void discard(int broker, Partition lost) {
+        Optional.ofNullable(find(lost)).ifPresent(data -> data.loseFile(broker));
+        Optional.ofNullable(logs.find(lost)).ifPresent(log -> log.discard(broker));
     }
 
     /** The metadata was restored or recovered. */
@@ -355,11 +377,11 @@ public final class SimData {
     /** True if the image names a disk or a data id that the broker no longer has. */
     private boolean hasLostDisk(MetadataImage image, int broker) {
         return image.broker(broker)
-                .filter(known -> !known.directoryId()
-                                .equals(world.machine(broker).disk().id())
-                        || (features.has(SimFeature.DATA_IDS)
-                                && !known.dataId().isEmpty()
-                                && !known.dataId().equals(world.machine(broker).dataId())))
+                .filter(known ->
+                        !known.directoryId().equals(world.machine(broker).disk().id())
+                                || (features.has(SimFeature.DATA_IDS)
+                                        && !known.dataId().isEmpty()
+                                        && !known.dataId().equals(dataId(broker))))
                 .isPresent();
     }
 }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,9 @@ public final class SimLogs {
     private final Map<String, LocalLogs> intact = new HashMap<>();
     /** By broker id, the process that has last received a view. */
     private final Map<Integer, LocalLogs> servers = new HashMap<>();
+
+    /** The last state in which each partition had a leader. */
+    private final Map<Partition, PartitionState> lastLed = new HashMap<>();
 
     SimLogs(Invariants invariants, Consumer<DataEvent> events) {
         this.invariants = invariants;
@@ -98,11 +102,24 @@ public final class SimLogs {
     void changed(PartitionState before, PartitionState after, Applied applied, Circumstances circumstances) {
         PartitionLog log = of(SimData.name(after));
         boolean isUnclean = Circumstances.isUncleanElection(applied, before, after);
+        checkMinimum(before, after);
         boolean isGranted = after.leaderEpoch() > before.leaderEpoch();
+        if (before.leader() != PartitionState.NONE) {
+            lastLed.put(SimData.name(before), before);
+        }
         if (circumstances.acceptsLoss(applied, before, after)) {
             log.giveUp(applied.offset());
         } else if (isGranted && (isUnclean || Generation.isUnconfirmed(before, applied.offset()))) {
-            checkBestCopy(log, after);
+            // An application that buffers its writes accepts the loss of those that only an absent, stale replica has
+            // flushed.
+            boolean isRestart = log.hasLostTail() && !Generation.isUnconfirmed(before, applied.offset());
+            PartitionState led = lastLed.getOrDefault(SimData.name(before), before);
+            checkBestCopy(
+                    log,
+                    after,
+                    id -> !isRestart
+                            || led.isComplete(id)
+                            || (before.hasReplica(id) && !circumstances.silent().contains(id)));
         } else if (isGranted && before.leaderEpoch() > 0) {
             invariants.judge(
                     20, before.isComplete(after.leader()), () -> after + " was granted without an unclean election");
@@ -113,11 +130,23 @@ public final class SimLogs {
         checkReadySet(after);
     }
 
-    /** Without an operator's consent, a leader may lack only the writes that faults have destroyed on every disk. */
-    private void checkBestCopy(PartitionLog log, PartitionState granted) {
-        LocalLogs leader = registered(granted.leader());
+    /** Only an operator may lower the number of copies that a write needs. */
+    private void checkMinimum(PartitionState before, PartitionState after) {
+        if (before.leader() != PartitionState.NONE && after.leader() != PartitionState.NONE) {
+            invariants.judge(
+                    20,
+                    after.minReady()
+                            >= Math.min(before.minReady(), after.resource().minReady()),
+                    () -> "the minimum of ready replicas falls: " + before + " became " + after);
+        }
+    }
+
+    /** Without an operator's consent, a leader may lack only the writes that faults have destroyed on every disk that counts. */
+    private void checkBestCopy(PartitionLog log, PartitionState granted, Predicate<Integer> counts) {
+        LocalLogs leader = registered(granted.leader(), log);
         if (leader != null && !log.isComplete(leader.machine())) {
-            List<Integer> better = log.betterThan(leader.machine());
+            List<Integer> better =
+                    log.betterThan(leader.machine()).stream().filter(counts).toList();
             invariants.judge(22, better.isEmpty(), () -> SimData.staleElection(granted, better));
             log.giveUp(granted.leaderEpoch());
         }
@@ -131,7 +160,7 @@ public final class SimLogs {
         }
         PartitionLog log = of(SimData.name(state));
         for (int id : state.brokersIn(state.readyMask() | state.eligibleMask())) {
-            LocalLogs process = registered(id);
+            LocalLogs process = registered(id, log);
             if (process != null) {
                 Optional<PartitionLog.Write> lacking = log.lacking(process.machine(), Long.MAX_VALUE);
                 invariants.judge(
@@ -143,11 +172,12 @@ public final class SimLogs {
     }
 
     /** Null if the disk of the broker's registered process has lost data since. */
-    private @Nullable LocalLogs registered(int broker) {
+    private @Nullable LocalLogs registered(int broker, PartitionLog log) {
         return invariants
                 .image()
                 .broker(broker)
                 .map(known -> intact.get(known.incarnation()))
+                .filter(process -> !log.isDiscarded(process.machine()))
                 .orElse(null);
     }
 }

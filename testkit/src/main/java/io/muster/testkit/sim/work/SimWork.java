@@ -49,7 +49,7 @@ public record SimWork(
                 data, invariants, host, world.machine(process.node()).disk().starts());
         if (application == null) {
             SimMachine machine = world.machine(process.node());
-            LocalLogs logs = new LocalLogs(data.logs(), process, world.network(), bugs, random);
+            LocalLogs logs = new LocalLogs(data.logs(), process, world.network(), data.faults(), bugs, random);
             data.logs().started(machine.incarnation(), logs);
             return new MadeUpWork(
                     host, this, copies, logs, bugs.declared(data.declare(machine, host.brokerId())), random);

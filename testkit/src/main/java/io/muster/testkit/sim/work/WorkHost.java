@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.work;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.UnfinishedLead;
 import io.muster.metadata.image.MetadataImage;
@@ -37,6 +38,9 @@ public interface WorkHost {
 
     /** Runs an action in the process that the agent notices at once. */
     void input(Runnable action);
+
+    /** As {@code Muster.failReplica}. */
+    void failReplica(Partition partition, boolean dataLost, String reason);
 
     /** The application kills its process. */
     void die();

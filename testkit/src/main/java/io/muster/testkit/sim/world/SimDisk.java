@@ -13,7 +13,8 @@ public final class SimDisk {
     private final Map<String, Long> files = new HashMap<>();
     private DiskState state = DiskState.WHOLE;
     private int starts;
-    private int dataLosses;
+    private int replacements;
+    private int uncleanStops;
     private OptionalLong dataLogId = OptionalLong.empty();
     private int held;
     /** Its contents before the latest start. */
@@ -64,16 +65,21 @@ public final class SimDisk {
         id += "+";
         files.clear();
         dataLogId = OptionalLong.empty();
-        countDataLoss();
+        replacements++;
+        uncleanStops = 0;
     }
 
     /** The application has noticed that its data may lack writes. */
-    public void countDataLoss() {
-        dataLosses++;
+    public void countUncleanStop() {
+        uncleanStops++;
     }
 
-    int dataLosses() {
-        return dataLosses;
+    public int uncleanStops() {
+        return uncleanStops;
+    }
+
+    public int replacements() {
+        return replacements;
     }
 
     /** The metadata log that the application's data belongs to. */

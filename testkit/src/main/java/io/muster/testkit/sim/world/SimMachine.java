@@ -41,11 +41,6 @@ public final class SimMachine {
         return disk;
     }
 
-    /** Changes whenever the application's data may have lost writes. */
-    public String dataId() {
-        return "data-" + id + "-" + disk.dataLosses();
-    }
-
     // ---- processes
 
     /** Starts a process. The previous one must be dead. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fixed seeds, so every machine runs the same clusters. {@code -Dmuster.simulation.seeds} sets the last seed of the suite {@code compute}. */
+/** Fixed seeds, so every machine runs the same clusters. {@code -Dmuster.simulation.seeds} sets the last seed of the suite {@code simulator}. */
 class ClusterSimulationTest {
     private static final int DEFAULT_TIER_SEEDS = 3;
     private static final int LAST_GATE_SEED = 23;
@@ -35,7 +35,7 @@ class ClusterSimulationTest {
     }
 
     @Test
-    @Tag("compute")
+    @Tag("simulator")
     void everyInvariantHoldsForMoreSeeds() {
         SimulationSummary summary = simulate(LAST_GATE_SEED + 1, LAST_SEED - LAST_GATE_SEED);
         assertCoversEverything(summary);
@@ -62,7 +62,7 @@ class ClusterSimulationTest {
                 .contains(FaultKind.values());
         assertThat(summary.checks().keySet())
                 .as("every invariant was checked")
-                .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22);
+                .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23);
         assertThat(summary.data().keySet()).as("the runs had data to lose").contains(DataEvent.values());
     }
 
@@ -84,7 +84,7 @@ class ClusterSimulationTest {
     /** Or a replay command would replay something else: immutable sets iterate in another order in each process. */
     @ParameterizedTest
     @ValueSource(longs = {266, 12})
-    @Tag("compute")
+    @Tag("simulator")
     void theSameSeedIsTheSameRunInAnotherProcess(long seed) throws Exception {
         long here = HashOfSeed.hash(seed, 8);
 

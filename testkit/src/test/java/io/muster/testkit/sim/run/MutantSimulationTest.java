@@ -519,7 +519,7 @@ class MutantSimulationTest {
                 : message;
     }
 
-    private static PlantedBugs deciding(DecisionMaker maker) {
+    static PlantedBugs deciding(DecisionMaker maker) {
         return new PlantedBugs() {
             @Override
             public DecisionMaker maker() {

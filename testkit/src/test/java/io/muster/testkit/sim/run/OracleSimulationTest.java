@@ -20,6 +20,7 @@ import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.work.SimFeature;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each oracle finds planted bugs. The runs enable only what the bug needs, so a few seeds are enough, and pass without it. */
-@Tag("compute")
+@Tag("simulator")
 class OracleSimulationTest {
     private static final int SEEDS = 40;
     private static final Set<SimFeature> DURABLE = Set.of(SimFeature.DURABLE);
@@ -167,16 +168,20 @@ class OracleSimulationTest {
                         data -> new LocalData(data.id(), data.stored(), false, true, data.logId(), data.storeLogId())));
     }
 
-    /** @param message a regular expression for the start of the violation */
     private static void assertCaught(String message, Mix mix, PlantedBugs bug) {
+        assertCaught(message, (seed, bugs) -> run(seed, mix, bugs), bug);
+    }
+
+    /** @param message a regular expression for the start of the violation */
+    static void assertCaught(String message, BiConsumer<Integer, PlantedBugs> run, PlantedBugs bug) {
         Pattern expected = Pattern.compile("invariant " + message);
         for (int seed = 1; seed <= SEEDS; seed++) {
             try {
-                run(seed, mix, bug);
+                run.accept(seed, bug);
             } catch (SimulationFailed failed) {
                 if (expected.matcher(failed.what()).lookingAt()) {
                     System.out.println("seed " + seed + ": " + failed.what());
-                    run(seed, mix, PlantedBugs.NONE);
+                    run.accept(seed, PlantedBugs.NONE);
                     return;
                 }
             }
@@ -193,7 +198,7 @@ class OracleSimulationTest {
         return Mix.of(features, Set.of(fault), Set.of(commands));
     }
 
-    private static PlantedBugs heartbeats(Consumer<Heartbeat.Builder> edit) {
+    static PlantedBugs heartbeats(Consumer<Heartbeat.Builder> edit) {
         return new PlantedBugs() {
             @Override
             public SessionUp up(SessionUp message) {
@@ -217,7 +222,7 @@ class OracleSimulationTest {
         };
     }
 
-    private static PlantedBugs declarations(UnaryOperator<LocalData> edit) {
+    static PlantedBugs declarations(UnaryOperator<LocalData> edit) {
         return new PlantedBugs() {
             @Override
             public LocalData declared(LocalData data) {

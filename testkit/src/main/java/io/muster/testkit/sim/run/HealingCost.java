@@ -1,0 +1,174 @@
+package io.muster.testkit.sim.run;
+
+import static io.muster.testkit.sim.run.GroundTruth.SECOND;
+
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.node.SimNode;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/** The part of invariant 23 that keeps log entries and copies proportional to the fault. It checks every committed batch. Not thread-safe. */
+final class HealingCost {
+    /** The changes of one partition: this many, and {@link #CHANGES_PER_MINUTE} more for retries. */
+    static final int CHANGES = 60;
+
+    static final int CHANGES_PER_MINUTE = 30;
+
+    /** The completed copies for each affected replica: its replacement, and a move that restores the balance. */
+    static final int COPIES_PER_REPLICA = 2;
+
+    /** A broker's absence is short if the replacement delay is at least this long. */
+    private static final long SHORT_ABSENCE_SECONDS = 5;
+
+    /** How long a replacement may go on after the original is ready again. */
+    private static final long CANCEL_NS = 5 * SECOND;
+
+    /** A broker that was lost this often in a row is replaced although it returns. */
+    private static final int CRASH_LOOP_LOSSES = 3;
+
+    private record Replica(int slot, int broker) {}
+
+    private final SimCluster cluster;
+    private final Survivors survivors;
+    private final ToLongFunction<Resource> replacementDelaySeconds;
+    private final BiConsumer<Boolean, Supplier<String>> require;
+    private final MetadataImage first;
+    private final long startNs;
+    private final Map<Integer, Integer> changesBySlot = new HashMap<>();
+
+    /** The durable replicas that have failed or left the ready set by a fault. */
+    private final Set<Replica> affected = new HashSet<>();
+
+    /** The durable replicas whose replacement began while their broker was down. */
+    private final Set<Replica> replaced = new HashSet<>();
+
+    private int otherBatches;
+    private int copies;
+
+    HealingCost(
+            SimCluster cluster,
+            Survivors survivors,
+            ToLongFunction<Resource> replacementDelaySeconds,
+            BiConsumer<Boolean, Supplier<String>> require) {
+        this.cluster = cluster;
+        this.survivors = survivors;
+        this.replacementDelaySeconds = replacementDelaySeconds;
+        this.require = require;
+        this.first = cluster.invariants().image();
+        this.startNs = cluster.queue().nowNs();
+        cluster.invariants().observe(this::committed);
+    }
+
+    private void committed(Applied applied) {
+        long seconds = (cluster.queue().nowNs() - startNs) / SECOND;
+        long allowed = CHANGES + CHANGES_PER_MINUTE * seconds / 60;
+        if (applied.delta().partitions().isEmpty()) {
+            otherBatches++;
+            require.accept(
+                    otherBatches <= allowed * cluster.nodeIds().size(),
+                    () -> "too many log entries: " + otherBatches + " in " + seconds
+                            + " s change no partition, the last one "
+                            + cluster.invariants().lastCause());
+        }
+        for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
+            PartitionState before = change.before();
+            PartitionState after = change.after();
+            if (before != null && after != null) {
+                int changes = changesBySlot.merge(after.slot(), 1, Integer::sum);
+                require.accept(
+                        changes <= allowed,
+                        () -> "too many log entries: " + changes + " in " + seconds + " s change " + after);
+                if (after.resource().stateKind() == StateKind.STATE_DURABLE) {
+                    for (int id : before.replicas()) {
+                        count(before, after, id);
+                        checkPartialCopy(before, after, id);
+                        followReplacement(before, after, id);
+                    }
+                }
+            }
+        }
+    }
+
+    private void count(PartitionState before, PartitionState after, int id) {
+        if (!survivors.isHealthy(after, id) || (before.isReady(id) && after.hasReplica(id) && !after.isReady(id))) {
+            affected.add(new Replica(after.slot(), id));
+        }
+        if (before.isAdding(id) && !before.isReady(id) && after.isReady(id)) {
+            copies++;
+        }
+    }
+
+    private void checkPartialCopy(PartitionState before, PartitionState after, int id) {
+        SimNode node = cluster.node(id);
+        boolean isPaused = node.runs() && !node.machine().isAwake();
+        if (isPaused
+                && before.isAdding(id)
+                && survivors.isHealthy(after, id)
+                && after.readyCount() < after.resource().replicationFactor()
+                && replacementDelaySeconds.applyAsLong(after.resource()) >= SHORT_ABSENCE_SECONDS) {
+            require.accept(
+                    after.hasReplica(id),
+                    () -> "a short pause of broker " + id + " discards its partial copy: " + before + " became "
+                            + after);
+        }
+    }
+
+    private void followReplacement(PartitionState before, PartitionState after, int id) {
+        Replica replica = new Replica(after.slot(), id);
+        if (!after.isRemoving(id)) {
+            replaced.remove(replica);
+        } else if (!before.isRemoving(id) && !cluster.node(id).runs()) {
+            replaced.add(replica);
+        } else if (!before.isReady(id)
+                && after.isReady(id)
+                && replaced.contains(replica)
+                && !isCrashLooping(id)
+                && survivors.isHealthy(after, id)) {
+            cluster.queue()
+                    .after(
+                            CANCEL_NS,
+                            () -> require.accept(
+                                    !cluster.invariants()
+                                            .image()
+                                            .partitionAt(after.slot())
+                                            .equals(after),
+                                    () -> "broker " + id + " is ready again, and its replacement goes on: " + after));
+        }
+    }
+
+    private boolean isCrashLooping(int id) {
+        return cluster.invariants().image().broker(id).orElseThrow().losses().count() >= CRASH_LOOP_LOSSES;
+    }
+
+    /** Replicas that were requested or being added count as affected, and so does the share of a new broker. */
+    void checkCopies() {
+        List<PartitionState> durable = survivors.partitions().stream()
+                .filter(state -> state.resource().stateKind() == StateKind.STATE_DURABLE)
+                .toList();
+        int requested = durable.stream()
+                .mapToInt(state -> missingAtFirst(state.resource(), first.partitionAt(state.slot())))
+                .sum();
+        int brokers = cluster.invariants().image().brokerCount();
+        int share = durable.stream().mapToInt(PartitionState::replicaCount).sum() / brokers + 1;
+        int cause = affected.size() + requested + (brokers - first.brokerCount()) * share;
+        require.accept(
+                copies <= COPIES_PER_REPLICA * cause + brokers,
+                () -> "too many copies: " + copies + " for " + cause + " affected replicas");
+    }
+
+    private static int missingAtFirst(Resource resource, PartitionState state) {
+        return Math.max(resource.replicationFactor(), state.replicaCount()) - state.readyCount();
+    }
+}

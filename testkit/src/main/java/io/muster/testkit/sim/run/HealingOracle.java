@@ -1,0 +1,103 @@
+package io.muster.testkit.sim.run;
+
+import static io.muster.testkit.sim.run.GroundTruth.SECOND;
+
+import io.muster.log.v1.FailurePolicy;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.testkit.sim.node.SimCluster;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/**
+ * Invariant 23: after incidents that nobody repairs, every partition is served and regains its replicas in time, unless it is in a state of
+ * {@link NeedsOperator}. {@link HealingCost} limits the work that this takes. Not thread-safe.
+ */
+final class HealingOracle {
+    /** The cluster has healed when nothing has been missing for this long. */
+    private static final int STABLE_SECONDS = 15;
+
+    /** See {@link Survivors#lacksStaleReplica}. */
+    private static final int GRACE_SECONDS = 300;
+
+    private final SimCluster cluster;
+    private final List<Incident> incidents;
+    private final long replacementDelayMs;
+    private final Survivors survivors;
+    private final HealingCost cost;
+
+    // By slot. These are totals, so that a partition that fails again and again is found too.
+    private final Map<Integer, Integer> unservedSeconds = new HashMap<>();
+    private final Map<Integer, Integer> graceSeconds = new HashMap<>();
+    private final Map<Integer, Integer> underReplicatedSeconds = new HashMap<>();
+
+    /** Must be created before the incidents. */
+    HealingOracle(SimCluster cluster, List<Incident> incidents, long replacementDelayMs) {
+        this.cluster = cluster;
+        this.incidents = incidents;
+        this.replacementDelayMs = replacementDelayMs;
+        this.survivors = new Survivors(cluster);
+        this.cost = new HealingCost(cluster, survivors, this::replacementDelaySeconds, this::require);
+    }
+
+    /** Lets time pass until the cluster has healed, or a bound is exceeded. */
+    void awaitHealing() {
+        int stableSeconds = 0;
+        while (stableSeconds < STABLE_SECONDS) {
+            cluster.runFor(SECOND);
+            stableSeconds++;
+            for (PartitionState state : survivors.partitions()) {
+                if (!check(state)) {
+                    stableSeconds = 0;
+                }
+            }
+        }
+        cost.checkCopies();
+    }
+
+    /** Returns true if the partition lacks nothing that Muster could give it. */
+    private boolean check(PartitionState state) {
+        boolean isServed = survivors.isServed(state);
+        long replicas = survivors.replicas(state);
+        if ((isServed && replicas >= state.resource().replicationFactor())
+                || survivors.obstacle(state).isPresent()) {
+            return true;
+        }
+        if (!isServed) {
+            if (survivors.lacksStaleReplica(state)
+                    && graceSeconds.merge(state.slot(), 1, Integer::sum) <= GRACE_SECONDS) {
+                return false;
+            }
+            int bound = bound(incident -> incident.unservedSeconds);
+            require(
+                    unservedSeconds.merge(state.slot(), 1, Integer::sum) <= bound,
+                    () -> "not served for " + bound + " s, although a healthy broker could serve it: " + state);
+            return false;
+        }
+        long possible = survivors.possibleReplicas(state);
+        if (replicas < possible) {
+            long bound = replacementDelaySeconds(state.resource()) + bound(Incident::repairSeconds);
+            require(
+                    underReplicatedSeconds.merge(state.slot(), 1, Integer::sum) <= bound,
+                    () -> "not repaired in " + bound + " s: " + state + " has " + replicas
+                            + " working replicas, and healthy brokers could hold " + possible);
+        }
+        return replicas >= possible;
+    }
+
+    private int bound(ToIntFunction<Incident> seconds) {
+        return incidents.stream().mapToInt(seconds).sum();
+    }
+
+    private long replacementDelaySeconds(Resource resource) {
+        FailurePolicy policy = resource.policy().failures();
+        return (policy.hasReplacementDelayMs() ? policy.getReplacementDelayMs() : replacementDelayMs) / 1000;
+    }
+
+    private void require(boolean holds, Supplier<String> otherwise) {
+        cluster.invariants().judge(23, holds, () -> otherwise.get() + "; after " + incidents);
+    }
+}

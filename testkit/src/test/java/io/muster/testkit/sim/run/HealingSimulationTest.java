@@ -1,0 +1,195 @@
+package io.muster.testkit.sim.run;
+
+import static io.muster.testkit.sim.run.OracleSimulationTest.declarations;
+import static io.muster.testkit.sim.run.OracleSimulationTest.heartbeats;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.muster.agent.core.LocalData;
+import io.muster.controller.decide.Command;
+import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.membership.FenceBroker;
+import io.muster.controller.decide.operation.StartOperation;
+import io.muster.controller.loop.DecisionMaker;
+import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.Setbacks.Stall;
+import io.muster.log.v1.OperationKind;
+import io.muster.log.v1.OwnershipMode;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.StartOperationRequest;
+import io.muster.testkit.sim.node.ClusterShape;
+import io.muster.testkit.sim.node.PlantedBugs;
+import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.work.SimFeature;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The cluster heals after every incident, and the healing oracle finds the planted bugs that keep it from healing. */
+@Tag("simulator")
+class HealingSimulationTest {
+    private static final Set<SimFeature> STORE =
+            Set.of(SimFeature.DURABLE, SimFeature.REPLICATED, SimFeature.DATA_IDS, SimFeature.STORED_PARTITIONS);
+
+    @ParameterizedTest
+    @EnumSource
+    void theClusterHealsWithoutAnOperator(Incident incident) {
+        for (long seed = 1; seed <= 3; seed++) {
+            assertThat(run(seed, incident, PlantedBugs.NONE).checks()).containsKey(23);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LOST_BROKERS", "EMPTY_DISKS"})
+    void aHoldDelaysFencing(Incident incident) {
+        assertCaught("not served", incident, MutantSimulationTest.deciding(new DecisionMaker() {
+            @Override
+            public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+                Decision<R> decision = command.decide(image, context);
+                return command instanceof FenceBroker && context.hold().isActive()
+                        ? new Decision<>(decision.cause(), List.of(), decision.reply())
+                        : decision;
+            }
+        }));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HUNG_LEAD", "HUNG_RELEASE", "HUNG_GUARDED_ACTION"})
+    void aCallHasNoDeadline(Incident incident) {
+        assertCaught(
+                "not served",
+                incident,
+                heartbeats(heartbeat -> heartbeat.clearFailedLeads().clearBecameUnready()));
+    }
+
+    @Test
+    void failingWorkHasNoBackoff() {
+        assertCaught("too many log entries", Incident.BROKEN_REPLICAS, setbacks((image, real) -> Setbacks.NONE));
+    }
+
+    @Test
+    void aStalledMoveIsNotRedirected() {
+        assertCaught("not repaired", Incident.BAD_NEW_BROKER, ignores(Stall.REDIRECT));
+    }
+
+    @Test
+    void aReplacementIsNotCancelled() {
+        assertCaught("broker . is ready again", Incident.LATE_RETURN, ignores(Stall.CANCEL));
+    }
+
+    @Test
+    void aFencedTargetLosesItsMoves() {
+        assertCaught("a short pause", Incident.PAUSE_DURING_COPY, stalls((image, stalls) -> {
+            for (Broker broker : image.brokers()) {
+                if (broker.isFenced()) {
+                    image.work(broker.id())
+                            .replicaSlots()
+                            .forEach(slot -> stalls.put(new ReplicaId(slot, broker.id()), Stall.REDIRECT));
+                }
+            }
+        }));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FULL_DISK", "LAGGING_FOLLOWER"})
+    void aReplicaOnARunningBrokerIsNotReplaced(Incident incident) {
+        assertCaught("not repaired", incident, ignores(Stall.REPLACE));
+    }
+
+    @Test
+    void aLeaderWithABrokenLinkStays() {
+        assertCaught("not served", Incident.BROKEN_REPLICATION_LINK, heartbeats(Heartbeat.Builder::clearFailedLeads));
+    }
+
+    @Test
+    void anUncleanStopCountsAsALostDisk() {
+        assertCaught(
+                "not served",
+                Incident.POWER_CUT,
+                declarations(data -> new LocalData(data.id().replace('-', '.'), data.stored())));
+    }
+
+    @Test
+    void healthyReplicasAreCopied() {
+        ScenarioSimulationTest.Formed formed = ScenarioSimulationTest.form(1);
+        SimCluster cluster = formed.cluster();
+        formed.operator()
+                .resources()
+                .create(new SimSetup.Work("data", 24, 2, StateKind.STATE_DURABLE, OwnershipMode.LEASED));
+        cluster.runFor(10 * GroundTruth.SECOND);
+        HealingOracle oracle = new HealingOracle(cluster, List.of(Incident.POWER_CUT), 0);
+
+        var unused = Objects.requireNonNull(cluster.controller())
+                .unit()
+                .submit(new StartOperation(StartOperationRequest.newBuilder()
+                        .setKind(OperationKind.DRAIN)
+                        .addBrokers(4)
+                        .build()));
+
+        assertThatThrownBy(oracle::awaitHealing).hasMessageStartingWith("invariant 23: too many copies");
+    }
+
+    private static void assertCaught(String message, Incident incident, PlantedBugs bug) {
+        OracleSimulationTest.assertCaught("23: " + message, (seed, bugs) -> run(seed, incident, bugs), bug);
+    }
+
+    private static SimulationResult run(long seed, Incident incident, PlantedBugs bugs) {
+        Mix mix = Mix.of(STORE, Set.of(), Set.of()).endingWith(List.of(incident));
+        return new Simulation(
+                        new SimPlan(new ClusterShape(seed, 3, 5, false, 500, 10_000), mix, 5000, 2000),
+                        bugs,
+                        null,
+                        null)
+                .run(0);
+    }
+
+    private static PlantedBugs ignores(Stall ignored) {
+        return stalls((image, stalls) -> stalls.values().removeIf(ignored::equals));
+    }
+
+    private static PlantedBugs stalls(BiConsumer<MetadataImage, Map<ReplicaId, Stall>> edit) {
+        return setbacks((image, real) -> {
+            Map<ReplicaId, Stall> stalls = new LinkedHashMap<>(real.stalls());
+            edit.accept(image, stalls);
+            return new Setbacks(real.version(), stalls, real.trust(), real.leads());
+        });
+    }
+
+    private static PlantedBugs setbacks(BiFunction<MetadataImage, Setbacks, Setbacks> edit) {
+        return MutantSimulationTest.deciding(new DecisionMaker() {
+            @Override
+            public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
+                Evidence edited = new Edited(
+                        context.evidence(), edit.apply(image, context.evidence().setbacks()));
+                return command.decide(image, context.withReports(edited, context.copies()));
+            }
+        });
+    }
+
+    private record Edited(Evidence real, Setbacks setbacks) implements Evidence {
+        @Override
+        public boolean isResponding(int broker) {
+            return real.isResponding(broker);
+        }
+
+        @Override
+        public boolean confirmsCopy(PartitionState partition, int broker) {
+            return real.confirmsCopy(partition, broker);
+        }
+    }
+}
