@@ -26,6 +26,9 @@ import java.util.TreeSet;
 public record FencingHold(String extent, Set<Integer> failing, Set<Integer> silent, boolean hasSurvivor) {
     public static final FencingHold NONE = new FencingHold("", Set.of(), Set.of(), true);
 
+    /** Ends the history entry of a fence that has passed over other silent brokers. */
+    public static final String PASSED_OVER = "other silent brokers were passed over";
+
     /** The smallest result of {@link #takeOversAtOnce}. */
     public static final int FEWEST_AT_ONCE = 1000;
 

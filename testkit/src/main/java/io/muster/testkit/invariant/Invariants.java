@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,11 @@ public final class Invariants {
     /** Adds a receiver of every valid batch of the log. */
     public void observe(Consumer<Applied> receiver) {
         observer = observer.andThen(receiver);
+    }
+
+    /** A batch may claim that it passed over silent brokers. {@code observed} says whether a broker really was silent at that decision. */
+    public void confirmSilenceWith(BiPredicate<Applied, Integer> observed) {
+        log.moves().confirmSilenceWith(observed);
     }
 
     /** The next entry of the committed log. */

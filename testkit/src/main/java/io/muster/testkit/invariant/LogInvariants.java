@@ -66,6 +66,10 @@ final class LogInvariants {
         leaderEpochs.clear();
     }
 
+    MoveInvariants moves() {
+        return moves;
+    }
+
     MetadataImage image() {
         return image;
     }

@@ -2,6 +2,7 @@ package io.muster.testkit.invariant;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
+import io.muster.controller.decide.FencingHold;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
@@ -13,10 +14,12 @@ import io.muster.metadata.image.broker.Broker;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiPredicate;
 
 /**
  * Invariants 8, 9 and 10, as far as the log shows them. The partitions of a fenced broker are granted to a live
- * candidate in the same batch. Balancing without other changes does not move partitions in circles. Fencing moves only
+ * candidate in the same batch. A fencing hold may pass over silent ones.
+ * Balancing without other changes does not move partitions in circles. Fencing moves only
  * the partitions that the fenced broker led. Whether a dead broker is fenced in time, and whether nothing is written in
  * a converged cluster, can only be checked with a clock.
  */
@@ -34,8 +37,15 @@ final class MoveInvariants {
      */
     private final Map<Integer, Map<String, Integer>> places = new HashMap<>();
 
+    private BiPredicate<Applied, Integer> wasSilent =
+            (applied, broker) -> applied.batch().getCause().getSentence().contains(FencingHold.PASSED_OVER);
+
     MoveInvariants(Tally tally) {
         this.tally = tally;
+    }
+
+    void confirmSilenceWith(BiPredicate<Applied, Integer> observed) {
+        wasSilent = wasSilent.and(observed);
     }
 
     void check(Applied applied) {
@@ -133,7 +143,8 @@ final class MoveInvariants {
                 checkNobodyCouldTakeIt(after, applied);
             }
             for (int candidate : after.readyBrokers()) {
-                if (image.broker(candidate).map(Broker::isUnfenced).orElse(false)) {
+                if (image.broker(candidate).map(Broker::isUnfenced).orElse(false)
+                        && !wasSilent.test(applied, candidate)) {
                     throw tally.broken(
                             8,
                             after + " is left without a leader at offset " + applied.offset() + " and broker "
@@ -159,7 +170,7 @@ final class MoveInvariants {
         int gone = 0;
         int candidate = NONE;
         for (Broker broker : image.brokers()) {
-            if (broker.isUnfenced()) {
+            if (broker.isUnfenced() && !wasSilent.test(applied, broker.id())) {
                 live++;
                 candidate = Convergence.mayHost(image, broker.id(), after) ? broker.id() : candidate;
             } else {

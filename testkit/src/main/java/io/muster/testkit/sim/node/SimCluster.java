@@ -98,6 +98,7 @@ public final class SimCluster {
             work.data().accepted(applied, shared.decisions().committed(applied));
         };
         checks.invariants().observe(application == null ? observer : observer.andThen(application::committed));
+        checks.invariants().confirmSilenceWith(shared.decisions()::wasSilent);
         this.view = new ClusterView(world.queue(), checks.invariants(), nodes);
         for (int id = 1; id <= shape.nodes(); id++) {
             addNode(id);

@@ -67,6 +67,13 @@ final class SimDecisions {
         return new Decision<>(bootstrap.cause(), records, bootstrap.reply());
     }
 
+    boolean wasSilent(Applied applied, int broker) {
+        return uncommitted
+                .getOrDefault(new Position(applied.batch().getControllerEpoch(), applied.offset()), Circumstances.NONE)
+                .silent()
+                .contains(broker);
+    }
+
     Circumstances committed(Applied applied) {
         level = LogCodec.NEWEST_LEVEL; // only the first log of a run is that of an earlier release
         return Objects.requireNonNullElse(

@@ -177,9 +177,9 @@ final class GroundTruth {
         return partitions.values();
     }
 
-    /** True if every broker has been well for a session timeout, after which a fencing hold ends. */
+    /** True if every broker has been well for long enough to end a fencing hold. */
     boolean haveAllBrokersRecovered() {
-        return allWellNs > controller.unit().settings().liveness().sessionTimeoutNs() + REPORTED_NS;
+        return allWellNs > REPORTED_NS;
     }
 
     /** How long every partition has been healthy; -1 if one is not. */
