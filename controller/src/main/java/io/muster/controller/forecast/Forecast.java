@@ -4,6 +4,7 @@ import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.KnownBrokers;
+import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.balance.ReplacementDelay;
@@ -15,10 +16,12 @@ import io.muster.controller.decide.operation.SetTraits;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.decide.resource.SetPolicy;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ForecastReply;
 import io.muster.rpc.v1.ForecastRequest;
 import io.muster.rpc.v1.NewBroker;
@@ -126,7 +129,7 @@ public final class Forecast {
             case OPERATION -> start(new StartOperation(supposition.getOperation(), voters));
             case CORDON -> cluster.decide(new SetCordon(supposition.getCordon()));
             case CREATION -> cluster.decide(new CreateResource(supposition.getCreation()));
-            case ALTERATION -> cluster.decide(AlterResource.of(supposition.getAlteration()));
+            case ALTERATION -> alter(supposition.getAlteration());
             case TRAITS -> cluster.decide(new SetTraits(supposition.getTraits()));
             case LOST_BROKER, LOST_RACK -> lose(lost);
             case NEW_BROKER -> join(supposition.getNewBroker());
@@ -149,6 +152,18 @@ public final class Forecast {
             throw new MusterException(ErrorCode.NOT_FOUND, "No broker is in rack '" + rack + "'.");
         }
         return brokers;
+    }
+
+    private void alter(AlterResourceRequest request) {
+        MetadataImage old = cluster.image();
+        cluster.decide(AlterResource.of(request));
+        String effect = SetPolicy.effectOnWrites(
+                old,
+                KnownResources.resource(old, request.getName()),
+                KnownResources.resource(cluster.image(), request.getName()));
+        if (!effect.isEmpty()) {
+            notes.add(Sentences.begin(effect) + ".");
+        }
     }
 
     private void start(StartOperation operation) {

@@ -117,7 +117,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
     }
 
     /** What a higher minimum means for the writes of a replicated resource; empty if every partition meets it. */
-    private static String effectOnWrites(MetadataImage image, Resource old, Resource altered) {
+    public static String effectOnWrites(MetadataImage image, Resource old, Resource altered) {
         if (!altered.isReplicated() || altered.minReady() <= old.minReady()) {
             return "";
         }

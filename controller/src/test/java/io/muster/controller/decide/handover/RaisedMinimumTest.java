@@ -2,9 +2,14 @@ package io.muster.controller.decide.handover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.config.Settings;
+import io.muster.controller.decide.Voters;
+import io.muster.controller.forecast.Forecast;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.ForecastReply;
+import io.muster.rpc.v1.ForecastRequest;
 import io.muster.rpc.v1.ReadyChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -62,9 +67,25 @@ class RaisedMinimumTest {
     }
 
     @Test
-    void theReplyWarnsIfWritesStop() {
+    void theDryRunAndTheReplyWarnIfWritesStop() {
         DurableCluster cluster = cluster(2, 1);
         cluster.kill(cluster.at(0).replica(1));
+        ForecastRequest.Builder dryRun = ForecastRequest.newBuilder();
+        dryRun.addSuppositionsBuilder()
+                .getAlterationBuilder()
+                .setName("d")
+                .getFailuresBuilder()
+                .setMinReady(2);
+        ForecastReply plan = Forecast.of(
+                cluster.decider.image(),
+                Voters.NONE,
+                cluster.decider.wallMs(),
+                Settings.DEFAULTS,
+                dryRun.build(),
+                () -> false);
+        assertThat(plan.getNotesList())
+                .containsExactly("1 partition will refuse writes until more replicas are ready.");
+
         raise(cluster, 3, 2);
         assertThat(cluster.decider.sentence()).contains("1 partition will refuse writes");
     }
