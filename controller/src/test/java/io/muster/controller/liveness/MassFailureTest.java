@@ -6,13 +6,16 @@ import io.muster.controller.Rig;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.decide.resource.SetPolicy;
 import io.muster.log.v1.CauseKind;
+import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.Registration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -39,7 +42,7 @@ class MassFailureTest {
     private void pass(long ms, int... responding) {
         for (long passed = 0; passed < ms; passed += 100) {
             for (int id : responding) {
-                clients.get(id)
+                Objects.requireNonNull(clients.get(id))
                         .beat(Heartbeat.newBuilder()
                                 .setWantsUnfenced(!unhealthy.contains(id))
                                 .setUnhealthyReason(unhealthy.contains(id) ? "the database is down" : ""));
@@ -80,6 +83,18 @@ class MassFailureTest {
     }
 
     @Test
+    void copyingStartsWhenTheSurvivorsAreStable() {
+        start(20, 2);
+        AlterResourceRequest.Builder noDelay = AlterResourceRequest.newBuilder().setName("jobs");
+        noDelay.getFailuresBuilder().setReplacementDelayMs(0);
+        rig.ask(new SetPolicy(noDelay.build()));
+        pass(12_500, 4, 5);
+        assertThat(rig.batches(CauseKind.REPLACEMENT)).isEmpty();
+        pass(3_000, 4, 5);
+        assertThat(rig.batches(CauseKind.REPLACEMENT)).isNotEmpty();
+    }
+
+    @Test
     void aLargeFailoverTakesStepsAndGivesNothingToSilentBrokers() {
         start(5_000, 3);
         pass(3_000, 4, 5);
@@ -117,7 +132,7 @@ class MassFailureTest {
     void proofOfDeathCountsWhileAllAreSilent() {
         start(20, 2);
         pass(5_000);
-        clients.get(2).die();
+        Objects.requireNonNull(clients.get(2)).die();
         pass(100);
         assertThat(fenced()).containsExactly(2);
     }
