@@ -13,11 +13,12 @@ import io.muster.metadata.image.PartitionState;
 final class EligibleReplicas {
     private EligibleReplicas() {}
 
-    /** Returns {@code after} with the replicas that are still complete. */
-    static PartitionState remember(MetadataImage image, PartitionState before, PartitionState after) {
+    /** Returns {@code next} with the replicas that are still complete. */
+    static PartitionState remember(MetadataImage image, PartitionState before, PartitionState next) {
         if (!before.resource().isReplicated()) {
-            return after;
+            return next;
         }
+        PartitionState after = keepMinimum(before, next);
         boolean isLed = after.leader() != PartitionState.NONE;
         boolean keepsEligible = after.isBelowMinReady()
                 && before.isComplete(after.leader())
@@ -32,5 +33,20 @@ final class EligibleReplicas {
             }
         }
         return edit.build();
+    }
+
+    /** A new replica that has raised {@link PartitionState#minReady} keeps counting if it leaves the ready set before its move ends. */
+    static PartitionState keepMinimum(PartitionState before, PartitionState after) {
+        if (!after.resource().isReplicated() || after.leader() == PartitionState.NONE) {
+            return after;
+        }
+        PartitionState kept = after;
+        for (int i = 0; i < after.replicaCount() && kept.minReady() < before.minReady(); i++) {
+            int id = after.replica(i);
+            if (before.isComplete(id) && !after.isComplete(id)) {
+                kept = kept.edit().adding(id, false).build();
+            }
+        }
+        return kept;
     }
 }

@@ -38,8 +38,13 @@ final class LostCopies {
     }
 
     private PartitionState distrust(PartitionState s, int id) {
-        changes.put(s.edit().ready(id, false).eligible(id, false));
+        changes.put(withoutCopy(s, id));
         return changes.get(s.slot());
+    }
+
+    private static PartitionState withoutCopy(PartitionState s, int id) {
+        return EligibleReplicas.keepMinimum(
+                s, s.edit().ready(id, false).eligible(id, false).build());
     }
 
     /**
@@ -48,7 +53,7 @@ final class LostCopies {
      */
     private PartitionState forget(PartitionState s, int id) {
         MetadataImage image = transitions.image();
-        PartitionEdit edit = s.edit().ready(id, false).eligible(id, false);
+        PartitionEdit edit = withoutCopy(s, id).edit();
         Blocker blocker = Blocker.of(image, edit.build());
         if (blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED && s.replicaCount() > 1) {
             if (!s.isRemoving(id)) {
@@ -103,9 +108,13 @@ final class LostCopies {
         return changes.get(s.slot());
     }
 
-    /** The broker does not store the partition. A replicated one is elected by position, so the replica can keep its place in the list. */
+    /**
+     * The application has declared a loss. A replicated partition is elected by position, so the replica can keep its place in the list. So
+     * does the source of a move: dropping it would delete a damaged copy that may be the only one.
+     */
     void missing(PartitionState s, int id) {
-        after(s.resource().isReplicated() ? FormerOwner.DATA_INCOMPLETE : FormerOwner.DATA_GONE, s, id);
+        boolean keepsPlace = s.resource().isReplicated() || s.isRemoving(id);
+        after(keepsPlace ? FormerOwner.DATA_INCOMPLETE : FormerOwner.DATA_GONE, s, id);
     }
 
     /** Like {@link #missing}, but the application has reported no loss: it may never have written the partition. */

@@ -18,6 +18,7 @@ import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ElectLeaderRequest;
+import io.muster.rpc.v1.LostReplica;
 import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.ReassignPartitionRequest;
 import io.muster.rpc.v1.StartOperationRequest;
@@ -124,6 +125,15 @@ final class DurableCluster {
     boolean prepareFails(int id, int partition) {
         return decider.run(new ReportReady(
                 id, decider.epoch(id), List.of(), List.of(refs(partition).build())));
+    }
+
+    /** Declares that the broker has lost its data of the first partition; the acknowledged offset. */
+    long loseData(int id) {
+        LostReplica lost = LostReplica.newBuilder()
+                .setResourceId(at(0).resource().id())
+                .setReason("bad checksum")
+                .build();
+        return decider.run(new ReportLostReplicas(id, decider.epoch(id), List.of(lost)));
     }
 
     String reassign(int partition, Integer... brokers) {

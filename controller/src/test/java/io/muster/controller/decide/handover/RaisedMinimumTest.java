@@ -13,6 +13,8 @@ import io.muster.rpc.v1.ForecastRequest;
 import io.muster.rpc.v1.ReadyChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RaisedMinimumTest {
     private static DurableCluster cluster(int replicas, int minReady) {
@@ -64,6 +66,27 @@ class RaisedMinimumTest {
         admitNewReplica(cluster);
         assertThat(cluster.at(0).isComplete(follower)).isTrue();
         assertThat(cluster.at(0).isBelowMinReady()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewReplicaThatFailsWhileAnotherIsCopyingStillCounts(boolean losesData) {
+        DurableCluster cluster = cluster(1, 1);
+        int leader = cluster.at(0).leader();
+        int first = leader % 4 + 1;
+        raise(cluster, 3, 2);
+        cluster.reassign(0, leader, first, first % 4 + 1);
+        admitNewReplica(cluster);
+        assertThat(cluster.at(0).minReady()).isEqualTo(2);
+
+        if (losesData) {
+            cluster.loseData(first);
+        } else {
+            cluster.kill(first);
+        }
+
+        assertThat(cluster.at(0).minReady()).isEqualTo(2);
+        assertThat(cluster.at(0).isComplete(first)).isEqualTo(!losesData);
     }
 
     @Test

@@ -20,7 +20,6 @@ import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.EvictedReplica;
 import io.muster.rpc.v1.LeadReport;
-import io.muster.rpc.v1.LostReplica;
 import io.muster.rpc.v1.ReadyChange;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.List;
@@ -124,11 +123,7 @@ class ReplicatedPartitionTest {
     }
 
     private void loseData(int id) {
-        LostReplica lost = LostReplica.newBuilder()
-                .setResourceId(state().resource().id())
-                .setReason("bad checksum")
-                .build();
-        long offset = cluster.decider.run(new ReportLostReplicas(id, cluster.decider.epoch(id), List.of(lost)));
+        long offset = cluster.loseData(id);
         assertThat(offset).isEqualTo(cluster.decider.image().nextOffset());
         assertThat(state().isComplete(id)).isFalse();
     }
