@@ -8,6 +8,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
+import java.util.Arrays;
 
 /**
  * The rule for the last complete copy of a durable partition (invariant 15). Every partition change of every decision passes it, except
@@ -26,7 +27,7 @@ final class LastCopy {
                 && (needsChoice(image, before) || after.leader() != before.target())) {
             return before;
         }
-        PartitionState next = RecoveryMark.keep(image, before, keepLast(image, before, after));
+        PartitionState next = RecoveryMark.keep(image, before, keepLast(image, evidence, before, after));
         return allowsDrops(image, evidence, before, next) ? next : withDropped(before, next);
     }
 
@@ -80,7 +81,8 @@ final class LastCopy {
         return edit.build();
     }
 
-    private static PartitionState keepLast(MetadataImage image, PartitionState before, PartitionState after) {
+    private static PartitionState keepLast(
+            MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
         if (after.leader() != NONE) {
             return before.leader() == NONE ? granted(image, after) : after;
         }
@@ -90,7 +92,9 @@ final class LastCopy {
                     .target(after.target())
                     .build();
         }
-        return after.readyCount() == 0 && before.readyCount() > 0 ? withReady(after, before.readyBrokers()) : after;
+        // Without a leader nobody misses a write, and a silent replica may never return with its data.
+        boolean hasCopy = Arrays.stream(after.readyBrokers()).anyMatch(evidence::isResponding);
+        return !hasCopy && before.readyCount() > 0 ? withReady(after, before.readyBrokers()) : after;
     }
 
     /**

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
@@ -30,6 +31,7 @@ import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -560,5 +562,22 @@ class LastCopyTest {
             assertThat(c.at(0).leader()).isEqualTo(3);
             assertThat(c.at(0).replicas()).containsExactly(3);
         }
+    }
+
+    @Test
+    void aFencedLeaderStaysReadyBesideASilentReplica() {
+        DurableCluster c = placedOn(1, 2);
+        FakeReports reports = new FakeReports(c);
+        reports.silent.addAll(Set.of(1, 2));
+        c.decider.hold(new FencingHold("3 of 4 brokers", Set.of(1, 2), Set.of(1, 2), true));
+        c.kill(1, 2);
+        c.decider.hold(FencingHold.NONE);
+        reports.silent.clear();
+
+        c.startBlank(2);
+        c.restart(1);
+
+        assertThat(c.at(0).leader()).isEqualTo(1);
+        assertThat(c.at(0).readyBrokers()).containsExactly(1);
     }
 }
