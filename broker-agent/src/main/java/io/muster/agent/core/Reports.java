@@ -83,7 +83,7 @@ final class Reports {
                 && !leaderDecides;
     }
 
-    /** The image says that the application can lead it, and it cannot; or a move waits for it, and {@code prepare} keeps failing. */
+    /** The image says that the application can lead it, and it cannot; or a move waits for it, and {@code prepare} keeps failing or cannot start. */
     private boolean becameUnready(LocalReplica replica) {
         ReplicaTarget target = replica.target();
         boolean hangs = replica.isAbandoned() || deadlines.overdue(replica) != null;
@@ -94,7 +94,7 @@ final class Reports {
                 replica.failsToPrepare()
                         || replica.validity() == ReplicaValidity.LOST
                         || (hangs && !target.leads() && !target.isDurable());
-            case ADDING -> !replica.isPrepared() && replica.attempts().areHopeless();
+            case ADDING -> hangs || (!replica.isPrepared() && replica.attempts().areHopeless());
             case NOT_READY, NONE -> false;
         };
     }

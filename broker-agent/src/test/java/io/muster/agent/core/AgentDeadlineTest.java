@@ -145,4 +145,16 @@ class AgentDeadlineTest {
 
         assertThat(failuresDuring(30_000)).isEmpty();
     }
+
+    @Test
+    void theTargetOfAMoveIsReportedWhileAnEarlierReleaseHangs() {
+        rig.leading(1, ME, 2);
+        rig.apply(rig.log.change(
+                "orders",
+                edit -> edit.leader(2).ready(ME, false).adding(ME, true),
+                rig.log.state(ME, BrokerState.FENCED)));
+        rig.apply(rig.log.setState(ME, BrokerState.UNFENCED));
+
+        assertThat(rig.heartbeatsDuring(10_000)).anyMatch(heartbeat -> heartbeat.getBecameUnreadyCount() == 1);
+    }
 }
