@@ -72,7 +72,7 @@ public final class ControllerKeys {
             "3",
             Role.VOTERS,
             "A partition is parked when this many consecutive owners failed to lead it, and almost no other partition "
-                    + "failed in the same way. An owner failed if `lead` threw three times, or if the broker died while `lead` "
+                    + "failed in the same way. An owner failed if its process died while `lead` "
                     + "was running. Other broker deaths do not count. A parked partition has no owner until `muster partitions "
                     + "release`.");
 

@@ -2,9 +2,11 @@ package io.muster.controller.decide.suspicion;
 
 import io.muster.controller.decide.Sentences;
 import io.muster.log.v1.Record;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Suspect;
+import io.muster.metadata.image.broker.Broker;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Which partitions kill their owners, as one decision sees and changes it. A strike is one owner whose process ended while it was starting
  * to lead the partition. Each leader epoch counts once, so a report may be repeated. A broker that dies again before another one has adds
- * no strike, because the fault may be its own. Other deaths and exceptions are never strikes.
+ * no strike, because the fault may be its own, unless no other broker could be tried.
+ * Other deaths and exceptions are never strikes.
  *
  * <p>A partition is parked when its row of strikes is long enough <em>and</em> it stands out: hardly another one has nearly as
  * many. In an outage that is not the partitions' fault (everything is killed while it starts) many fail
@@ -65,7 +68,9 @@ public final class Suspicions {
         if (before == null && now.size() >= Parking.MAX_SUSPECTS) {
             return false;
         }
-        int strikes = before == null ? 1 : before.strikes() + (before.lastOwner() == owner ? 0 : 1);
+        int strikes = before == null
+                ? 1
+                : before.strikes() + (before.lastOwner() == owner && hasAlternative(state, owner) ? 0 : 1);
         if (before != null && epoch <= before.lastEpoch()) {
             return false;
         }
@@ -76,6 +81,20 @@ public final class Suspicions {
         put(new Suspect(state.slot(), strikes, clockMs, epoch, park, reason, owner));
         parked += park ? 1 : 0;
         return park;
+    }
+
+    private boolean hasAlternative(PartitionState state, int owner) {
+        for (Broker other : image.brokers()) {
+            boolean isSuitable = state.resource().stateKind() == StateKind.STATE_DURABLE
+                    ? state.isComplete(other.id())
+                    : other.tags()
+                            .entrySet()
+                            .containsAll(state.resource().requiredTags().entrySet());
+            if (other.id() != owner && other.isUnfenced() && isSuitable) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

@@ -209,12 +209,13 @@ class ParkingTest {
     }
 
     @Test
-    void aBrokerThatDiesOfItAgainBeforeAnotherDidIsNoFurtherStrike() {
+    void aPartitionThatKeepsKillingItsOnlyPossibleOwnerIsParked() {
         createDurable();
-        for (int i = 0; i < 4; i++) {
-            dieLeading(decider.partition("orders", 7).leader(), 7);
+        for (int i = 0; i < 3; i++) {
+            assertThat(isParked(7)).isFalse();
+            kill(7);
         }
-        assertThat(strikes(7)).isEqualTo(1);
+        assertThat(isParked(7)).isTrue();
     }
 
     @Test

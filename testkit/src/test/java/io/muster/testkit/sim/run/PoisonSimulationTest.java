@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A partition that harms its owners is parked, whatever else is led with it; outages that no partition causes park nothing. */
+/** A partition that kills its owners is parked, whatever else is led with it; outages that no partition causes park nothing. */
 class PoisonSimulationTest {
     private static final long SECOND = 1_000_000_000;
     private static final List<Integer> BROKERS = List.of(4, 5, 6, 7);
@@ -62,18 +62,12 @@ class PoisonSimulationTest {
     }
 
     @ParameterizedTest
-    @EnumSource(
-            value = Poison.class,
-            names = {"THROWS", "KILLS"})
-    void aPartitionThatHarmsItsOwnersIsParkedAndTheRestIsLed(Poison poison) {
+    @EnumSource(names = {"STATE_NONE", "STATE_DURABLE"})
+    void aPartitionThatKillsItsOwnersIsParkedAndTheRestIsLed(StateKind state) {
         for (long seed = 1; seed <= 5; seed++) {
-            // Only ready replicas may be tried for a durable partition, and none can catch up with a leader that never
-            // starts.
-            // So one that kills them all ends with a single owner, and is not parked (ADR 8).
-            SimCluster cluster = seed % 2 == 0 && poison == Poison.THROWS
-                    ? formed(seed, StateKind.STATE_DURABLE, 4)
-                    : formed(seed, StateKind.STATE_NONE, 2);
-            cluster.calls().poison(p -> p.number() == POISONED.number() ? poison : Poison.NONE);
+            // No replica can copy from a leader that never starts, so a durable partition soon has one possible owner.
+            SimCluster cluster = formed(seed, state, 2);
+            cluster.calls().poison(p -> p.number() == POISONED.number() ? Poison.KILLS : Poison.NONE);
             cluster.kill(poisoned(cluster).leader());
             runWithRestarts(cluster, 120);
 
