@@ -21,7 +21,7 @@ import java.util.Set;
 final class Convergence {
     private Convergence() {}
 
-    /** Empty if every live broker is unfenced, all partitions are led, there is no hand-over, and co-located ones are together. */
+    /** Empty if every live broker is unfenced, all partitions are led, and there is no hand-over. */
     static Optional<String> missing(MetadataImage image, Set<Integer> live) {
         Set<Integer> unfenced = new HashSet<>();
         for (int id : live) {
@@ -60,7 +60,7 @@ final class Convergence {
                 return Optional.of("a hand-over is in progress: " + state);
             }
         }
-        return AffinityInvariant.misplaced(image, unfenced);
+        return Optional.empty();
     }
 
     /**

@@ -3,6 +3,8 @@ package io.muster.testkit.invariant;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.BrokerUse;
+import io.muster.controller.placement.ReplicaId;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
@@ -15,7 +17,9 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.PrimitiveIterator;
+import java.util.Set;
 
 /**
  * Invariant 13: what operators plan is kept. A drained broker is empty, one that was replaced at once has nothing left that another
@@ -24,6 +28,9 @@ import java.util.PrimitiveIterator;
  */
 final class OperationInvariants {
     private final Tally tally;
+
+    /** The brokers that have lost a partition because they could not serve it. Any broker that has not been tried comes before them. */
+    private final Set<ReplicaId> failed = new HashSet<>();
 
     OperationInvariants(Tally tally) {
         this.tally = tally;
@@ -36,10 +43,27 @@ final class OperationInvariants {
             }
         }
         applied.delta().partitions().forEach(change -> checkPaused(change, applied.offset()));
+        applied.delta()
+                .partitions()
+                .forEach(
+                        change -> noteFailure(change, applied.batch().getCause().getKind()));
         if (applied.before().operations().open().isEmpty() && !anyCordoned(applied.before())) {
             return;
         }
         applied.delta().partitions().forEach(change -> checkPlaces(change, applied));
+    }
+
+    private void noteFailure(ImageDelta.PartitionChange change, CauseKind cause) {
+        PartitionState before = change.before();
+        PartitionState after = change.after();
+        if (before != null
+                && after != null
+                && before.leader() != NONE
+                && after.leader() != before.leader()
+                && (cause == CauseKind.LEAD_FAILED
+                        || (cause == CauseKind.READY_CHANGE && !after.isReady(before.leader())))) {
+            failed.add(new ReplicaId(after.slot(), before.leader()));
+        }
     }
 
     private static boolean anyCordoned(MetadataImage image) {
@@ -138,6 +162,7 @@ final class OperationInvariants {
                     && ready != before.leader()
                     && ready != before.releasing()
                     && after.isReady(ready)
+                    && !failed.contains(new ReplicaId(after.slot(), ready))
                     && use(applied.before(), ready) == BrokerUse.OPEN
                     && applied.after().broker(ready).map(Broker::isUnfenced).orElse(false)) {
                 throw tally.broken(

@@ -1,6 +1,8 @@
 package io.muster.testkit.sim.run;
 
 import io.muster.config.BrokerKeys;
+import io.muster.config.ControllerKeys;
+import io.muster.controller.placement.Setbacks;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
@@ -12,6 +14,7 @@ import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
+import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.work.SimApplication;
 import io.muster.testkit.sim.work.SimData;
 import io.muster.testkit.sim.work.SimFeature;
@@ -51,6 +54,8 @@ public final class Simulation {
     private final SplittableRandom random;
     private final @Nullable SimSetup setup;
     private final @Nullable SimApplication application;
+    private long healedNs;
+    private long deferredUntilNs;
 
     public Simulation(long seed, PlantedBugs bugs) {
         this(seed, bugs, null);
@@ -160,6 +165,7 @@ public final class Simulation {
         }
         cluster.runFor((20 + random.nextInt(120)) * SECOND);
         nemesis.heal();
+        healedNs = cluster.queue().nowNs();
         operator.stop();
         converge("after the last fault");
         repair(cluster.liveBrokers(), "after the last fault");
@@ -289,7 +295,25 @@ public final class Simulation {
         if (releaseParked()) {
             return Optional.of("partitions are still parked");
         }
-        return cluster.invariants().notConverged(brokers).or(operator.runbook()::pending);
+        Optional<String> missing = isBalanceDeferred()
+                ? cluster.invariants().notSettled(brokers)
+                : cluster.invariants().notConverged(brokers);
+        return missing.or(operator.runbook()::pending);
+    }
+
+    /** After a failure the controller leaves the partition and its broker out of balancing for a while, and then needs time for the moves. */
+    private boolean isBalanceDeferred() {
+        SimVoter controller = cluster.controller();
+        Setbacks setbacks = controller == null
+                ? Setbacks.NONE
+                : controller.unit().observe(controller.image()).setbacks();
+        long nowNs = cluster.queue().nowNs();
+        if (!setbacks.leads().isEmpty()
+                || !setbacks.trust().values().stream().allMatch(Setbacks.Trust.RECOVERED::equals)) {
+            deferredUntilNs = nowNs + QUIET_SECONDS * SECOND;
+        }
+        long longestNs = cluster.settings().common().get(ControllerKeys.PARKING_WINDOW_MS) * 1_000_000;
+        return nowNs < Math.min(deferredUntilNs, healedNs + longestNs + CONVERGE_SECONDS * SECOND);
     }
 
     /** Only a partition that has killed processes may be parked, and is released after its repair. Returns true if there was one. */
@@ -325,9 +349,9 @@ public final class Simulation {
             releaseParked();
             cluster.runFor(SECOND);
             MetadataImage now = cluster.invariants().image();
-            if (now.suspectCount() < before.suspectCount()) {
+            if (isBalanceDeferred() || now.suspectCount() < before.suspectCount()) {
                 deadline = cluster.queue().nowNs()
-                        + CONVERGE_SECONDS * SECOND; // a suspicion ends when operators want it to
+                        + CONVERGE_SECONDS * SECOND; // balancing resumes when a backoff or a suspicion ends
             }
             if (now.nextOffset() != before.nextOffset()) {
                 before = now;
