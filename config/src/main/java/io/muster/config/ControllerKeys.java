@@ -81,7 +81,8 @@ public final class ControllerKeys {
             KeyTypes.millis(1, DAY_MS),
             "600000",
             Role.VOTERS,
-            "Failures of a partition's owners further apart than this are not counted as consecutive.");
+            "Deaths of a partition's owners further apart than this are not counted as consecutive. It is also the "
++ "longest time for which a broker is avoided after work has failed on it.");
 
     public static final ConfigKey<Double> PARKING_MAX_SHARE = withDefault(
             "parking.max.share",
@@ -98,7 +99,7 @@ public final class ControllerKeys {
             "300000",
             Role.VOTERS,
             "How long a broker must be down before its replicas are moved to other brokers. Leadership is not delayed:"
-                    + " a ready replica takes over immediately.");
+                    + " a ready replica takes over immediately. It also applies to a replica that fails on a running broker.");
 
     public static final ConfigKey<Long> FORGET_AFTER_MS = withDefault(
             "broker.forget.after.ms",
@@ -122,8 +123,9 @@ public final class ControllerKeys {
             KeyTypes.integer(1, 1_000_000),
             "100",
             Role.VOTERS,
-            "The maximum number of concurrent partition moves for load balancing. When half that number have "
-                    + "completed, more start without waiting for `balance.interval.ms`.");
+            "The maximum number of concurrent partition moves. Repairs do not count drains or balance moves, and drains "
++ "do not count balance moves. When half that number have completed, more start without waiting for "
++ "`balance.interval.ms`.");
 
     public static final ConfigKey<Integer> MOVES_PER_BROKER_MAX = withDefault(
             "moves.per.broker.max",
