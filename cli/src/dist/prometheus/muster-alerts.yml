@@ -171,7 +171,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.job }} are parked"
-          description: "Several consecutive owners failed to lead them, or died while taking them over. An operator must release them."
+          description: "Several consecutive owners died while taking them over. An operator must release them."
           runbook: docs/runbooks/MusterPartitionsParked.md
       - alert: MusterPartitionsUnsettled
         expr: muster_partitions{state="unsettled"} > 0 and on (job, instance) muster_controller_active == 1

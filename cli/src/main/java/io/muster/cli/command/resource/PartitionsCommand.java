@@ -278,8 +278,8 @@ public final class PartitionsCommand extends GroupCommand {
     @Command(
             name = "release",
             description =
-                    "Allow a parked partition to have a leader again. It was parked because several consecutive owners failed "
-                            + "to lead it or died while taking it over. Fix the cause first.")
+                    "Allow a parked partition to have a leader again. It was parked because several consecutive owners "
+                            + "died while taking it over. Fix the cause first.")
     static final class Release extends ChangeCommand {
         @Parameters(
                 paramLabel = "RESOURCE/NUMBER",
