@@ -7,6 +7,7 @@ import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
+import io.muster.metadata.image.DataIds;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -185,6 +186,9 @@ final class NewestCopy {
                     ? List.of()
                     : all.stream().map(Copy::broker).toList();
         }
+        if (!isLossExplained(state, holders)) {
+            return List.of();
+        }
         if (!holders.stream().allMatch(copy -> copy.end().hasPosition())) {
             Copy first = all.get(0);
 
@@ -195,6 +199,14 @@ final class NewestCopy {
                 .filter(copy -> !best.isNewerThan(copy))
                 .map(Copy::broker)
                 .toList();
+    }
+
+    /** False if the last ready replica lacks its files without an unclean stop. The other copies may then be stale by any amount. */
+    private boolean isLossExplained(PartitionState state, List<Copy> holders) {
+        return holders.stream().anyMatch(copy -> copy.broker() == state.target())
+                || image.broker(state.target())
+                        .filter(broker -> DataIds.hasStoppedUncleanly(broker.dataId()))
+                        .isPresent();
     }
 
     /** Only if one of the last ready replicas still has its log: otherwise far more than the unflushed writes could be lost. */

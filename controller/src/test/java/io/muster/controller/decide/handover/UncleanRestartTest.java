@@ -183,4 +183,17 @@ class UncleanRestartTest {
         cluster.decider.advance(3_600_000);
         assertThat(leader()).isEqualTo(NONE);
     }
+
+    @Test
+    void aStaleCopyNeedsConsentIfTheLastReadyReplicasLackTheirFiles() {
+        for (int id : List.of(1, 2)) {
+            cluster.report(
+                    id, CopyReport.newBuilder().setPresence(Presence.MISSING).setAwaitsCorrection(true));
+        }
+        List.of(1, 2, 3).forEach(id -> restart(id, "data"));
+        reports.endsAt(1, 0, 0);
+        reports.endsAt(2, 0, 0);
+        reports.endsAt(3, 5, 10);
+        assertThat(leader()).isEqualTo(NONE);
+    }
 }
