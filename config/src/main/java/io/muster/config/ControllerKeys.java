@@ -82,7 +82,7 @@ public final class ControllerKeys {
             "600000",
             Role.VOTERS,
             "Deaths of a partition's owners further apart than this are not counted as consecutive. It is also the "
-+ "longest time for which a broker is avoided after work has failed on it.");
+                    + "longest time for which a broker is avoided after work has failed on it.");
 
     public static final ConfigKey<Double> PARKING_MAX_SHARE = withDefault(
             "parking.max.share",
@@ -124,8 +124,8 @@ public final class ControllerKeys {
             "100",
             Role.VOTERS,
             "The maximum number of concurrent partition moves. Repairs do not count drains or balance moves, and drains "
-+ "do not count balance moves. When half that number have completed, more start without waiting for "
-+ "`balance.interval.ms`.");
+                    + "do not count balance moves. When half that number have completed, more start without waiting for "
+                    + "`balance.interval.ms`.");
 
     public static final ConfigKey<Integer> MOVES_PER_BROKER_MAX = withDefault(
             "moves.per.broker.max",
