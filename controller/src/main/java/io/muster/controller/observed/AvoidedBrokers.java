@@ -4,8 +4,11 @@ import io.muster.controller.placement.Setbacks.Trust;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /** The brokers on which work has failed. Each relapse doubles the period of avoidance, and a restart ends it. Not thread-safe. */
 final class AvoidedBrokers {
@@ -14,6 +17,7 @@ final class AvoidedBrokers {
     private record Period(long brokerEpoch, long lengthNs, long endNs) {}
 
     private final Map<Integer, Period> periods = new HashMap<>();
+    private Set<Integer> onTrial = Set.of();
     private long longestNs = FIRST_NS;
 
     void limitTo(long periodNs) {
@@ -38,6 +42,18 @@ final class AvoidedBrokers {
         periods.put(broker.id(), new Period(broker.epoch(), lengthNs, nowNs + lengthNs));
     }
 
+    /** A hang takes longer to show than probation lasts, so a trial that begins during probation runs until its outcome is known. */
+    void updateTrials(IntPredicate hasUnprovenWork, long nowNs) {
+        Set<Integer> open = new HashSet<>();
+        periods.forEach((id, period) -> {
+            Trust trust = trustAfter(id, nowNs - period.endNs());
+            if ((trust == Trust.PROBATION || trust == Trust.ON_TRIAL) && hasUnprovenWork.test(id)) {
+                open.add(id);
+            }
+        });
+        onTrial = open;
+    }
+
     Map<Integer, Trust> trust(MetadataImage image, long nowNs) {
         periods.entrySet()
                 .removeIf(entry -> nowNs - entry.getValue().endNs() >= longestNs
@@ -46,13 +62,16 @@ final class AvoidedBrokers {
                                         broker.epoch() == entry.getValue().brokerEpoch())
                                 .isEmpty());
         Map<Integer, Trust> trust = new TreeMap<>();
-        periods.forEach((id, period) -> trust.put(id, trustAfter(nowNs - period.endNs())));
+        periods.forEach((id, period) -> trust.put(id, trustAfter(id, nowNs - period.endNs())));
         return trust;
     }
 
-    private Trust trustAfter(long sinceEndNs) {
+    private Trust trustAfter(int broker, long sinceEndNs) {
         if (sinceEndNs < 0) {
             return Trust.AVOIDED;
+        }
+        if (onTrial.contains(broker)) {
+            return Trust.ON_TRIAL;
         }
         return sinceEndNs < firstPeriodNs() / 4 ? Trust.PROBATION : Trust.RECOVERED;
     }

@@ -1,8 +1,11 @@
 package io.muster.controller.observed;
 
+import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.ReplicaId;
 import io.muster.metadata.image.MetadataImage;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
@@ -23,6 +26,8 @@ final class CopyDeadlines {
     enum Outcome {
         /** It has more time. */
         IN_TIME,
+        /** Its progress has stopped, but it continues as a probe: the application may just report rarely. */
+        SPARED,
         /** It is redirected, but nothing is known against its broker. */
         UNPROVEN,
         /** It is redirected, and its broker is avoided. */
@@ -30,8 +35,11 @@ final class CopyDeadlines {
     }
 
     private final CopyTimes times;
-    private final Map<Integer, Integer> redirectsBySlot = new HashMap<>();
-    private final Map<Long, Integer> probeByResource = new HashMap<>();
+    /** By slot, the last targets that ran out of time, the most recent last. */
+    private final Map<Integer, List<Integer>> triedTargets = new HashMap<>();
+
+    private final Map<Long, Integer> redirectedByResource = new HashMap<>();
+    private final Map<Long, Integer> sparedByResource = new HashMap<>();
 
     CopyDeadlines(CopyTimes times) {
         this.times = times;
@@ -39,22 +47,36 @@ final class CopyDeadlines {
 
     /** @param blocks true if a repair or a drain waits for the move */
     Outcome judge(ReplicaId id, WatchedReplica copy, boolean blocks, long nowNs) {
-        long scale = (long) Math.pow(FACTOR, redirectsBySlot.getOrDefault(id.slot(), 0));
-        if (copy.isReportedFailing(nowNs) && copy.failingForNs(nowNs) >= Math.min(LONG_NS, SHORT_NS * scale)) {
-            return Outcome.FAULTY;
-        }
+        int redirects = triedTargets.getOrDefault(id.slot(), List.of()).size();
+        long scale = (long) Math.pow(FACTOR, redirects);
         long idleNs = times.idleForNs(id.broker(), copy, nowNs);
-        if (copy.isMeasured() || copy.isFailing()) {
-            return idleNs >= STALLED_NS * scale ? Outcome.FAULTY : Outcome.IN_TIME;
+        Outcome outcome = Outcome.IN_TIME;
+        if (copy.isReportedFailing(nowNs) && copy.failingForNs(nowNs) >= Math.min(LONG_NS, SHORT_NS * scale)) {
+            outcome = Outcome.FAULTY;
+        } else if (Math.min(idleNs, copy.measuredForNs(nowNs)) >= STALLED_NS * scale) {
+            outcome = judgeStalled(id, copy, blocks, nowNs);
+        } else if (!copy.isMeasured() && blocks && idleNs >= SHORT_NS * scale) {
+            outcome = judgeSilent(id, copy, idleNs / scale, nowNs);
         }
-        return blocks && idleNs >= SHORT_NS * scale ? judgeSilent(id, copy, idleNs / scale) : Outcome.IN_TIME;
+        // A partition that no broker can copy must not get them all avoided.
+        return outcome == Outcome.FAULTY && redirects > 0 ? Outcome.UNPROVEN : outcome;
     }
 
-    private Outcome judgeSilent(ReplicaId id, WatchedReplica copy, long idleNs) {
-        OptionalLong longestNs = times.longestNs(copy.resourceId);
+    private Outcome judgeStalled(ReplicaId id, WatchedReplica copy, boolean blocks, long nowNs) {
+        long pausedNs = copy.pausedForNs(nowNs);
+        if (pausedNs == 0) {
+            return Outcome.FAULTY;
+        }
+        if (pausedNs < 2 * times.longestPauseNs(copy.resourceId, nowNs) && (!blocks || pausedNs < LONG_NS)) {
+            return Outcome.IN_TIME;
+        }
+        return !blocks && isProbe(sparedByResource, id, copy) ? Outcome.SPARED : Outcome.FAULTY;
+    }
+
+    private Outcome judgeSilent(ReplicaId id, WatchedReplica copy, long idleNs, long nowNs) {
+        OptionalLong longestNs = times.longestNs(copy.resourceId, nowNs);
         if (longestNs.isEmpty()) {
-            boolean isProbe = probeByResource.computeIfAbsent(copy.resourceId, resource -> id.slot()) == id.slot();
-            return isProbe ? Outcome.UNPROVEN : Outcome.IN_TIME;
+            return isProbe(redirectedByResource, id, copy) ? Outcome.UNPROVEN : Outcome.IN_TIME;
         }
         if (idleNs < FACTOR * longestNs.getAsLong()) {
             return Outcome.IN_TIME;
@@ -66,17 +88,30 @@ final class CopyDeadlines {
         return idleNs >= LONG_NS ? Outcome.UNPROVEN : Outcome.IN_TIME;
     }
 
-    void redirected(int slot) {
-        redirectsBySlot.merge(slot, 1, (old, one) -> Math.min(COUNTED_REDIRECTS_MAX, old + one));
+    private static boolean isProbe(Map<Long, Integer> probes, ReplicaId id, WatchedReplica copy) {
+        return probes.computeIfAbsent(copy.resourceId, resource -> id.slot()) == id.slot();
     }
 
-    /** Forgets the partitions that have all their replicas again. */
+    void redirected(ReplicaId target) {
+        List<Integer> tried = new ArrayList<>(triedTargets.getOrDefault(target.slot(), List.of()));
+        tried.add(target.broker());
+        triedTargets.put(
+                target.slot(),
+                List.copyOf(tried.subList(Math.max(0, tried.size() - COUNTED_REDIRECTS_MAX), tried.size())));
+    }
+
+    Map<Integer, List<Integer>> triedTargets() {
+        return Map.copyOf(triedTargets);
+    }
+
+    /** Forgets the partitions that have all their replicas again, and the probes that can show nothing. */
     void prune(MetadataImage image) {
         Predicate<Integer> isDone =
                 slot -> !image.isUsed(slot) || image.partitionAt(slot).isFullyReady();
-        redirectsBySlot.keySet().removeIf(isDone);
-        probeByResource
-                .values()
-                .removeIf(slot -> isDone.test(slot) || !image.partitionAt(slot).isMoving());
+        triedTargets.keySet().removeIf(isDone);
+        Predicate<Integer> hasEnded = isDone.or(
+                slot -> !image.partitionAt(slot).isMoving() || Blocker.blocksMoves(image, image.partitionAt(slot)));
+        redirectedByResource.values().removeIf(hasEnded);
+        sparedByResource.values().removeIf(hasEnded);
     }
 }

@@ -5,13 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** How long recent copies took, and when each broker last advanced one. Not thread-safe. */
+/** How long recent copies took and paused, and when each broker last advanced one. Not thread-safe. */
 final class CopyTimes {
-    private static final long MEMORY_NS = 3_600_000_000_000L;
-
-    private record Copy(long durationNs, long endNs) {}
-
-    private final Map<Long, Copy> longestByResource = new HashMap<>();
+    private final LongestTimes copies = new LongestTimes();
+    private final LongestTimes pauses = new LongestTimes();
     private final Map<Integer, Long> advancedNs = new HashMap<>();
 
     void advanced(int broker, long nowNs) {
@@ -19,10 +16,14 @@ final class CopyTimes {
     }
 
     void completed(WatchedReplica copy, long nowNs) {
-        longestByResource.merge(
-                copy.resourceId,
-                new Copy(nowNs - copy.startNs, nowNs),
-                (old, next) -> next.durationNs() >= old.durationNs() ? next : old);
+        if (copy.isStartKnown) {
+            copies.add(copy.resourceId, nowNs - copy.startNs, nowNs);
+        }
+        resumed(copy, copy.pausedForNs(nowNs), nowNs);
+    }
+
+    void resumed(WatchedReplica copy, long pauseNs, long nowNs) {
+        pauses.add(copy.resourceId, pauseNs, nowNs);
     }
 
     /** A replica that has not started may be queued, so the progress of its broker counts as its own. */
@@ -36,13 +37,17 @@ final class CopyTimes {
         return advancedNs.getOrDefault(broker, sinceNs) - sinceNs > 0;
     }
 
-    OptionalLong longestNs(long resourceId) {
-        Copy longest = longestByResource.get(resourceId);
-        return longest == null ? OptionalLong.empty() : OptionalLong.of(longest.durationNs());
+    OptionalLong longestNs(long resourceId, long nowNs) {
+        return copies.longestNs(resourceId, nowNs);
+    }
+
+    long longestPauseNs(long resourceId, long nowNs) {
+        return pauses.longestNs(resourceId, nowNs).orElse(0);
     }
 
     void prune(MetadataImage image, long nowNs) {
-        longestByResource.values().removeIf(copy -> nowNs - copy.endNs() > MEMORY_NS);
+        copies.prune(nowNs);
+        pauses.prune(nowNs);
         advancedNs.keySet().removeIf(id -> image.broker(id).isEmpty());
     }
 }

@@ -28,6 +28,10 @@ final class FailedLeads {
         private long leaderEpoch = -1;
         private long backoffNs;
         private long patienceNs;
+        private int timeouts;
+        private long timedOutNs;
+        private boolean isTimedOut;
+        private boolean wasDue;
         private long dueNs;
         private long reportedNs;
         private String reason = "";
@@ -37,7 +41,8 @@ final class FailedLeads {
             this.reportedNs = nowNs;
         }
 
-        void extend(long epoch, boolean timedOut, long nowNs) {
+        void extend(long epoch, boolean timedOut, long usualOverrunNs, long nowNs) {
+            isTimedOut = timedOut;
             leaderEpoch = epoch;
             if (++length > IMMEDIATE_RETRIES) {
                 backoffNs = Math.min(LONGEST_BACKOFF_NS, Math.max(FIRST_BACKOFF_NS, 2 * backoffNs));
@@ -45,19 +50,35 @@ final class FailedLeads {
             dueNs = reportedNs + backoffNs; // the previous leader's last report moved the partition
             if (timedOut) {
                 // The call may be slow on every broker, so this wait has no cap.
-                dueNs = nowNs + patienceNs;
+                dueNs = nowNs + Math.max(patienceNs, 2 * usualOverrunNs);
+                timeouts++;
+                timedOutNs = nowNs;
                 patienceNs = Math.max(LONGEST_BACKOFF_NS, 4 * patienceNs);
             }
         }
 
+        boolean isDue() {
+            return reportedNs - dueNs >= 0;
+        }
+
+        /** True if the call has returned on the present leader, within the usual overrun or after timeouts on several brokers. */
+        boolean wasMerelySlow(Observation observation, PartitionState partition) {
+            return (timeouts > 1 || !wasDue)
+                    && isTimedOut
+                    && partition.leaderEpoch() == leaderEpoch
+                    && observation.service(partition) == Service.SERVED;
+        }
+
         LeadFailures summary() {
-            return new LeadFailures(
-                    resourceId, List.copyOf(brokers.keySet()), leaderEpoch, reportedNs - dueNs >= 0, reason);
+            return new LeadFailures(resourceId, List.copyOf(brokers.keySet()), leaderEpoch, isDue(), reason);
         }
     }
 
     private final Map<Integer, Streak> streaks = new HashMap<>();
     private final Map<Integer, LeadFailures> summaries = new ConcurrentHashMap<>();
+
+    /** By how much healthy leaders miss their deadline. Without it, each return to the preferred broker would fail again. */
+    private final LongestTimes overruns = new LongestTimes();
 
     Map<Integer, LeadFailures> view() {
         return Collections.unmodifiableMap(summaries);
@@ -70,9 +91,13 @@ final class FailedLeads {
             streak = new Streak(partition.resource().id(), nowNs);
             streaks.put(partition.slot(), streak);
         }
-        boolean isFirst = streak.length == 0;
+
         if (streak.leaderEpoch != partition.leaderEpoch()) {
-            streak.extend(partition.leaderEpoch(), timedOut, nowNs);
+            streak.extend(
+                    partition.leaderEpoch(),
+                    timedOut,
+                    overruns.longestNs(streak.resourceId, nowNs).orElse(0),
+                    nowNs);
         }
         if (!timedOut) {
             streak.dueNs = Math.min(streak.dueNs, nowNs + streak.backoffNs);
@@ -82,17 +107,24 @@ final class FailedLeads {
         streak.reportedNs = nowNs;
         streak.reason = reason;
         summaries.put(partition.slot(), streak.summary());
+        boolean isFirst = streak.isDue() && !streak.wasDue;
+        streak.wasDue |= isFirst;
         return isFirst;
     }
 
     /** Forgets brokers that have restarted, and partitions that are served with no failure for {@code quietNs}. True if any was forgotten. */
     boolean prune(Observation observation, long quietNs, long nowNs) {
         MetadataImage image = observation.image();
+        overruns.prune(nowNs);
         boolean changed = false;
         for (Iterator<Map.Entry<Integer, Streak>> entries = streaks.entrySet().iterator(); entries.hasNext(); ) {
             Map.Entry<Integer, Streak> entry = entries.next();
             int slot = entry.getKey();
             Streak streak = entry.getValue();
+            if (image.isUsed(slot) && streak.wasMerelySlow(observation, image.partitionAt(slot))) {
+                overruns.add(streak.resourceId, nowNs - streak.timedOutNs, nowNs);
+                streak.isTimedOut = false;
+            }
             boolean anyRestarted = streak.brokers
                     .entrySet()
                     .removeIf(failed -> image.broker(failed.getKey())

@@ -12,12 +12,14 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.LeadReport;
 import io.muster.rpc.v1.PartitionRefs;
+import io.muster.rpc.v1.ReplicaStatus.State;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Derives {@link Setbacks} from the reports of one term. {@link #current} is thread-safe, and {@link #report} only queues, so a heartbeat
@@ -33,7 +35,7 @@ public final class SetbackTracker {
     private final AvoidedBrokers avoided = new AvoidedBrokers();
     private final FailedLeads leads = new FailedLeads();
     private final StalledReplicas replicas = new StalledReplicas(avoided);
-    private volatile Setbacks current = new Setbacks(0, Map.of(), Map.of(), leads.view());
+    private volatile Setbacks current = new Setbacks(0, Map.of(), Map.of(), leads.view(), Map.of());
 
     public Setbacks current() {
         return current;
@@ -92,7 +94,8 @@ public final class SetbackTracker {
             for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
                 PartitionState after = change.after();
                 if (after != null && after.addingMask() != 0) {
-                    replicas.watchTargets(after, nowNs);
+                    PartitionState before = change.before();
+                    replicas.watchTargets(after, id -> before == null || !before.hasReplica(id), nowNs);
                 }
             }
         }
@@ -122,14 +125,25 @@ public final class SetbackTracker {
             long nowNs) {
         avoided.limitTo(TimeUnit.MILLISECONDS.toNanos(longestAvoidanceMs));
         boolean isPruned = leads.prune(observation, avoided.firstPeriodNs(), nowNs);
-        publish(observation.image(), replicas.sample(observation, brokers, delayMs, nowNs), isPruned, nowNs);
+        Map<ReplicaId, Setbacks.Stall> stalls = replicas.sample(observation, brokers, delayMs, nowNs);
+        avoided.updateTrials(id -> replicas.hasUnprovenCopy(id) || hasUnprovenLeader(observation, id), nowNs);
+        publish(observation.image(), stalls, isPruned, nowNs);
+    }
+
+    /** True if the broker neither serves a partition that it was granted, nor has reported that it cannot. */
+    private boolean hasUnprovenLeader(Observation observation, int broker) {
+        MetadataImage image = observation.image();
+        return Stream.of(State.STARTING, State.STUCK, State.FAILING)
+                .flatMapToInt(state -> observation.slots(observation.broker(broker), state).stream())
+                .mapToObj(image::partitionAt)
+                .anyMatch(partition -> partition.leader() == broker && !current.hasLastLeaderFailed(partition));
     }
 
     private void publish(MetadataImage image, Map<ReplicaId, Setbacks.Stall> stalls, boolean isPruned, long nowNs) {
         Setbacks last = current;
         Map<Integer, Setbacks.Trust> trust = avoided.trust(image, nowNs);
         if (isPruned || !trust.equals(last.trust()) || !stalls.equals(last.stalls())) {
-            current = new Setbacks(last.version() + 1, stalls, trust, last.leads());
+            current = new Setbacks(last.version() + 1, stalls, trust, last.leads(), replicas.triedTargets());
         }
     }
 }

@@ -14,8 +14,10 @@ import io.muster.rpc.v1.PartitionStatus.Service;
 import io.muster.rpc.v1.ReplicaStatus;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.PrimitiveIterator;
+import java.util.function.IntPredicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -42,10 +44,22 @@ final class StalledReplicas {
     }
 
     /** Starts the clocks of a partition's new targets. A short copy would otherwise end unseen between two samples. */
-    void watchTargets(PartitionState partition, long nowNs) {
+    void watchTargets(PartitionState partition, IntPredicate isNew, long nowNs) {
         for (int id : partition.brokersIn(partition.addingMask() & ~partition.readyMask())) {
-            watch(partition, id, nowNs);
+            watch(partition, id, nowNs).isStartKnown |= isNew.test(id);
         }
+    }
+
+    Map<Integer, List<Integer>> triedTargets() {
+        return deadlines.triedTargets();
+    }
+
+    /** True if a move to the broker has shown neither progress nor failure yet. */
+    boolean hasUnprovenCopy(int broker) {
+        return watched.entrySet().stream()
+                .anyMatch(entry -> entry.getKey().broker() == broker
+                        && entry.getValue().isTarget
+                        && entry.getValue().mayBeQueued());
     }
 
     void reportFailing(PartitionState partition, int broker, long nowNs) {
@@ -100,7 +114,7 @@ final class StalledReplicas {
         PartitionState partition = image.partitionAt(id.slot());
         if (!partition.hasReplica(id.broker())) {
             if (replica.isTarget && replica.isOverdue) {
-                deadlines.redirected(id.slot());
+                deadlines.redirected(id);
             }
             return true;
         }
@@ -118,7 +132,9 @@ final class StalledReplicas {
     }
 
     private void discover(MetadataImage image, BrokerIndex brokers, long nowNs) {
-        image.sets().unsettled().forEachRemaining((int slot) -> watchTargets(image.partitionAt(slot), nowNs));
+        image.sets()
+                .unsettled()
+                .forEachRemaining((int slot) -> watchTargets(image.partitionAt(slot), id -> false, nowNs));
         PrimitiveIterator.OfInt slots = image.sets().notReady();
         while (slots.hasNext() && watched.size() < WATCHED_MAX) {
             PartitionState partition = image.partitionAt(slots.nextInt());
@@ -137,10 +153,12 @@ final class StalledReplicas {
         boolean canAdvance =
                 observation.image().broker(broker).filter(observation::isUp).isPresent()
                         && (!needsLeader || observation.service(partition) == Service.SERVED);
+        long pausedNs = replica.pausedForNs(nowNs);
         if (!canAdvance) {
             replica.excuse(nowNs);
         } else if (!partition.isReady(broker) && replica.observe(observation, partition, broker, nowNs)) {
             times.advanced(broker, nowNs);
+            times.resumed(replica, pausedNs, nowNs);
         }
         return canAdvance;
     }
@@ -170,6 +188,9 @@ final class StalledReplicas {
         CopyDeadlines.Outcome outcome = deadlines.judge(id, target, blocks, nowNs);
         if (outcome == CopyDeadlines.Outcome.IN_TIME) {
             return target.isReportedFailing(nowNs) ? Stall.WAIT : null;
+        }
+        if (outcome == CopyDeadlines.Outcome.SPARED) {
+            return Stall.WAIT;
         }
         markOverdue(brokers, id, target, outcome == CopyDeadlines.Outcome.FAULTY, nowNs);
         return Stall.REDIRECT;

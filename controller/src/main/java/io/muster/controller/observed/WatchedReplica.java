@@ -16,6 +16,9 @@ final class WatchedReplica {
     final long startNs;
     /** It is the target of a move. */
     final boolean isTarget;
+    /** False if its copy began under an earlier controller. */
+    boolean isStartKnown;
+
     /** Its move has been seen to replace a lost replica. */
     boolean isReplacement;
     /** It has run out of time, and that has been counted. */
@@ -26,7 +29,8 @@ final class WatchedReplica {
     private long failingSinceNs = NEVER;
     private long reportedNs = NEVER;
     private long prepared = -1;
-    private boolean isMeasured;
+    private long measuredSinceNs = NEVER;
+    private boolean reportsProgress;
     private boolean hasAdvanced;
     private boolean keepsLagging;
 
@@ -62,18 +66,24 @@ final class WatchedReplica {
                 observation.broker(partition.leader()).progress().lag(partition, id);
         boolean isFailing = isReportedFailing(nowNs) || broker.state(partition) == State.FAILING;
         long done = prepare.map(PrepareProgress::getDone).orElse(prepared);
-        // A retry that copies the same first part again is no progress.
-        boolean prepares = done > 0 && (isFailing ? done > prepared : done != prepared);
+        // A retry that copies the same first part again is no progress. A target's first retries are exempt.
+        boolean repeats = isTarget ? isReportedFailing(nowNs) : isFailing;
+        boolean prepares = done > 0 && (repeats ? done > prepared : done != prepared);
         prepared = prepares ? done : prepared;
-        keepsLagging |= lag.filter(FollowerLag::getKeepsLagging).isPresent();
+        keepsLagging = lag.map(FollowerLag::getKeepsLagging).orElse(keepsLagging);
         // The leader's timer also starts at zero, so its first seconds prove nothing.
         long watchedSeconds = (nowNs - startNs) / 1_000_000_000L;
         boolean fetches = !isFailing
                 && !keepsLagging
                 && lag.filter(each -> each.getStalledSeconds() <= 2 && watchedSeconds > 5)
                         .isPresent();
-        isMeasured = prepare.isPresent()
+        reportsProgress = prepare.isPresent() && !isFailing;
+        boolean isMeasured = isFailing
+                || reportsProgress
                 || (lag.isPresent() && broker.conditions().of(resourceId).state(partition.partition()) == null);
+        if (isMeasured != isMeasured()) {
+            measuredSinceNs = isMeasured ? nowNs : NEVER;
+        }
         observedNs = nowNs;
         if (prepares || fetches) {
             hasAdvanced = true;
@@ -88,9 +98,19 @@ final class WatchedReplica {
         return false;
     }
 
-    /** True if progress would be visible: {@code prepare} reports it, or has returned and the leader tracks the position. */
+    /** True if progress would be visible: {@code prepare} reports it, throws, or has returned and the leader tracks the position. */
     boolean isMeasured() {
-        return isMeasured;
+        return measuredSinceNs != NEVER;
+    }
+
+    /** The time for which progress would have been visible. A silent or queued {@code prepare} before it is no stall. */
+    long measuredForNs(long nowNs) {
+        return isMeasured() ? nowNs - measuredSinceNs : 0;
+    }
+
+    /** The time for which a running {@code prepare} has reported the same progress; 0 if it reports none. */
+    long pausedForNs(long nowNs) {
+        return reportsProgress ? Math.min(idleForNs(nowNs), measuredForNs(nowNs)) : 0;
     }
 
     /** True if it may be waiting for other copies on its broker. */

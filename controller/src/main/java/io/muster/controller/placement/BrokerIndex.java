@@ -1,5 +1,7 @@
 package io.muster.controller.placement;
 
+import io.muster.log.v1.OperationRecord;
+import io.muster.log.v1.OperationState;
 import io.muster.metadata.image.BrokerWork;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -7,7 +9,9 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The brokers of an image in a dense order (by id), with counts that run along while one decision is made. Everything in this
@@ -30,6 +34,7 @@ public final class BrokerIndex {
     private final int[] leaders;
     private final int[] replicas;
     private final RuleAnswers answers;
+    private final Set<Integer> beingReplaced = new HashSet<>();
     private Setbacks setbacks = Setbacks.NONE;
     private Absences absences = (broker, resource) -> false;
 
@@ -42,6 +47,11 @@ public final class BrokerIndex {
 
     /** @param rules what they say of a broker is worked out once */
     public BrokerIndex(MetadataImage image, PlacementRules rules) {
+        for (OperationRecord operation : image.operations().open()) {
+            if (operation.hasReplacement() && operation.getState() == OperationState.RUNNING) {
+                beingReplaced.addAll(operation.getBrokersList());
+            }
+        }
         answers = new RuleAnswers(rules, this);
         int count = image.brokerCount();
         brokers = new Broker[count];
@@ -131,6 +141,11 @@ public final class BrokerIndex {
     public boolean isLost(PartitionState state, int id) {
         int index = indexOf(id);
         return index < 0 || isAway(index, state.resource()) || setbacks.stall(state, id) == Setbacks.Stall.REPLACE;
+    }
+
+    /** True if an operation is moving the broker's replicas to a successor. */
+    public boolean isBeingReplaced(int id) {
+        return beingReplaced.contains(id);
     }
 
     public Setbacks setbacks() {

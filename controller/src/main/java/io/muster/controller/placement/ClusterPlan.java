@@ -182,7 +182,8 @@ public final class ClusterPlan {
         if (place == null || !place.moves.table().holds(place.partition, from)) {
             return PartitionState.NONE;
         }
-        int to = place.moves.redirect(place.partition, from, b -> !state.hasReplica(brokers.id(b)));
+        int to =
+                RedirectOrder.choose(state, brokers, isWanted -> place.moves.redirect(place.partition, from, isWanted));
         return to < 0 ? PartitionState.NONE : brokers.id(to);
     }
 

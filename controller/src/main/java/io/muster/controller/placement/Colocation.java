@@ -67,7 +67,10 @@ public final class Colocation {
                 anchor,
                 state.resource(),
                 brokers,
-                id -> state.hasReplica(id) ? !brokers.isLost(state, id) : mayGetReplica(state.resource(), brokers, id));
+                id -> state.hasReplica(id)
+                        ? !brokers.isLost(state, id)
+                        : mayGetReplica(state.resource(), brokers, id)
+                                && !brokers.setbacks().avoids(id));
         if (beside.size() == wanted) {
             return beside;
         }
@@ -81,7 +84,12 @@ public final class Colocation {
         }
         int enough = isAnyExpectedBack(state, anchor, brokers) ? Math.min(wanted, state.replicaCount()) : wanted;
         while (seats.size() < enough) {
-            int other = leastLoaded(state, brokers, seats);
+            IntPredicate isFree = b -> !seats.contains(brokers.id(b));
+            int other = leastLoaded(
+                    state, brokers, isFree.and(b -> !brokers.setbacks().avoids(brokers.id(b))));
+            if (other == PartitionState.NONE) {
+                other = besideOrLeastLoaded(state, anchor, brokers, isFree);
+            }
             if (other == PartitionState.NONE) {
                 break;
             }
@@ -139,8 +147,7 @@ public final class Colocation {
     }
 
     private static boolean mayGetReplica(Resource resource, BrokerIndex brokers, int id) {
-        return brokers.mayGetReplica(brokers.indexOf(id), resource.requiredTags())
-                && !brokers.setbacks().avoids(id);
+        return brokers.mayGetReplica(brokers.indexOf(id), resource.requiredTags());
     }
 
     /** True if the anchor has a replica on a broker that is gone for a while: then a missing replica waits for that one. */
@@ -153,10 +160,21 @@ public final class Colocation {
         return false;
     }
 
-    private static int leastLoaded(PartitionState state, BrokerIndex brokers, Set<Integer> except) {
+    /** Another target for a stalled move; {@link PartitionState#NONE} if there is none. */
+    public static int redirect(PartitionState state, PartitionState anchor, BrokerIndex brokers) {
+        return RedirectOrder.choose(state, brokers, isWanted -> besideOrLeastLoaded(state, anchor, brokers, isWanted));
+    }
+
+    private static int besideOrLeastLoaded(
+            PartitionState state, PartitionState anchor, BrokerIndex brokers, IntPredicate isWanted) {
+        int beside = leastLoaded(state, brokers, isWanted.and(b -> anchor.keeps(brokers.id(b))));
+        return beside != PartitionState.NONE ? beside : leastLoaded(state, brokers, isWanted);
+    }
+
+    private static int leastLoaded(PartitionState state, BrokerIndex brokers, IntPredicate isWanted) {
         int best = -1;
         for (int b = 0; b < brokers.size(); b++) {
-            if (!except.contains(brokers.id(b))
+            if (isWanted.test(b)
                     && !brokers.isLost(state, brokers.id(b))
                     && mayGetReplica(state.resource(), brokers, brokers.id(b))
                     && (best < 0 || brokers.loadWithOneMore(b) < brokers.loadWithOneMore(best))) {

@@ -135,7 +135,7 @@ public final class MoveBudget {
     /** False if the broker, by its index, gets no further replica: too many are stalled on it, or it is avoided and the move is optional. */
     public boolean accepts(int broker) {
         return stalled[broker] < Math.min(all, perBroker)
-                && !(priority == BALANCE && brokers.setbacks().avoids(brokers.id(broker)));
+                && (priority != BALANCE || brokers.setbacks().admitsOptionalWork(brokers.id(broker)));
     }
 
     /**

@@ -23,7 +23,9 @@ public enum MovePriority {
                 usable += brokers.isLost(state, id) ? 0 : 1;
                 boolean takesNoWork =
                         brokers.use(b) != BrokerUse.OPEN || brokers.broker(b).state() == BrokerState.STOPPING;
-                drains |= brokers.use(b) == BrokerUse.LEAVING || (state.isRemoving(id) && takesNoWork);
+                drains |= brokers.use(b) == BrokerUse.LEAVING
+                        || brokers.isBeingReplaced(id)
+                        || (state.isRemoving(id) && takesNoWork);
             }
         }
         if (usable < state.resource().replicationFactor()) {

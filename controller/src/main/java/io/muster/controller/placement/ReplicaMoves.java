@@ -69,11 +69,7 @@ final class ReplicaMoves {
     }
 
     private boolean isAvoided(int b) {
-        return trust(b) == Setbacks.Trust.AVOIDED;
-    }
-
-    private Setbacks.Trust trust(int b) {
-        return table.brokers().setbacks().trust(table.brokers().id(b));
+        return table.brokers().setbacks().avoids(table.brokers().id(b));
     }
 
     /** True if a broker above its ceiling has partitions that cannot move just now: what others lack comes from it later. */
@@ -290,10 +286,9 @@ final class ReplicaMoves {
         }
     }
 
-    /** Gives the seat of a move's target to another broker, preferably one on which nothing has failed. Returns it, or -1. */
-    int redirect(int p, int target, IntPredicate isFree) {
-        int to = trusted(p, target, b -> isFree.test(b) && trust(b) == Setbacks.Trust.FULL);
-        to = to >= 0 ? to : trusted(p, target, isFree);
+    /** Gives the seat of a move's target to another broker. Returns it, or -1. */
+    int redirect(int p, int target, IntPredicate isWanted) {
+        int to = trusted(p, target, isWanted);
         if (to >= 0) {
             table.move(p, target, to);
         }

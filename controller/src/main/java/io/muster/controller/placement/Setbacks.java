@@ -13,11 +13,16 @@ import org.jspecify.annotations.Nullable;
  * @param stalls the replicas that are not progressing normally
  * @param trust by broker id; a broker that is not listed is {@link Trust#FULL}
  * @param leads by slot; a live view, because an outage can put every partition in it
+ * @param triedTargets by slot, the targets from which its move was redirected, the most recent last
  */
 public record Setbacks(
-        long version, Map<ReplicaId, Stall> stalls, Map<Integer, Trust> trust, Map<Integer, LeadFailures> leads) {
+        long version,
+        Map<ReplicaId, Stall> stalls,
+        Map<Integer, Trust> trust,
+        Map<Integer, LeadFailures> leads,
+        Map<Integer, List<Integer>> triedTargets) {
     /** Nothing has failed. */
-    public static final Setbacks NONE = new Setbacks(0, Map.of(), Map.of(), Map.of());
+    public static final Setbacks NONE = new Setbacks(0, Map.of(), Map.of(), Map.of(), Map.of());
 
     /** What to do about a replica. */
     public enum Stall {
@@ -39,6 +44,8 @@ public record Setbacks(
         RECOVERED,
         /** As {@link #RECOVERED}, and balance gives it one partition at a time. */
         PROBATION,
+        /** As {@link #PROBATION}, while balance waits for the outcome of that partition. */
+        ON_TRIAL,
         /** Balance gives it nothing. Repairs, drains and failovers use it as a last resort. */
         AVOIDED
     }
@@ -65,6 +72,18 @@ public record Setbacks(
 
     public boolean avoids(int broker) {
         return trust(broker) == Trust.AVOIDED;
+    }
+
+    /** True if balance may give the broker a replica or a leadership now. */
+    public boolean admitsOptionalWork(int broker) {
+        return !avoids(broker) && trust(broker) != Trust.ON_TRIAL;
+    }
+
+    /** True if nothing that has failed speaks against handing the leadership to this broker. */
+    public boolean trustsToLead(PartitionState partition, int broker) {
+        return !avoids(broker)
+                && stall(partition, broker) == null
+                && !leadFailures(partition).brokers().contains(broker);
     }
 
     /** Has no brokers if no leader has failed. */

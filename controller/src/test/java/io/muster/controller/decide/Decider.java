@@ -155,7 +155,11 @@ public final class Decider {
     /** From now on these targets of moves cannot copy. */
     public Setbacks stall(Set<ReplicaId> targets) {
         Setbacks setbacks = new Setbacks(
-                1, targets.stream().collect(Collectors.toMap(id -> id, id -> Setbacks.Stall.WAIT)), Map.of(), Map.of());
+                1,
+                targets.stream().collect(Collectors.toMap(id -> id, id -> Setbacks.Stall.WAIT)),
+                Map.of(),
+                Map.of(),
+                Map.of());
         evidence = new Evidence() {
             @Override
             public boolean isResponding(int broker) {

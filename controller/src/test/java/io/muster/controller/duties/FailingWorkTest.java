@@ -81,4 +81,39 @@ class FailingWorkTest {
         assertThat(c.decider.partitions()).allMatch(state -> state.readyCount() == 2 && !state.hasReplica(1));
         assertThat(c.copiesStarted).isEqualTo(4);
     }
+
+    @Test
+    void aLeadThatIsSlowEverywhereComesToRestOnItsPreferredBroker() {
+        HealingCluster c = new HealingCluster(3, 1, 3, STATE_DURABLE);
+        c.leadDeadlineSeconds = 20;
+        c.leadSeconds = 30;
+        c.run(600);
+        assertThat(c.leaders).hasSize(3).endsWith(c.first().replica(0));
+    }
+
+    @Test
+    void aBrokerWhoseLeadHangsIsProbedWithFewPartitions() {
+        HealingCluster c = new HealingCluster(3, 30, 3, STATE_DURABLE);
+        c.leadDeadlineSeconds = 20;
+        c.hungLead.add(1);
+        c.run(25);
+        c.leaders.clear();
+        c.run(100);
+        assertThat(c.leaders).filteredOn(id -> id == 1).hasSizeBetween(1, 2);
+        c.hungLead.clear();
+        c.run(130);
+        assertThat(c.decider.leaders(1)).isEqualTo(10);
+    }
+
+    @Test
+    void aDrainHandsNoLeadershipToAnAvoidedBroker() {
+        HealingCluster c = new HealingCluster(4, 24, 3, STATE_DURABLE);
+        c.failingLead.add(1);
+        c.run(3);
+        c.leaders.clear();
+        c.drain(2);
+        c.run(10);
+        assertThat(c.decider.replicas(2)).isZero();
+        assertThat(c.leaders).doesNotContain(1);
+    }
 }

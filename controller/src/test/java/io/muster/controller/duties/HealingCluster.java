@@ -3,6 +3,7 @@ package io.muster.controller.duties;
 import io.muster.config.Settings;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.handover.ChangeReadySets;
 import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.handover.ReportReleased;
 import io.muster.controller.decide.membership.Flapping;
@@ -16,7 +17,9 @@ import io.muster.controller.observed.BrokerReport;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.Setbacks;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
@@ -24,9 +27,13 @@ import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.AddressState;
+import io.muster.rpc.v1.AdmittedReplica;
 import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.EvictedReplica;
+import io.muster.rpc.v1.FollowerLag;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.PartitionRefs;
+import io.muster.rpc.v1.ReadyChange;
 import io.muster.rpc.v1.ReplicaStatus.State;
 import io.muster.rpc.v1.ReplicaUpdate;
 import io.muster.rpc.v1.StartOperationRequest;
@@ -37,8 +44,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The real decisions and setback tracking, in steps of one second, with brokers whose copies and leads a test controls. */
 final class HealingCluster {
@@ -51,6 +61,17 @@ final class HealingCluster {
     /** Copies report their progress for this many seconds. */
     int progressSeconds;
 
+    /** Reported progress changes once in this many seconds. */
+    int progressStepSeconds = 1;
+
+    BiPredicate<Integer, PartitionState> hangsInPrepare = (broker, state) -> false;
+    BiPredicate<Integer, PartitionState> throwsInPrepare = (broker, state) -> failingPrepare.contains(broker);
+
+    /** By broker and seconds since its {@code prepare} returned: a follower's lag, or null once it has caught up. */
+    BiFunction<Integer, Integer, FollowerLag.@Nullable Builder> lag = (broker, seconds) -> null;
+
+    final Set<Integer> hungLead = new HashSet<>();
+    int leadDeadlineSeconds;
     int leadSeconds;
     int movesMax = 100;
     long delayMs = 5_000;
@@ -67,12 +88,27 @@ final class HealingCluster {
     }
 
     HealingCluster(Decider decider, int partitions, int replicas, StateKind kind) {
+        this(decider, partitions, replicas, kind, FailurePolicy.newBuilder());
+    }
+
+    static HealingCluster replicated(int brokers, int partitions, int minReady) {
+        return new HealingCluster(
+                Decider.cluster(brokers),
+                partitions,
+                3,
+                StateKind.STATE_DURABLE,
+                FailurePolicy.newBuilder().setReplicated(true).setMinReady(minReady));
+    }
+
+    private HealingCluster(
+            Decider decider, int partitions, int replicas, StateKind kind, FailurePolicy.Builder failures) {
         this.decider = decider;
         decider.run(new CreateResource(CreateResourceRequest.newBuilder()
                 .setName("orders")
                 .setPartitions(partitions)
                 .setReplicas(replicas)
                 .setStateKind(kind)
+                .setFailures(failures)
                 .build()));
         decider.settle();
         leaders.add(first().leader());
@@ -98,6 +134,10 @@ final class HealingCluster {
         return decider.wallMs() * 1_000_000;
     }
 
+    Setbacks setbacks() {
+        return observed.setbacks().current();
+    }
+
     PartitionState first() {
         return decider.partition("orders", 0);
     }
@@ -121,12 +161,38 @@ final class HealingCluster {
                 .build()));
     }
 
+    void colocate() {
+        decider.run(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("index")
+                .setPartitions(first().resource().partitions())
+                .setReplicas(first().resource().replicationFactor())
+                .setStateKind(first().resource().stateKind())
+                .setColocateWith("orders")
+                .build()));
+        run(3);
+    }
+
+    void evict(int id) {
+        change(
+                first(),
+                ReadyChange.newBuilder()
+                        .addEvicted(EvictedReplica.newBuilder().setBrokerId(id).setReason("it lags")));
+    }
+
+    private void change(PartitionState state, ReadyChange.Builder change) {
+        change.setResourceId(state.resource().id())
+                .setPartition(state.partition())
+                .setLeaderEpoch(state.leaderEpoch())
+                .setVersion(decider.image().partitionAt(state.slot()).version());
+        decide(new ChangeReadySets(state.leader(), decider.epoch(state.leader()), List.of(change.build())));
+    }
+
     private void follow(Applied applied) {
         duty.follow(applied, nowNs());
         for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
             PartitionState before = change.before();
             PartitionState after = change.after();
-            if (before == null) {
+            if (before == null || after == null) {
                 continue;
             }
             copiesStarted += (int) Arrays.stream(after.replicas())
@@ -159,8 +225,11 @@ final class HealingCluster {
     }
 
     boolean isStarting(PartitionState state) {
-        return decider.wallMs() - grantedMs.computeIfAbsent(state.leaderEpoch(), epoch -> decider.wallMs())
-                < leadSeconds * 1_000L;
+        return ledSeconds(state) < leadSeconds || hungLead.contains(state.leader());
+    }
+
+    private long ledSeconds(PartitionState state) {
+        return (decider.wallMs() - grantedMs.computeIfAbsent(state.leaderEpoch(), epoch -> decider.wallMs())) / 1_000;
     }
 
     private void heartbeat(Broker broker) {
@@ -189,8 +258,10 @@ final class HealingCluster {
                     .setResourceId(resource)
                     .setPartition(number)
                     .setLeaderEpoch(state.leaderEpoch());
-        } else if (failingPrepare.contains(id)) {
+        } else if (throwsInPrepare.test(id, state)) {
             beat.addBecameUnready(refs).getStatusBuilder().addReplicas(update.setState(State.FAILING));
+        } else if (state.leader() == id && isStarting(state) && ledSeconds(state) < leadDeadlineSeconds) {
+            beat.getStatusBuilder().addReplicas(update.setState(State.STARTING));
         } else if (state.leader() == id && (failingLead.contains(id) || isStarting(state))) {
             beat.addFailedLeadsBuilder()
                     .setResourceId(resource)
@@ -199,20 +270,47 @@ final class HealingCluster {
                     .setReason("database is down")
                     .setTimedOut(isStarting(state));
             beat.getStatusBuilder().addReplicas(update.setState(State.FAILING));
+        } else if (state.leader() == id && state.resource().isReplicated()) {
+            Arrays.stream(state.brokersIn(~state.readyMask())).forEach(follower -> track(state, follower, beat));
         } else if (!state.isReady(id)) {
             ReplicaId replica = new ReplicaId(state.slot(), id);
             int done = copied.merge(replica, 1, Integer::sum);
-            int total = copySeconds.applyAsInt(id, number);
-            if (done >= total) {
+            int total = hangsInPrepare.test(id, state) ? NEVER : copySeconds.applyAsInt(id, number);
+            if (done < total) {
+                beat.getStatusBuilder().addReplicas(update.setState(State.PREPARING));
+                if (progressSeconds > 0) {
+                    beat.addPreparingBuilder()
+                            .setResourceId(resource)
+                            .setPartition(number)
+                            .setDone(Math.min(done - done % progressStepSeconds, progressSeconds))
+                            .setTotal(total);
+                }
+            } else if (!state.resource().isReplicated()) {
                 copied.remove(replica);
                 beat.addBecameReady(refs);
-            } else if (progressSeconds > 0) {
-                beat.addPreparingBuilder()
-                        .setResourceId(resource)
-                        .setPartition(number)
-                        .setDone(Math.min(done, progressSeconds))
-                        .setTotal(total);
             }
+        }
+    }
+
+    private void track(PartitionState state, int follower, Heartbeat.Builder beat) {
+        ReplicaId replica = new ReplicaId(state.slot(), follower);
+        int seconds = copied.getOrDefault(replica, 0);
+        int fetching = seconds - copySeconds.applyAsInt(follower, state.partition());
+        FollowerLag.Builder behind =
+                fetching < 0 ? FollowerLag.newBuilder().setStalledSeconds(seconds) : lag.apply(follower, fetching);
+        if (behind != null) {
+            beat.getStatusBuilder()
+                    .addLags(behind.setResourceId(state.resource().id())
+                            .setPartition(state.partition())
+                            .setBrokerId(follower));
+        } else {
+            copied.remove(replica);
+            change(
+                    state,
+                    ReadyChange.newBuilder()
+                            .addAdmitted(AdmittedReplica.newBuilder()
+                                    .setBrokerId(follower)
+                                    .setBrokerEpoch(decider.epoch(follower))));
         }
     }
 

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.FencingHold;
-import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.decide.operation.StartOperation;
+import io.muster.controller.decide.resource.DeleteResource;
+import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.PartitionState;
-import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.DeleteResourceRequest;
+import io.muster.rpc.v1.StartOperationRequest;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -148,14 +151,7 @@ class MoveProgressTest {
 
     @Test
     void colocatedPartitionsAreRepairedToo() {
-        c.decider.run(new CreateResource(CreateResourceRequest.newBuilder()
-                .setName("index")
-                .setPartitions(40)
-                .setReplicas(2)
-                .setStateKind(STATE_DURABLE)
-                .setColocateWith("orders")
-                .build()));
-        c.run(3);
+        c.colocate();
         c.copySeconds = (broker, partition) -> broker == 5 ? NEVER : 1;
         c.start(5);
         c.run(3);
@@ -177,5 +173,116 @@ class MoveProgressTest {
         c.decider.hold(FencingHold.NONE);
         c.run(6);
         assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
+    }
+
+    @Test
+    void repairsGetPastSeveralHungNewBrokers() {
+        c.copySeconds = (broker, partition) -> broker >= 5 ? NEVER : 1;
+        IntStream.rangeClosed(5, 8).forEach(c::start);
+        c.kill(1);
+        c.run(75);
+        assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
+    }
+
+    @Test
+    void aColocatedRepairLeavesTheBrokerOfItsAnchorIfItHangsThere() {
+        HealingCluster one = new HealingCluster(4, 1, 2, STATE_DURABLE);
+        one.colocate();
+        one.hangsInPrepare = (broker, state) ->
+                state.resource().name().equals("index") && one.first().hasReplica(broker);
+        one.kill(one.first().replica(1));
+        one.run(25);
+        assertThat(one.count(PartitionState::isUnderReplicated)).isZero();
+    }
+
+    @Test
+    void aColocatedRepairUsesAnAvoidedBrokerAsALastResort() {
+        HealingCluster three = new HealingCluster(3, 6, 2, STATE_DURABLE);
+        three.colocate();
+        three.failingLead.add(3);
+        three.run(3);
+        three.failingLead.clear();
+        three.kill(1);
+        three.run(15);
+        assertThat(three.count(PartitionState::isUnderReplicated)).isZero();
+    }
+
+    @Test
+    void copiesThatReportProgressRarelyComplete() {
+        c.copySeconds = (broker, partition) -> 100;
+        c.progressSeconds = NEVER;
+        c.progressStepSeconds = 45;
+        c.start(5);
+        c.run(320);
+        assertThat(c.count(state -> state.isReady(5))).isEqualTo(16);
+        assertThat(c.copiesDiscarded).isLessThan(16);
+    }
+
+    @Test
+    void aCopyThatEndsJustAfterAFailoverIsNotTakenForAFastOne() {
+        c.copySeconds = (broker, partition) -> broker == 2 ? 6 : 25;
+        c.kill(1);
+        c.run(9);
+        c.failOver();
+        c.run(45);
+        assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
+        assertThat(c.copiesDiscarded).isLessThanOrEqualTo(1);
+    }
+
+    @Test
+    void aPartitionThatNoBrokerCanCopyCountsAgainstOneBroker() {
+        HealingCluster one = new HealingCluster(6, 1, 2, STATE_DURABLE);
+        one.throwsInPrepare = (broker, state) -> state.isAdding(broker);
+        one.kill(one.first().replica(1));
+        one.run(65);
+        assertThat(one.copiesStarted).isEqualTo(3);
+        assertThat(one.setbacks().trust()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"hung target", "dead target", "other replica"})
+    void aReplaceOperationDoesNotWaitForHungBalanceMoves(String replaced) {
+        addHungBroker();
+        int old = replaced.equals("other replica") ? 1 : 5;
+        if (replaced.equals("dead target")) {
+            c.kill(5);
+        }
+        c.start(6);
+        c.decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.REPLACE)
+                .addBrokers(old)
+                .setReplacement(6)
+                .build()));
+        c.run(30);
+        assertThat(c.decider.image().operations().open()).isEmpty();
+        assertThat(c.decider.replicas(old)).isZero();
+    }
+
+    @Test
+    void leadersAreDrainedWhileTheirMovesWaitForAFencedTarget() {
+        c.delayMs = 300_000;
+        addHungBroker();
+        c.kill(5);
+        c.decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN_LEADERS)
+                .addBrokers(1)
+                .build()));
+        c.run(5);
+        assertThat(c.decider.leaders(1)).isZero();
+        assertThat(c.copiesDiscarded).isZero();
+    }
+
+    @Test
+    void deletingAResourceClearsItsSetbacks() {
+        addHungBroker();
+        c.failingPrepare.add(5);
+        c.failingLead.add(2);
+        c.run(5);
+        assertThat(c.setbacks().stalls()).isNotEmpty();
+        c.decider.run(new DeleteResource(
+                DeleteResourceRequest.newBuilder().setName("orders").build()));
+        c.run(1);
+        assertThat(c.setbacks().stalls()).isEmpty();
+        assertThat(c.setbacks().leads()).isEmpty();
     }
 }

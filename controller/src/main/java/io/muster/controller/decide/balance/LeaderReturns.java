@@ -38,9 +38,7 @@ final class LeaderReturns {
 
     private boolean isTrusted(PartitionState state, int to) {
         Setbacks setbacks = transitions.brokers().setbacks();
-        return !setbacks.avoids(to)
-                && setbacks.stall(state, to) == null
-                && !setbacks.leadFailures(state).brokers().contains(to);
+        return setbacks.admitsOptionalWork(to) && setbacks.trustsToLead(state, to);
     }
 
     private boolean hasTime(int broker) {

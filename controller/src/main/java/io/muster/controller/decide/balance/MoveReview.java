@@ -5,6 +5,7 @@ import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.ClusterPlan;
+import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.ReplicaId;
@@ -14,6 +15,7 @@ import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -50,6 +52,23 @@ final class MoveReview {
                 review(now, target);
             }
         }
+        extendIfShort(transitions.now(slot));
+    }
+
+    /** A move cannot end below the minimum of ready replicas. If its copies are done, it must replace the next lost replica too. */
+    private void extendIfShort(PartitionState state) {
+        if (state.isMoving()
+                && state.isBelowMinReady()
+                && (state.addingMask() & ~state.readyMask()) == 0
+                && state.replicaCount() < PartitionState.MAX_REPLICAS_IN_A_MOVE) {
+            lostReplica(state).ifPresent(id -> stalled.add(new ReplicaId(state.slot(), id)));
+        }
+    }
+
+    private OptionalInt lostReplica(PartitionState state) {
+        return Arrays.stream(state.replicas())
+                .filter(id -> state.keeps(id) && !state.isAdding(id) && !state.isReady(id) && brokers.isLost(state, id))
+                .findFirst();
     }
 
     /**
@@ -63,9 +82,7 @@ final class MoveReview {
         if (running.isEmpty()) {
             return;
         }
-        OptionalInt lost = Arrays.stream(state.replicas())
-                .filter(id -> state.keeps(id) && !state.isAdding(id) && !state.isReady(id) && brokers.isLost(state, id))
-                .findFirst();
+        OptionalInt lost = lostReplica(state);
         PartitionEdit edit = state.edit().removing(running.getAsInt(), false);
         if (state.finalReplicaCount() < state.resource().replicationFactor()) {
             transitions.settle(edit.build());
@@ -78,11 +95,12 @@ final class MoveReview {
         Stall stall = brokers.setbacks().stall(state, target);
         boolean isOptional = MovePriority.of(state, brokers) == MovePriority.BALANCE;
         if (BalanceRound.isLeaving(brokers, brokers.indexOf(target))
+                || brokers.isBeingReplaced(target)
                 || (stall == Stall.CANCEL && isOptional && mayStay(state))) {
             cancel(state, target);
         } else if (stall == Stall.REDIRECT) {
-            if (isOptional || transitions.anchor(state) != null) {
-                cancel(state, target); // a co-located partition gets its next target from ColocationRound
+            if (isOptional) {
+                cancel(state, target);
             } else {
                 stalled.add(new ReplicaId(state.slot(), target));
             }
@@ -104,22 +122,34 @@ final class MoveReview {
 
     /** Gives stalled repairs and drains another target. One that has no alternative keeps trying. */
     void redirect(ClusterPlan plan, MoveBudget budget) {
+        // Anchors go first, so that their co-located partitions can follow.
+        stalled.sort(Comparator.comparing(id -> transitions.anchor(transitions.now(id.slot())) != null));
         for (ReplicaId id : stalled) {
             PartitionState state = transitions.now(id.slot());
             budget.planFor(MovePriority.of(state, brokers));
-            if (transitions.isFull()
-                    || !budget.hasRoom()
-                    || !state.isAdding(id.broker())
-                    || state.isComplete(id.broker())) {
-                continue;
+            if (!transitions.isFull() && state.keeps(id.broker()) && !state.isReady(id.broker())) {
+                redirect(state, id.broker(), plan, budget);
             }
-            int next = plan.redirect(state, id.broker());
-            if (next != PartitionState.NONE && budget.begin(state, PartitionState.NONE, next)) {
-                transitions.settle(
-                        state.edit().dropReplica(id.broker()).addReplica(next).build());
-                abandonedTargets.add(id.broker());
-                redirected++;
-            }
+        }
+    }
+
+    private void redirect(PartitionState state, int from, ClusterPlan plan, MoveBudget budget) {
+        boolean isTarget = state.isAdding(from);
+        if (isTarget && (!budget.hasRoom() || state.isComplete(from))) {
+            return;
+        }
+        PartitionState anchor = transitions.anchor(state);
+        int next = anchor == null ? plan.redirect(state, from) : Colocation.redirect(state, anchor, brokers);
+        if (next == PartitionState.NONE) {
+            return;
+        }
+        if (!isTarget) { // the move already has its place in the budget
+            transitions.settle(
+                    state.edit().addReplica(next).removing(from, true).build());
+        } else if (budget.begin(state, PartitionState.NONE, next)) {
+            transitions.settle(state.edit().dropReplica(from).addReplica(next).build());
+            abandonedTargets.add(from);
+            redirected++;
         }
     }
 

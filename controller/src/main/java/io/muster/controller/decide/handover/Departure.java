@@ -122,7 +122,9 @@ public final class Departure {
             PartitionState now = transitions.now(slots.nextInt());
             if (now.leader() == broker && grants.hasSuccessor(now)) {
                 busy = true;
-                if (room > 0 && !transitions.isFull() && !now.isMoving()) {
+                // A move can take long, so it is awaited only if it brings the successor.
+                boolean waits = now.isMoving() && grants.choice().readyAndFree(now, broker) == PartitionState.NONE;
+                if (room > 0 && !transitions.isFull() && !waits) {
                     startHandOver(now);
                     room--;
                 }

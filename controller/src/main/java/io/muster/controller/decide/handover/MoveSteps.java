@@ -83,7 +83,9 @@ public final class MoveSteps {
         int[] wanted = FinalReplicas.of(s);
         int besideAnchor = neighbours.leaderOfAnchor(s);
         int first = s.keeps(besideAnchor) ? besideAnchor : wanted.length > 0 ? wanted[0] : NONE;
-        int next = grants.mayLead(s, first, s.leader()) ? first : choice.ready(s, s.leader());
+        int next = grants.mayLead(s, first, s.leader()) && brokers.setbacks().trustsToLead(s, first)
+                ? first
+                : choice.ready(s, s.leader());
         if (next == NONE || s.isRemoving(next)) {
             return s;
         }

@@ -1,0 +1,28 @@
+package io.muster.controller.placement;
+
+import io.muster.metadata.image.PartitionState;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.ToIntFunction;
+
+/** The order in which brokers are tried for a stalled move: untried ones first, then the one that was tried longest ago. Stateless. */
+final class RedirectOrder {
+    private RedirectOrder() {}
+
+    /** The first result of {@code best} that is not negative, or -1. Its argument selects brokers by index, and never an avoided one. */
+    static int choose(PartitionState state, BrokerIndex brokers, ToIntFunction<IntPredicate> best) {
+        Setbacks setbacks = brokers.setbacks();
+        List<Integer> tried = setbacks.triedTargets().getOrDefault(state.slot(), List.of());
+        IntPredicate isFree = b -> !state.hasReplica(brokers.id(b)) && !setbacks.avoids(brokers.id(b));
+        IntPredicate isUntried = b -> !tried.contains(brokers.id(b));
+        // New brokers are the least loaded, and may share a fault. So the third target is one that leads something.
+        IntPredicate isProven = b ->
+                setbacks.trust(brokers.id(b)) == Setbacks.Trust.FULL && (tried.isEmpty() || brokers.leaders(b) > 0);
+        int next = best.applyAsInt(isFree.and(isUntried).and(isProven));
+        for (int i = -1; next < 0 && i < tried.size(); i++) {
+            int lastTry = i;
+            next = best.applyAsInt(isFree.and(b -> tried.lastIndexOf(brokers.id(b)) == lastTry));
+        }
+        return next;
+    }
+}
