@@ -19,8 +19,6 @@ import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.DescribeResourceRequest;
 import io.muster.rpc.v1.ListPartitionsRequest;
-import io.muster.rpc.v1.PartitionPhase;
-import io.muster.rpc.v1.ReleasePartitionRequest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,7 +26,9 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -158,7 +158,7 @@ class MusterNodeTest {
     }
 
     @Test
-    void aPartitionThatCannotBeLedIsParkedAndReleasedWhenItIsCured() throws Exception {
+    void aPartitionThatNoBrokerCanLeadShowsItsErrorAndRecoversByItself() throws Exception {
         try (LocalCluster cluster = new LocalCluster(dir, 1, 1)) {
             cluster.start(1, 2);
             for (MusterNode node : cluster.nodes.values()) {
@@ -167,25 +167,21 @@ class MusterNodeTest {
             cluster.work(1).broken = 7;
             cluster.work(2).broken = 7;
             create(cluster, "orders", 10, 1);
-            ListPartitionsRequest parked =
-                    ListPartitionsRequest.newBuilder().setParked(true).build();
-            await().atMost(Duration.ofSeconds(90))
-                    .until(() -> cluster.admin().listPartitions(parked).next().getPartitionsCount() == 1);
-            assertThat(cluster.admin().listPartitions(parked).next().getPartitions(0))
-                    .satisfies(p -> assertThat(p.getPartition()).isEqualTo(7))
-                    .satisfies(p -> assertThat(p.getPhase()).isIn(PartitionPhase.PARKED, PartitionPhase.HANDING_OVER))
-                    .satisfies(
-                            p -> assertThat(p.getReason()).containsPattern("Broker [12] failed to lead it.*damaged"));
-            assertThat(cluster.led()).isEqualTo(9);
-            assertThat(get(cluster.httpPort(1), "/metrics")).contains("muster_partitions{state=\"parked\"} 1");
+            Set<String> reasons = new HashSet<>();
+            await().atMost(SOON).untilAsserted(() -> {
+                reasons.add(cluster.admin()
+                        .listPartitions(ListPartitionsRequest.getDefaultInstance())
+                        .next()
+                        .getPartitions(7)
+                        .getReason());
+                assertThat(reasons)
+                        .filteredOn(reason -> reason.matches("Broker [12] failed to lead it.*damaged.*"))
+                        .hasSize(2);
+            });
+            await().atMost(SOON).until(() -> cluster.led() == 9);
 
             cluster.work(1).broken = -1;
             cluster.work(2).broken = -1;
-            ReleasePartitionRequest release = ReleasePartitionRequest.newBuilder()
-                    .setResource("orders")
-                    .setPartition(7)
-                    .build();
-            assertThat(cluster.admin().releasePartition(release).getMessage()).startsWith("orders/7 was released");
             await().atMost(SOON).until(() -> cluster.led() == 10);
         }
     }
