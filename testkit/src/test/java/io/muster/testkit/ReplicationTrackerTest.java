@@ -330,6 +330,17 @@ class ReplicationTrackerTest {
     }
 
     @Test
+    void aLeaderThatBeginsBelowTheMinimumLeavesTimeForARepair() {
+        evict(3);
+        evict(2);
+        readySet.track(0, 5, LAG);
+        replicas.advance(Duration.ofSeconds(55));
+        assertThat(ownership.isValid()).isTrue();
+        replicas.advance(LAG);
+        assertThat(ownership.givenUpFor()).contains("no follower");
+    }
+
+    @Test
     void aLeaderDoesNotHandOverToAFollowerThatWouldBeAlone() {
         FakeOwnership ofTwo = FakeOwnership.of("log", 1, 40);
         FakeReplicas two = ofTwo.replicate(2, 2);

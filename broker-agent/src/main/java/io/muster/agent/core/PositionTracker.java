@@ -32,6 +32,9 @@ final class PositionTracker implements ReplicationTracker {
     /** While writes wait for a suspended ownership, it is looked at this often. */
     private static final long SUSPENDED_CHECK_NS = Nanos.ofMillis(50);
 
+    /** A leader that begins below the minimum has just been chosen over the others. It gives the controller this long to replace them. */
+    private static final long REPAIR_NS = Nanos.ofMillis(60_000);
+
     private final Ownership ownership;
     private final ReadyProposals proposals;
     private final LongSupplier clock;
@@ -46,6 +49,7 @@ final class PositionTracker implements ReplicationTracker {
     private long end;
     private volatile long highWatermark;
     private volatile long nextCheckNs = Nanos.NEVER;
+    private long staysUntilNs;
     private boolean wasPaused;
     private boolean closed;
 
@@ -69,6 +73,7 @@ final class PositionTracker implements ReplicationTracker {
 
     /** Under the monitor. */
     void start() {
+        staysUntilNs = clock.getAsLong() + REPAIR_NS;
         proposals.onChange(this::readySetChanged);
         readySetChanged();
     }
@@ -163,6 +168,9 @@ final class PositionTracker implements ReplicationTracker {
                     && (follower == null || !mayBeReplica(follower));
         });
         ReadyState state = proposals.state();
+        if (state.ready().size() >= state.minReady()) {
+            staysUntilNs = Long.MIN_VALUE;
+        }
         for (int id : state.replicas()) {
             if (id != ownership.nodeId()) {
                 progress(id, nowNs).brokerIs(state.unfenced().getOrDefault(id, FollowerProgress.FENCED), nowNs);
@@ -317,6 +325,7 @@ final class PositionTracker implements ReplicationTracker {
                 .toList();
         return state.ready().stream().filter(id -> !silent.contains(id)).count() < state.minReady()
                 && couldServeAlone(silent)
+                && nowNs >= staysUntilNs
                 && ownership.isValid();
     }
 
