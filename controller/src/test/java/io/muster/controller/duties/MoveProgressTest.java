@@ -125,6 +125,19 @@ class MoveProgressTest {
     }
 
     @Test
+    void evennessWaitsWhileTheDataOfADeadBrokerIsCopied() {
+        c.copySeconds = (broker, partition) -> 8;
+        c.kill(1);
+        c.run(7);
+        c.start(5);
+        c.run(2);
+        assertThat(c.count(state -> state.isRemoving(1))).isEqualTo(20);
+        assertThat(c.count(state -> state.hasReplica(5))).isZero();
+        c.run(20);
+        assertThat(c.count(state -> state.isReady(5))).isPositive();
+    }
+
+    @Test
     void aRestartOfTheSourceCancelsNoBalanceMove() {
         addHungBroker();
         c.kill(1);

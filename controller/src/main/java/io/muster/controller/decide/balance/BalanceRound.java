@@ -6,6 +6,7 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.suspicion.Suspicions;
+import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.ClusterPlan;
@@ -16,6 +17,7 @@ import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.PinRecord;
 import io.muster.log.v1.Record;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
@@ -44,6 +46,10 @@ final class BalanceRound {
     private final Map<ReplacementDelay, BitSet> away = new HashMap<>();
 
     private final MoveBudget budget;
+
+    /** Durable data of a broker that is down is being copied. Moves for evenness would slow that down, and be undone if the broker returns. */
+    private boolean isRepairing;
+
     private int replaced;
     private int moved;
     private int reordered;
@@ -84,6 +90,8 @@ final class BalanceRound {
         replace(plan);
         replaceFailed(plan);
         int replacements = plan.moves().size();
+        isRepairing |= plan.moves().stream()
+                .anyMatch(move -> isDurableOnDeadBroker(transitions.now(move.slot()), move.from()));
         policies.add(plan);
         budget.planFor(MovePriority.DRAIN);
         emptyLeaving(plan);
@@ -92,7 +100,9 @@ final class BalanceRound {
             budget.within(throttle.changesMax(), throttle::of, () -> {
                 returnLeaders(plan, leader -> true);
                 keepPinned(plan);
-                plan.even();
+                if (!isRepairing) {
+                    plan.even();
+                }
             });
         }
         if (!apply(plan, replacements)) {
@@ -172,8 +182,20 @@ final class BalanceRound {
             transitions.settle(image.partitionAt(slot));
             review.review(slot);
             budget.count(transitions.now(slot));
+            isRepairing |= isAdvancingRepair(transitions.now(slot));
         }
         return true;
+    }
+
+    private boolean isAdvancingRepair(PartitionState state) {
+        return state.leader() != PartitionState.NONE
+                && Arrays.stream(state.brokersIn(state.removingMask())).anyMatch(id -> isDurableOnDeadBroker(state, id))
+                && Arrays.stream(state.brokersIn(state.addingMask() & ~state.readyMask()))
+                        .anyMatch(id -> transitions.brokers().setbacks().stall(state, id) == null);
+    }
+
+    private boolean isDurableOnDeadBroker(PartitionState state, int id) {
+        return state.resource().stateKind() == StateKind.STATE_DURABLE && !Blocker.runs(image, id);
     }
 
     /** Replicas of brokers that stayed away get another broker; what only they can lead waits for them. */
