@@ -27,6 +27,7 @@ import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.work.SimFeature;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +37,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -67,7 +69,7 @@ class MutantSimulationTest {
 
     static Stream<Arguments> mutants() {
         return Stream.of(
-                mutant("a replica skips a batch now and then", 3, tampered(new InMemoryQuorum.Tampering() {
+                mutant("a replica skips a batch now and then", from(3), tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public Slot read(int voter, Slot slot) {
                         boolean skipped = voter == 2
@@ -78,7 +80,7 @@ class MutantSimulationTest {
                                 : slot;
                     }
                 })),
-                mutant("a snapshot forgets who is ready", 1, tampered(new InMemoryQuorum.Tampering() {
+                mutant("a snapshot forgets who is ready", from(1), tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public SnapshotChunk stored(SnapshotChunk chunk) {
                         PartitionChangesRecord rows = chunk.getPartitions();
@@ -91,32 +93,40 @@ class MutantSimulationTest {
                                         .build();
                     }
                 })),
-                mutant("a snapshot forgets the phase of a hand-over", 19, tampered(new InMemoryQuorum.Tampering() {
-                    @Override
-                    public SnapshotChunk stored(SnapshotChunk chunk) {
-                        PartitionChangesRecord rows = chunk.getPartitions();
-                        return rows.getSlotDeltasCount() == 0
-                                ? chunk
-                                : SnapshotChunk.newBuilder()
-                                        .setPartitions(rows.toBuilder()
-                                                .clearReleasing()
-                                                .addAllReleasing(Collections.nCopies(rows.getReleasingCount(), -1)))
-                                        .build();
-                    }
-                })),
-                mutant("a snapshot forgets which requests were answered", 1, tampered(new InMemoryQuorum.Tampering() {
-                    @Override
-                    public SnapshotChunk stored(SnapshotChunk chunk) {
-                        return chunk.hasRequest()
-                                ? SnapshotChunk.newBuilder()
-                                        .setRequest(chunk.getRequest().toBuilder()
-                                                .setRequestId("lost-"
-                                                        + chunk.getRequest().getOffset()))
-                                        .build()
-                                : chunk;
-                    }
-                })),
-                mutant("a replica applies batches out of order", 1, tampered(new InMemoryQuorum.Tampering() {
+                mutant(
+                        "a snapshot forgets the phase of a hand-over",
+                        from(19),
+                        tampered(new InMemoryQuorum.Tampering() {
+                            @Override
+                            public SnapshotChunk stored(SnapshotChunk chunk) {
+                                PartitionChangesRecord rows = chunk.getPartitions();
+                                return rows.getSlotDeltasCount() == 0
+                                        ? chunk
+                                        : SnapshotChunk.newBuilder()
+                                                .setPartitions(rows.toBuilder()
+                                                        .clearReleasing()
+                                                        .addAllReleasing(
+                                                                Collections.nCopies(rows.getReleasingCount(), -1)))
+                                                .build();
+                            }
+                        })),
+                mutant(
+                        "a snapshot forgets which requests were answered",
+                        from(1),
+                        tampered(new InMemoryQuorum.Tampering() {
+                            @Override
+                            public SnapshotChunk stored(SnapshotChunk chunk) {
+                                return chunk.hasRequest()
+                                        ? SnapshotChunk.newBuilder()
+                                                .setRequest(chunk.getRequest().toBuilder()
+                                                        .setRequestId("lost-"
+                                                                + chunk.getRequest()
+                                                                        .getOffset()))
+                                                .build()
+                                        : chunk;
+                            }
+                        })),
+                mutant("a replica applies batches out of order", from(1), tampered(new InMemoryQuorum.Tampering() {
                     @Override
                     public Slot read(int voter, Slot slot) {
                         if (voter != 2 || slot.entry().getBatchesCount() < 2) {
@@ -132,117 +142,141 @@ class MutantSimulationTest {
                                         .build());
                     }
                 })),
-                mutant("an owner ignores the end of its lease", 7, new PlantedBugs() {
+                mutant("an owner ignores the end of its lease", from(7), new PlantedBugs() {
                     @Override
                     public LongSupplier guardClock(LongSupplier clock, LongSupplier wallMs) {
                         long stopped = clock.getAsLong();
                         return () -> stopped;
                     }
                 }),
-                mutant("an owner measures its lease by the wall clock", 213, new PlantedBugs() {
-                    @Override
-                    public LongSupplier guardClock(LongSupplier clock, LongSupplier wallMs) {
-                        long apartNs = clock.getAsLong() - wallMs.getAsLong() * 1_000_000;
-                        return () -> wallMs.getAsLong() * 1_000_000 + apartNs;
-                    }
-                }),
-                mutant("a node closes its port before its last guard", 283, new PlantedBugs() {
+                mutant(
+                        "an owner measures its lease by the wall clock",
+                        from(1).only(FaultKind.WALL_CLOCK_STEP, FaultKind.ISOLATION),
+                        new PlantedBugs() {
+                            @Override
+                            public LongSupplier guardClock(LongSupplier clock, LongSupplier wallMs) {
+                                long apartNs = clock.getAsLong() - wallMs.getAsLong() * 1_000_000;
+                                return () -> wallMs.getAsLong() * 1_000_000 + apartNs;
+                            }
+                        }),
+                mutant("a node closes its port before its last guard", from(283), new PlantedBugs() {
                     @Override
                     public boolean closesPortBeforeTheLastGuard() {
                         return true;
                     }
                 }),
-                mutant("storage skips the check of the token", 64, new PlantedBugs() {
-                    @Override
-                    public boolean storageChecksTokens() {
-                        return false;
-                    }
-                }),
-                mutant("a token is used again: the resource's id instead of the grant's", 1, new PlantedBugs() {
+                mutant(
+                        "storage skips the check of the token",
+                        from(1).only(SimFeature.SERVED_WITHOUT_QUORUM, FaultKind.ISOLATION),
+                        new PlantedBugs() {
+                            @Override
+                            public boolean storageChecksTokens() {
+                                return false;
+                            }
+                        }),
+                mutant("a token is used again: the resource's id instead of the grant's", from(1), new PlantedBugs() {
                     @Override
                     public long token(Ownership ownership) {
                         return ownership.partition().resourceId();
                     }
                 }),
-                mutant("a change is acknowledged before it is committed", 1, new PlantedBugs() {
+                mutant("a change is acknowledged before it is committed", from(1), new PlantedBugs() {
                     @Override
                     public boolean acknowledgesBeforeCommit() {
                         return true;
                     }
                 }),
-                mutant("a deposed controller confirms by its own state for 1.5 s", 147, new PlantedBugs() {
-                    @Override
-                    public long confirmsByReadForNs() {
-                        return 1_500_000_000;
-                    }
-                }),
-                mutant("work is granted on before the lease is over", 9, new PlantedBugs() {
-                    @Override
-                    public SessionDown down(SessionDown message) {
-                        return withLease(message, 2900);
-                    }
-                }),
-                mutant("a heartbeat is answered before anything confirms it", 147, new PlantedBugs() {
-                    @Override
-                    public boolean answersWithoutBarrier() {
-                        return true;
-                    }
-                }),
-                mutant("leases are longer than the session timeout", 9, new PlantedBugs() {
+                mutant(
+                        "a deposed controller confirms by its own state for 1.5 s",
+                        from(2).only(FaultKind.ISOLATION),
+                        new PlantedBugs() {
+                            @Override
+                            public long confirmsByReadForNs() {
+                                return 1_500_000_000;
+                            }
+                        }),
+                mutant(
+                        "work is granted on before the lease is over",
+                        from(1).only(FaultKind.ISOLATION),
+                        new PlantedBugs() {
+                            @Override
+                            public SessionDown down(SessionDown message) {
+                                return withLease(message, 2900);
+                            }
+                        }),
+                mutant(
+                        "a heartbeat is answered before anything confirms it",
+                        from(2).only(FaultKind.ISOLATION),
+                        new PlantedBugs() {
+                            @Override
+                            public boolean answersWithoutBarrier() {
+                                return true;
+                            }
+                        }),
+                mutant("leases are longer than the session timeout", from(9), new PlantedBugs() {
                     @Override
                     public SessionDown down(SessionDown message) {
                         return withLease(message, 6000);
                     }
                 }),
-                mutant("silence counts as proof of death", 27, new PlantedBugs() {
-                    @Override
-                    public boolean silenceIsProof() {
-                        return true;
-                    }
+                mutant(
+                        "silence counts as proof of death",
+                        from(1).only(FaultKind.ISOLATION, FaultKind.RESET, FaultKind.FAST_RESTART),
+                        new PlantedBugs() {
+                            @Override
+                            public boolean silenceIsProof() {
+                                return true;
+                            }
 
-                    @Override
-                    public SessionEnd sessionEnd(SessionEnd how) {
-                        return how == SessionEnd.UNKNOWN ? SessionEnd.BY_PEER : how;
-                    }
-                }),
-                mutant("a firewall's resets are proof of death", 38, new PlantedBugs() {
+                            @Override
+                            public SessionEnd sessionEnd(SessionEnd how) {
+                                return how == SessionEnd.UNKNOWN ? SessionEnd.BY_PEER : how;
+                            }
+                        }),
+                mutant("a firewall's resets are proof of death", from(38), new PlantedBugs() {
                     @Override
                     public SessionEnd sessionEnd(SessionEnd how) {
                         return how == SessionEnd.RESET ? SessionEnd.BY_PEER : how;
                     }
                 }),
-                mutant("a suspended owner resumes before it has caught up", 495, new PlantedBugs() {
-                    @Override
-                    public SessionDown down(SessionDown message) {
-                        // The offset only says from where a new lease may be used; its generation must stay.
-                        long offset = message.getRenewal().getCommittedOffset();
-                        return message.hasRenewal() && Generation.of(offset) == Generation.FIRST
-                                ? SessionDown.newBuilder()
-                                        .setRenewal(
-                                                message.getRenewal().toBuilder().setCommittedOffset(0))
-                                        .build()
-                                : message;
-                    }
-                }),
-                mutant("a refusal alone is proof of death", 103, new PlantedBugs() {
+                mutant(
+                        "a suspended owner resumes before it has caught up",
+                        from(1).only(FaultKind.PAUSE, FaultKind.ISOLATION, FaultKind.LAGGING_VOTER),
+                        new PlantedBugs() {
+                            @Override
+                            public SessionDown down(SessionDown message) {
+                                // The offset only says from where a new lease may be used; its generation must stay.
+                                long offset = message.getRenewal().getCommittedOffset();
+                                return message.hasRenewal() && Generation.of(offset) == Generation.FIRST
+                                        ? SessionDown.newBuilder()
+                                                .setRenewal(message.getRenewal().toBuilder()
+                                                        .setCommittedOffset(0))
+                                                .build()
+                                        : message;
+                            }
+                        }),
+                mutant("a refusal alone is proof of death", from(103), new PlantedBugs() {
                     @Override
                     public SessionEnd sessionEnd(SessionEnd how) {
                         return SessionEnd.BY_PEER;
                     }
                 }),
-                mutant("a refusal at an address that was never verified is proof of death", 38, new PlantedBugs() {
-                    @Override
-                    public Dialled verified(Dialled met, List<String> claimed) {
-                        return trusted(met, claimed, Dialled.Kind.REFUSED);
-                    }
+                mutant(
+                        "a refusal at an address that was never verified is proof of death",
+                        from(38),
+                        new PlantedBugs() {
+                            @Override
+                            public Dialled verified(Dialled met, List<String> claimed) {
+                                return trusted(met, claimed, Dialled.Kind.REFUSED);
+                            }
 
-                    // a reset of just its session is too rare to wait for
-                    @Override
-                    public SessionEnd sessionEnd(SessionEnd how) {
-                        return SessionEnd.BY_PEER;
-                    }
-                }),
-                mutant("an answer of another node is proof of death", 75, new PlantedBugs() {
+                            // a reset of just its session is too rare to wait for
+                            @Override
+                            public SessionEnd sessionEnd(SessionEnd how) {
+                                return SessionEnd.BY_PEER;
+                            }
+                        }),
+                mutant("an answer of another node is proof of death", from(75), new PlantedBugs() {
                     @Override
                     public Dialled verified(Dialled met, List<String> claimed) {
                         return trusted(met, claimed, Dialled.Kind.ANSWERED);
@@ -262,77 +296,104 @@ class MutantSimulationTest {
                         return new Dialled(met.resolved(), seen);
                     }
                 }),
-                mutant("the controller's clock runs twice as fast", 1, new PlantedBugs() {
+                mutant("the controller's clock runs twice as fast", from(1), new PlantedBugs() {
                     @Override
                     public LongSupplier controllerClock(LongSupplier clock) {
                         return () -> clock.getAsLong() * 2;
                     }
                 }),
-                mutant("a lease outlives the sleep of its machine", 51, new PlantedBugs() {
-                    @Override
-                    public boolean leasesOutliveSleep() {
-                        return true;
-                    }
-                }),
-                mutant("a new process of a directory takes over at once", 17, new PlantedBugs() {
+                mutant(
+                        "a lease outlives the sleep of its machine",
+                        from(1).only(FaultKind.SUSPENDED),
+                        new PlantedBugs() {
+                            @Override
+                            public boolean leasesOutliveSleep() {
+                                return true;
+                            }
+                        }),
+                mutant("a new process of a directory takes over at once", from(17), new PlantedBugs() {
                     @Override
                     public boolean sameDirectoryTakesOver() {
                         return true;
                     }
                 }),
-                mutant("a new controller does not restart the clocks", 27, new PlantedBugs() {
+                mutant("a new controller does not restart the clocks", from(27), new PlantedBugs() {
                     @Override
                     public long activationLagNs() {
                         return 4_000_000_000L;
                     }
                 }),
-                mutant("the rest of a decision in pieces is forgotten", 2, deciding(DecisionBugs.FORGETS_THE_REST)),
-                mutant("nobody goes on with operations", 1, deciding(DecisionBugs.NEGLECTS_OPERATIONS)),
-                mutant("partitions do not follow the policy", 1, deciding(DecisionBugs.NEGLECTS_POLICIES)),
-                mutant("co-located partitions go elsewhere", 1, deciding(DecisionBugs.FORGETS_COLOCATION)),
-                mutant("what is to be apart stays together", 137, deciding(DecisionBugs.FORGETS_SEPARATION)),
-                mutant("a paused resource is led", 9, deciding(DecisionBugs.FORGETS_PAUSES)),
-                mutant("an operation is done as soon as it begins", 1, deciding(DecisionBugs.ENDS_OPERATIONS_AT_ONCE)),
-                mutant("maintenance has no end", 8, deciding(DecisionBugs.FORGETS_THE_END)),
-                mutant("cordoned brokers get work", 1, deciding(DecisionBugs.ignores(BrokerUse.CORDONED))),
-                mutant("brokers in maintenance get leaderships", 8, deciding(DecisionBugs.ignores(BrokerUse.STANDBY))),
-                mutant("brokers that are drained get work", 3, deciding(DecisionBugs.ignores(BrokerUse.LEAVING))),
-                mutant("a snapshot forgets that an operation goes on", 3, tampered(new InMemoryQuorum.Tampering() {
-                    @Override
-                    public SnapshotChunk stored(SnapshotChunk chunk) {
-                        return chunk.hasOperation()
-                                ? SnapshotChunk.newBuilder()
-                                        .setOperation(
-                                                chunk.getOperation().toBuilder().setState(OperationState.CANCELLED))
-                                        .build()
-                                : chunk;
-                    }
-                })),
-                mutant("a broker is not told all that has changed for it", 1, new PlantedBugs() {
+                mutant(
+                        "the rest of a decision in pieces is forgotten",
+                        from(2),
+                        deciding(DecisionBugs.FORGETS_THE_REST)),
+                mutant("nobody goes on with operations", from(1), deciding(DecisionBugs.NEGLECTS_OPERATIONS)),
+                mutant("partitions do not follow the policy", from(3), deciding(DecisionBugs.NEGLECTS_POLICIES)),
+                mutant("co-located partitions go elsewhere", from(1), deciding(DecisionBugs.FORGETS_COLOCATION)),
+                mutant(
+                        "what is to be apart stays together",
+                        from(1).only(OperatorCommand.ALTER),
+                        deciding(DecisionBugs.FORGETS_SEPARATION)),
+                mutant(
+                        "a paused resource is led",
+                        from(1).only(FaultKind.KILL, OperatorCommand.PAUSE_RESOURCE),
+                        deciding(DecisionBugs.FORGETS_PAUSES)),
+                mutant(
+                        "an operation is done as soon as it begins",
+                        from(1),
+                        deciding(DecisionBugs.ENDS_OPERATIONS_AT_ONCE)),
+                mutant("maintenance has no end", from(8), deciding(DecisionBugs.FORGETS_THE_END)),
+                mutant("cordoned brokers get work", from(1), deciding(DecisionBugs.ignores(BrokerUse.CORDONED))),
+                mutant(
+                        "brokers in maintenance get leaderships",
+                        from(8),
+                        deciding(DecisionBugs.ignores(BrokerUse.STANDBY))),
+                mutant("brokers that are drained get work", from(3), deciding(DecisionBugs.ignores(BrokerUse.LEAVING))),
+                mutant(
+                        "a snapshot forgets that an operation goes on",
+                        from(3),
+                        tampered(new InMemoryQuorum.Tampering() {
+                            @Override
+                            public SnapshotChunk stored(SnapshotChunk chunk) {
+                                return chunk.hasOperation()
+                                        ? SnapshotChunk.newBuilder()
+                                                .setOperation(chunk.getOperation().toBuilder()
+                                                        .setState(OperationState.CANCELLED))
+                                                .build()
+                                        : chunk;
+                            }
+                        })),
+                mutant("a broker is not told all that has changed for it", from(1), new PlantedBugs() {
                     @Override
                     public boolean losesExcerpts() {
                         return true;
                     }
                 }),
-                mutant("a voter believes a directory that was put back", 11, new PlantedBugs() {
+                mutant("a voter believes a directory that was put back", from(11), new PlantedBugs() {
                     @Override
                     public boolean believesAnyDirectory() {
                         return true;
                     }
                 }),
-                mutant("a voter is removed although the others do not answer", 88, new PlantedBugs() {
-                    @Override
-                    public boolean trustsSilentVoters() {
-                        return true;
-                    }
-                }),
-                mutant("starts are numbered by the clock, and nobody notes how far a voter was", 12, new PlantedBugs() {
-                    @Override
-                    public boolean numbersStartsByTheClock() {
-                        return true;
-                    }
-                }),
-                mutant("a broker never says how far it is", 1, new PlantedBugs() {
+                mutant(
+                        "a voter is removed although the others do not answer",
+                        from(1).only(FaultKind.VOTER_CHANGE, FaultKind.ISOLATION, FaultKind.KILL),
+                        new PlantedBugs() {
+                            @Override
+                            public boolean trustsSilentVoters() {
+                                return true;
+                            }
+                        }),
+                mutant(
+                        "starts are numbered by the clock, and nobody notes how far a voter was",
+                        from(12),
+                        new PlantedBugs() {
+                            @Override
+                            public boolean numbersStartsByTheClock() {
+                                return true;
+                            }
+                        }),
+                mutant("a broker never says how far it is", from(1), new PlantedBugs() {
                     @Override
                     public SessionUp up(SessionUp message) {
                         return edited(
@@ -345,7 +406,10 @@ class MutantSimulationTest {
     static Stream<Arguments> mutantsOfOneCheck() {
         return Stream.of(
                 Arguments.of(
-                        "a voter waits for all others before it takes part", 11, "invariant 14", new PlantedBugs() {
+                        "a voter waits for all others before it takes part",
+                        from(11),
+                        "invariant 14",
+                        new PlantedBugs() {
                             @Override
                             public boolean waitsForAllVoters() {
                                 return true;
@@ -353,12 +417,12 @@ class MutantSimulationTest {
                         }),
                 Arguments.of(
                         "a failed prepare empties the ready set",
-                        12,
+                        from(12),
                         "invariant 15: the last complete copy is forgotten",
                         deciding(DecisionBugs.EMPTIES_THE_READY_SET)),
                 Arguments.of(
                         "a leader that releases drops its copy",
-                        2,
+                        from(2),
                         "invariant 15: the last complete copy is dropped",
                         new PlantedBugs() {
                             @Override
@@ -366,28 +430,36 @@ class MutantSimulationTest {
                                 return true;
                             }
                         }),
-                Arguments.of("a prepare under an earlier leader still counts", 598, "invariant 16", new PlantedBugs() {
-                    @Override
-                    public SessionUp up(SessionUp message) {
-                        Heartbeat.Builder heartbeat = message.getHeartbeat().toBuilder();
-                        heartbeat.getBecameReadyBuilderList().forEach(PartitionRefs.Builder::clearLeaderEpochs);
-                        return edited(message, heartbeat);
-                    }
-                }),
+                Arguments.of(
+                        "a prepare under an earlier leader still counts",
+                        from(3).only(
+                                        SimFeature.DURABLE,
+                                        FaultKind.FAST_RESTART,
+                                        OperatorCommand.MOVE,
+                                        OperatorCommand.REASSIGN),
+                        "invariant 16",
+                        new PlantedBugs() {
+                            @Override
+                            public SessionUp up(SessionUp message) {
+                                Heartbeat.Builder heartbeat = message.getHeartbeat().toBuilder();
+                                heartbeat.getBecameReadyBuilderList().forEach(PartitionRefs.Builder::clearLeaderEpochs);
+                                return edited(message, heartbeat);
+                            }
+                        }),
                 Arguments.of(
                         "an unclean election is not recorded",
-                        16,
+                        from(16),
                         "invariant 16",
                         deciding(DecisionBugs.HIDES_UNCLEAN_ELECTIONS)),
                 Arguments.of(
                         "the replicas of a dead broker are never replaced",
-                        7,
+                        from(7),
                         "invariant 17",
                         deciding(DecisionBugs.NEVER_REPLACES)),
-                Arguments.of("a late release costs its broker the lease", 1, "invariant 18", WITHHOLDS_LEASES),
+                Arguments.of("a late release costs its broker the lease", from(1), "invariant 18", WITHHOLDS_LEASES),
                 Arguments.of(
                         "a lease after a gap waits for a change that never comes",
-                        4,
+                        from(4),
                         "invariant 19: 5 s",
                         new PlantedBugs() {
                             @Override
@@ -401,7 +473,7 @@ class MutantSimulationTest {
                                         : message;
                             }
                         }),
-                Arguments.of("the repair after an overload costs leases", 205, "invariant 19", WITHHOLDS_LEASES));
+                Arguments.of("the repair after an overload costs leases", from(207), "invariant 19", WITHHOLDS_LEASES));
     }
 
     /** Among all faults, an append that arrives in a later term is rare. */
@@ -461,14 +533,14 @@ class MutantSimulationTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mutants")
-    void isCaught(String name, int knownSeed, PlantedBugs bugs) {
-        isCaughtByItsCheck(name, knownSeed, "", bugs);
+    void isCaught(String name, Start start, PlantedBugs bugs) {
+        isCaughtByItsCheck(name, start, "", bugs);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mutantsOfOneCheck")
-    void isCaughtByItsCheck(String name, int knownSeed, String check, PlantedBugs bugs) {
-        search(name, knownSeed, check, seed -> SimPlan.of(seed, FixedMix.MIX), bugs);
+    void isCaughtByItsCheck(String name, Start start, String check, PlantedBugs bugs) {
+        search(name, start.seed(), check, start.plans(), bugs);
     }
 
     private static void search(String name, int knownSeed, String check, IntFunction<SimPlan> plans, PlantedBugs bugs) {
@@ -509,8 +581,29 @@ class MutantSimulationTest {
                         .build();
     }
 
-    private static Arguments mutant(String name, int knownSeed, PlantedBugs bugs) {
-        return Arguments.of(name, knownSeed, bugs);
+    /** Where the search for a bug begins. */
+    record Start(int seed, IntFunction<SimPlan> plans) {
+        /** For a bug that the full mix finds too rarely: only these features, faults and commands, and often. */
+        Start only(Enum<?>... enabled) {
+            Mix mix = Mix.of(
+                    ofType(SimFeature.class, enabled),
+                    ofType(FaultKind.class, enabled),
+                    ofType(OperatorCommand.class, enabled));
+            return new Start(
+                    seed, next -> new SimPlan(new ClusterShape(next, 3, 5, true, 500, 10_000), mix, 3000, 1000));
+        }
+
+        private static <E> Set<E> ofType(Class<E> type, Enum<?>... values) {
+            return Stream.of(values).filter(type::isInstance).map(type::cast).collect(Collectors.toSet());
+        }
+    }
+
+    private static Start from(int seed) {
+        return new Start(seed, next -> SimPlan.of(next, FixedMix.MIX));
+    }
+
+    private static Arguments mutant(String name, Start start, PlantedBugs bugs) {
+        return Arguments.of(name, start, bugs);
     }
 
     private static SessionUp edited(SessionUp message, Heartbeat.Builder heartbeat) {
