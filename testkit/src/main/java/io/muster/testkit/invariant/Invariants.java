@@ -71,7 +71,7 @@ public final class Invariants {
         observer = observer.andThen(receiver);
     }
 
-    /** A batch may claim that it passed over silent brokers. {@code observed} says whether a broker really was silent at that decision. */
+    /** A batch may claim that it passed over silent brokers. {@code observed} says whether a broker really was silent or dead at that decision. */
     public void confirmSilenceWith(BiPredicate<Applied, Integer> observed) {
         log.moves().confirmSilenceWith(observed);
     }

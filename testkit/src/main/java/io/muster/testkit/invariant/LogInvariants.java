@@ -39,7 +39,7 @@ final class LogInvariants {
     LogInvariants(Tally tally, Consumer<Applied> accepted) {
         this.tally = tally;
         this.moves = new MoveInvariants(tally);
-        this.operations = new OperationInvariants(tally);
+        this.operations = new OperationInvariants(tally, moves::wasPassedOver);
         this.accepted = accepted;
     }
 

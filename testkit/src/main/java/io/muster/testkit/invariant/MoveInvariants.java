@@ -48,6 +48,10 @@ final class MoveInvariants {
         wasSilent = wasSilent.and(observed);
     }
 
+    boolean wasPassedOver(Applied applied, int broker) {
+        return wasSilent.test(applied, broker);
+    }
+
     void check(Applied applied) {
         applied.delta().partitions().forEach(change -> checkCount(change, applied.offset()));
         CauseKind cause = applied.batch().getCause().getKind();

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.PrimitiveIterator;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /**
  * Invariant 13: what operators plan is kept. A drained broker is empty, one that was replaced at once has nothing left that another
@@ -28,11 +29,13 @@ import java.util.Set;
  */
 final class OperationInvariants {
     private final Tally tally;
+    private final BiPredicate<Applied, Integer> wasPassedOver;
 
     /** The brokers that have lost a partition because they could not serve it. Any broker that has not been tried comes before them. */
     private final Set<ReplicaId> failed = new HashSet<>();
 
-    OperationInvariants(Tally tally) {
+    OperationInvariants(Tally tally, BiPredicate<Applied, Integer> wasPassedOver) {
+        this.wasPassedOver = wasPassedOver;
         this.tally = tally;
     }
 
@@ -162,6 +165,7 @@ final class OperationInvariants {
                     && ready != before.leader()
                     && ready != before.releasing()
                     && after.isReady(ready)
+                    && !wasPassedOver.test(applied, ready)
                     && !failed.contains(new ReplicaId(after.slot(), ready))
                     && use(applied.before(), ready) == BrokerUse.OPEN
                     && applied.after().broker(ready).map(Broker::isUnfenced).orElse(false)) {

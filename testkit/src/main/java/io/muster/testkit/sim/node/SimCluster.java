@@ -5,6 +5,7 @@ import io.muster.agent.core.AgentSettingsBuilder;
 import io.muster.agent.core.UnfinishedLead;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
+import io.muster.controller.placement.Setbacks;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
@@ -98,7 +99,9 @@ public final class SimCluster {
             work.data().accepted(applied, shared.decisions().committed(applied));
         };
         checks.invariants().observe(application == null ? observer : observer.andThen(application::committed));
-        checks.invariants().confirmSilenceWith(shared.decisions()::wasSilent);
+        checks.invariants()
+                .confirmSilenceWith(
+                        (applied, id) -> shared.decisions().wasSilent(applied, id) || isDead(applied.before(), id));
         this.view = new ClusterView(world.queue(), checks.invariants(), nodes);
         for (int id = 1; id <= shape.nodes(); id++) {
             addNode(id);
@@ -126,6 +129,12 @@ public final class SimCluster {
     public void addNode(int id) {
         long drift = shape.driftPpm() == 0 ? 0 : random.nextLong(-shape.driftPpm(), shape.driftPpm() + 1);
         nodes.add(new SimNode(world.add(id, random.nextLong(1L << 50), drift), id));
+    }
+
+    private boolean isDead(MetadataImage image, int broker) {
+        String incarnation = image.broker(broker).orElseThrow().incarnation();
+        return nodes().stream()
+                .noneMatch(node -> node.runs() && node.machine().incarnation().equals(incarnation));
     }
 
     /** Invariant 7. */
@@ -226,6 +235,14 @@ public final class SimCluster {
     public @Nullable SimVoter controller() {
         SimVoter voter = nodes.running(quorum.leader());
         return voter != null && voter.isController() ? voter : null;
+    }
+
+    /** The recent failures that the controller remembers. */
+    public Setbacks setbacks() {
+        SimVoter voter = controller();
+        return voter == null
+                ? Setbacks.NONE
+                : voter.unit().observe(voter.image()).setbacks();
     }
 
     /** Brokers with a running process. */

@@ -2,6 +2,7 @@ package io.muster.testkit.sim.run;
 
 import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
+import io.muster.controller.placement.Setbacks;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
@@ -46,6 +47,10 @@ final class HealingCost {
     private final BiConsumer<Boolean, Supplier<String>> require;
     private final MetadataImage first;
     private final long startNs;
+
+    /** The brokers that balancing has left out because of earlier faults. */
+    private final long avoidedAtFirst;
+
     private final Map<Integer, Integer> changesBySlot = new HashMap<>();
 
     /** The durable replicas that have failed or left the ready set by a fault. */
@@ -67,6 +72,9 @@ final class HealingCost {
         this.replacementDelaySeconds = replacementDelaySeconds;
         this.require = require;
         this.first = cluster.invariants().image();
+        this.avoidedAtFirst = cluster.setbacks().trust().values().stream()
+                .filter(trust -> trust != Setbacks.Trust.RECOVERED)
+                .count();
         this.startNs = cluster.queue().nowNs();
         cluster.invariants().observe(this::committed);
     }
@@ -140,10 +148,11 @@ final class HealingCost {
                     .after(
                             CANCEL_NS,
                             () -> require.accept(
-                                    !cluster.invariants()
-                                            .image()
-                                            .partitionAt(after.slot())
-                                            .equals(after),
+                                    !replaced.contains(replica)
+                                            || !cluster.invariants()
+                                                    .image()
+                                                    .partitionAt(after.slot())
+                                                    .equals(after),
                                     () -> "broker " + id + " is ready again, and its replacement goes on: " + after));
         }
     }
@@ -152,7 +161,7 @@ final class HealingCost {
         return cluster.invariants().image().broker(id).orElseThrow().losses().count() >= CRASH_LOOP_LOSSES;
     }
 
-    /** Replicas that were requested or being added count as affected, and so does the share of a new broker. */
+    /** Replicas that were requested or being added count as affected, and so does the share of a new or avoided broker. */
     void checkCopies() {
         List<PartitionState> durable = survivors.partitions().stream()
                 .filter(state -> state.resource().stateKind() == StateKind.STATE_DURABLE)
@@ -162,7 +171,7 @@ final class HealingCost {
                 .sum();
         int brokers = cluster.invariants().image().brokerCount();
         int share = durable.stream().mapToInt(PartitionState::replicaCount).sum() / brokers + 1;
-        int cause = affected.size() + requested + (brokers - first.brokerCount()) * share;
+        long cause = affected.size() + requested + (brokers - first.brokerCount() + avoidedAtFirst) * share;
         require.accept(
                 copies <= COPIES_PER_REPLICA * cause + brokers,
                 () -> "too many copies: " + copies + " for " + cause + " affected replicas");

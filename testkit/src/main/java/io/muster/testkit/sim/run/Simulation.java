@@ -14,7 +14,6 @@ import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
-import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.work.SimApplication;
 import io.muster.testkit.sim.work.SimData;
 import io.muster.testkit.sim.work.SimFeature;
@@ -41,6 +40,9 @@ public final class Simulation {
     private static final long CONVERGE_SECONDS = 60;
     /** How long nothing may be written in a converged cluster without faults (invariant 9). */
     private static final long QUIET_SECONDS = 15;
+
+    /** Balancing has ended if nothing is written for this long. */
+    private static final long BALANCED_SECONDS = 3;
     /** Covers the longest pause before a failed {@code prepare} is repeated (invariant 17). */
     private static final long REPAIR_SECONDS = 90;
 
@@ -171,7 +173,7 @@ public final class Simulation {
         repair(cluster.liveBrokers(), "after the last fault");
 
         cluster.invariants().checkAll();
-        quiet();
+        quiet(QUIET_SECONDS);
         if (application != null) {
             application.converged(cluster.view());
         }
@@ -188,6 +190,7 @@ public final class Simulation {
     private void leaveUnattended() {
         awaitReverts();
         repair(cluster.liveBrokers(), "before the incidents");
+        quiet(BALANCED_SECONDS);
         new HealingTrial(cluster, nemesis, operator, random).run(plan.mix().incidents());
     }
 
@@ -303,10 +306,7 @@ public final class Simulation {
 
     /** After a failure the controller leaves the partition and its broker out of balancing for a while, and then needs time for the moves. */
     private boolean isBalanceDeferred() {
-        SimVoter controller = cluster.controller();
-        Setbacks setbacks = controller == null
-                ? Setbacks.NONE
-                : controller.unit().observe(controller.image()).setbacks();
+        Setbacks setbacks = cluster.setbacks();
         long nowNs = cluster.queue().nowNs();
         if (!setbacks.leads().isEmpty()
                 || !setbacks.trust().values().stream().allMatch(Setbacks.Trust.RECOVERED::equals)) {
@@ -341,11 +341,11 @@ public final class Simulation {
     }
 
     /** Invariant 9: balancing ends, and then nothing more is written. */
-    private void quiet() {
+    private void quiet(long seconds) {
         long deadline = cluster.queue().nowNs() + CONVERGE_SECONDS * SECOND;
         MetadataImage before = cluster.invariants().image();
         long since = cluster.queue().nowNs();
-        while (cluster.queue().nowNs() - since < QUIET_SECONDS * SECOND) {
+        while (cluster.queue().nowNs() - since < seconds * SECOND) {
             releaseParked();
             cluster.runFor(SECOND);
             MetadataImage now = cluster.invariants().image();

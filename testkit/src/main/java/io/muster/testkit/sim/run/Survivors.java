@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Survivors {
     /** A ready or eligible replica, and the disk and data id that it was registered with. */
-    private record Copy(int broker, String directoryId, String dataId) {}
+    private record Copy(int broker, String directoryId, String dataId, int discards) {}
 
     private final SimCluster cluster;
 
@@ -66,7 +66,11 @@ final class Survivors {
                     Arrays.stream(state.replicas())
                             .filter(state::isComplete)
                             .mapToObj(id -> image().broker(id).orElseThrow())
-                            .map(broker -> new Copy(broker.id(), broker.directoryId(), broker.dataId()))
+                            .map(broker -> new Copy(
+                                    broker.id(),
+                                    broker.directoryId(),
+                                    broker.dataId(),
+                                    cluster.data().discards(broker.id(), SimData.name(state))))
                             .toList());
         }
     }
@@ -142,12 +146,13 @@ final class Survivors {
         return hasData ? Optional.empty() : Optional.of(NeedsOperator.NO_COMPLETE_COPY);
     }
 
-    /** How many replicas the healthy brokers could hold. A co-located partition may use only the brokers of its anchor. */
+    /** How many replicas the healthy brokers could hold. A co-located partition stays with an anchor that waits for an operator. */
     long possibleReplicas(PartitionState state) {
         PartitionState anchor = Colocation.anchor(image(), state);
         int wanted = state.resource().replicationFactor();
+        boolean isBound = anchor != null && obstacle(anchor).isPresent();
         return suitable(state)
-                .filter(id -> anchor == null || (anchor.hasReplica(id) && anchor.indexOf(id) < wanted))
+                .filter(id -> anchor == null || !isBound || (anchor.hasReplica(id) && anchor.indexOf(id) < wanted))
                 .limit(wanted)
                 .count();
     }
@@ -191,7 +196,7 @@ final class Survivors {
         return isHealthy(state, copy.broker())
                 && copy.directoryId()
                         .equals(cluster.node(copy.broker()).machine().disk().id())
-                && cluster.data().stored(copy.broker()).contains(SimData.name(state));
+                && copy.discards() == cluster.data().discards(copy.broker(), SimData.name(state));
     }
 
     private Stream<Copy> lastComplete(PartitionState state) {

@@ -52,6 +52,7 @@ public final class SimData {
 
     private final SimFeatures features;
     private final SimLogs logs;
+    private final Map<Map.Entry<Integer, Partition>, Integer> discards = new HashMap<>();
     private final ReplicaFaults faults = new ReplicaFaults();
     /** The brokers of which a clone has started with another data id. */
     private final Set<Integer> cloned = new HashSet<>();
@@ -215,8 +216,14 @@ public final class SimData {
 
     /** A running broker finds a partition corrupt, and deletes it. */
     void discard(int broker, Partition lost) {
+        discards.merge(Map.entry(broker, lost), 1, Integer::sum);
         Optional.ofNullable(find(lost)).ifPresent(data -> data.loseFile(broker));
         Optional.ofNullable(logs.find(lost)).ifPresent(log -> log.discard(broker));
+    }
+
+    /** How often the broker has deleted a corrupt copy of the partition. */
+    public int discards(int broker, Partition partition) {
+        return discards.getOrDefault(Map.entry(broker, partition), 0);
     }
 
     /** The metadata was restored or recovered. */
