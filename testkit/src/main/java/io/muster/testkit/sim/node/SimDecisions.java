@@ -18,14 +18,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /** Makes the decisions of all controllers, and keeps the circumstances of each until it is committed. Not thread-safe. */
 final class SimDecisions {
-    private record Position(long term, long offset) {}
+    private record Position(long term, long offset) {
+        static Position of(Applied applied) {
+            return new Position(applied.batch().getControllerEpoch(), applied.offset());
+        }
+    }
 
     private final DecisionMaker maker;
     private final SimFeatures features;
     private final Map<Position, Circumstances> uncommitted = new HashMap<>();
+    /** For decisions during a fencing hold, the brokers whose heartbeats were not arriving promptly. */
+    private final Map<Position, Set<Integer>> unsteady = new HashMap<>();
+
     /** The format level of a new log. */
     private int level;
 
@@ -42,8 +50,12 @@ final class SimDecisions {
                 Decision<R> decision = maker.decide(command, image, context);
                 if (!decision.isEmpty()) {
                     features.useIf(decision.rest() != null, SimFeature.DECISIONS_IN_PIECES);
+                    Position position = new Position(voter.unit().epoch(), image.nextOffset());
+                    if (context.hold().isActive()) {
+                        unsteady.put(position, voter.unsteadyBrokers());
+                    }
                     uncommitted.put(
-                            new Position(voter.unit().epoch(), image.nextOffset()),
+                            position,
                             new Circumstances(
                                     command instanceof AdminChange<?> admin
                                             ? admin.change().request()
@@ -68,16 +80,12 @@ final class SimDecisions {
     }
 
     boolean wasSilent(Applied applied, int broker) {
-        return uncommitted
-                .getOrDefault(new Position(applied.batch().getControllerEpoch(), applied.offset()), Circumstances.NONE)
-                .silent()
-                .contains(broker);
+        return unsteady.getOrDefault(Position.of(applied), Set.of()).contains(broker);
     }
 
     Circumstances committed(Applied applied) {
         level = LogCodec.NEWEST_LEVEL; // only the first log of a run is that of an earlier release
-        return Objects.requireNonNullElse(
-                uncommitted.remove(new Position(applied.batch().getControllerEpoch(), applied.offset())),
-                Circumstances.NONE);
+        unsteady.remove(Position.of(applied));
+        return Objects.requireNonNullElse(uncommitted.remove(Position.of(applied)), Circumstances.NONE);
     }
 }

@@ -142,6 +142,15 @@ public final class SimVoter implements LogListener {
         return silent;
     }
 
+    /** The brokers whose heartbeats have not arrived promptly throughout the last lease. */
+    Set<Integer> unsteadyBrokers() {
+        long leaseNs = unit.settings().liveness().leaseNs();
+        Set<Integer> unsteady = new TreeSet<>();
+        image().brokers().forEach(broker -> unsteady.add(broker.id()));
+        unsteady.removeIf(id -> heartbeats.isSteady(id, leaseNs, leaseNs));
+        return unsteady;
+    }
+
     boolean isController() {
         return unit.isActive();
     }
