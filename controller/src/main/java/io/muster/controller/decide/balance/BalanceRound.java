@@ -100,7 +100,7 @@ final class BalanceRound {
             budget.within(throttle.changesMax(), throttle::of, () -> {
                 returnLeaders(plan, leader -> true);
                 keepPinned(plan);
-                if (!isRepairing) {
+                if (!isRepairing && !isWorkSearchingForABroker()) {
                     plan.even();
                 }
             });
@@ -185,6 +185,18 @@ final class BalanceRound {
             isRepairing |= isAdvancingRepair(transitions.now(slot));
         }
         return true;
+    }
+
+    /**
+     * Failing work without state takes its load from broker to broker, and evenness would answer each step with copies. The wait ends with the
+     * avoidance of the brokers that it has tried, so a partition that always fails does not stop balancing.
+     */
+    private boolean isWorkSearchingForABroker() {
+        Setbacks setbacks = transitions.brokers().setbacks();
+        return setbacks.leads().entrySet().stream()
+                .anyMatch(failed -> image.isUsed(failed.getKey())
+                        && image.partitionAt(failed.getKey()).resource().stateKind() != StateKind.STATE_DURABLE
+                        && failed.getValue().brokers().stream().anyMatch(setbacks::avoids));
     }
 
     private boolean isAdvancingRepair(PartitionState state) {

@@ -27,6 +27,7 @@ import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.work.DataEvent;
 import io.muster.testkit.sim.work.SimFeature;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,6 +76,36 @@ class HealingSimulationTest {
                 "not served",
                 incident,
                 heartbeats(heartbeat -> heartbeat.clearFailedLeads().clearBecameUnready()));
+    }
+
+    /** A heavy partition goes from broker to broker while its database is down. */
+    @Test
+    void retriesOfStatelessWorkCopyNoData() {
+        ScenarioSimulationTest.Formed formed = ScenarioSimulationTest.form(1);
+        SimCluster cluster = formed.cluster();
+        formed.operator()
+                .resources()
+                .create(new SimSetup.Work("data", 24, 2, StateKind.STATE_DURABLE, OwnershipMode.LEASED));
+        formed.operator()
+                .resources()
+                .create(new SimSetup.Work("jobs", 8, 1, StateKind.STATE_NONE, OwnershipMode.LEASED));
+        cluster.runFor(40 * GroundTruth.SECOND);
+        Long copies = cluster.data().events().get(DataEvent.COPIES);
+
+        cluster.calls().failLead((broker, partition) -> partition.resource().equals("jobs"), () -> {});
+        for (int id : cluster.liveBrokers()) {
+            Objects.requireNonNull(cluster.node(id).broker()).core().ownerships().stream()
+                    .filter(ownership -> ownership.partition().resource().equals("jobs")
+                            && (ownership.partition().resourceId()
+                                                    + ownership.partition().number())
+                                            % 8
+                                    == 0)
+                    .forEach(ownership -> ownership.giveUp("the database is down"));
+        }
+        cluster.runFor(20 * GroundTruth.SECOND);
+
+        assertThat(cluster.setbacks().leads()).hasSize(1);
+        assertThat(cluster.data().events().get(DataEvent.COPIES)).isEqualTo(copies);
     }
 
     @Test
