@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** For each partition, the leaders that could not serve it and the backoff before the next one. Only {@link #view} is thread-safe. */
@@ -93,6 +94,9 @@ final class FailedLeads {
         }
 
         if (streak.leaderEpoch != partition.leaderEpoch()) {
+            if (streak.brokers.keySet().equals(Set.of(leader.id()))) {
+                streak.patienceNs = 0; // it came back as a last resort, and no other broker has been slow
+            }
             streak.extend(
                     partition.leaderEpoch(),
                     timedOut,

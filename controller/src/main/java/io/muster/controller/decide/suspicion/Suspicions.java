@@ -1,6 +1,7 @@
 package io.muster.controller.decide.suspicion;
 
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.placement.Setbacks;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
@@ -60,7 +61,7 @@ public final class Suspicions {
     }
 
     /** The process of {@code owner} ended while it was starting to lead at {@code epoch}. Returns true if the partition is now parked. */
-    public boolean strike(PartitionState state, int owner, long epoch, String reason) {
+    public boolean strike(PartitionState state, int owner, long epoch, String reason, Setbacks setbacks) {
         Suspect before = now.get(state.slot());
         if (before != null && before.parked()) {
             return false;
@@ -70,7 +71,14 @@ public final class Suspicions {
         }
         int strikes = before == null
                 ? 1
-                : before.strikes() + (before.lastOwner() == owner && hasAlternative(state, owner) ? 0 : 1);
+                : before.strikes()
+                        + (before.lastOwner() == owner
+                                        && hasAlternative(
+                                                state,
+                                                owner,
+                                                setbacks.leadFailures(state).brokers())
+                                ? 0
+                                : 1);
         if (before != null && epoch <= before.lastEpoch()) {
             return false;
         }
@@ -83,14 +91,14 @@ public final class Suspicions {
         return park;
     }
 
-    private boolean hasAlternative(PartitionState state, int owner) {
+    private boolean hasAlternative(PartitionState state, int owner, List<Integer> failed) {
         for (Broker other : image.brokers()) {
             boolean isSuitable = state.resource().stateKind() == StateKind.STATE_DURABLE
                     ? state.isComplete(other.id())
                     : other.tags()
                             .entrySet()
                             .containsAll(state.resource().requiredTags().entrySet());
-            if (other.id() != owner && other.isUnfenced() && isSuitable) {
+            if (other.id() != owner && other.isUnfenced() && isSuitable && !failed.contains(other.id())) {
                 return true;
             }
         }

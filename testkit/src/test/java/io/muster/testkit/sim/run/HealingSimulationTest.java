@@ -27,13 +27,16 @@ import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.work.CallFaults;
 import io.muster.testkit.sim.work.DataEvent;
+import io.muster.testkit.sim.work.SimData;
 import io.muster.testkit.sim.work.SimFeature;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Tag;
@@ -106,6 +109,29 @@ class HealingSimulationTest {
 
         assertThat(cluster.setbacks().leads()).hasSize(1);
         assertThat(cluster.data().events().get(DataEvent.COPIES)).isEqualTo(copies);
+    }
+
+    /** The hung broker gets all partitions whenever the other one dies. It must neither keep them nor prevent the parking. */
+    @Test
+    void aDeadlyPartitionIsParkedBesideAHungBroker() {
+        SimCluster cluster = new SimCluster(new ClusterShape(1, 3, 2, false, 500, 10_000), PlantedBugs.NONE);
+        cluster.runFor(8 * GroundTruth.SECOND);
+        new Operator(cluster, new SplittableRandom(1))
+                .resources()
+                .create(new SimSetup.Work("jobs", 8, 2, StateKind.STATE_NONE, OwnershipMode.LEASED));
+        cluster.runFor(20 * GroundTruth.SECOND);
+
+        cluster.calls().block(4, CallFaults.Blocked.PREPARE, () -> {});
+        cluster.calls()
+                .crashInLead(
+                        SimData.name(cluster.invariants().image().partitionAt(0)),
+                        id -> cluster.queue().after(3 * GroundTruth.SECOND, () -> cluster.start(id)));
+        List.of(4, 5).forEach(cluster::kill);
+        List.of(4, 5).forEach(cluster::start);
+        cluster.runFor(150 * GroundTruth.SECOND);
+
+        assertThat(cluster.invariants().image().isParked(0)).isTrue();
+        assertThat(cluster.invariants().image().work(5).leaders()).isEqualTo(7);
     }
 
     @Test
