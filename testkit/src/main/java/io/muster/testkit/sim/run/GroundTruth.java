@@ -79,6 +79,7 @@ final class GroundTruth {
         private final Lasting lacking = new Lasting();
         private final Lasting failure = new Lasting();
         private final Lasting call = new Lasting();
+        private final Lasting epoch = new Lasting();
         /** It is reachable, prepared and complete, and no call runs. */
         boolean isGood;
         /** It is unreachable, or lacks the data. */
@@ -294,7 +295,10 @@ final class GroundTruth {
         facts.isGood = facts.good.sample(isGood ? version : null, nowNs) >= REPORTED_NS;
         facts.isLost = facts.lacking.sample(lacksData ? version : null, nowNs) >= REPORTED_NS;
         facts.isFailing = facts.failure.sample(fails ? version : null, nowNs) >= REPORTED_NS;
+        // A failover may remove a replica and add it again between two samples, and then it must be reported again.
+        boolean isSettled = facts.epoch.sample(state.leaderEpoch(), nowNs) >= REPORTED_NS;
         facts.isStuck =
-                facts.call.sample(led == null && running != null ? Progress.of(running) : null, nowNs) >= STUCK_NS;
+                facts.call.sample(led == null && running != null ? Progress.of(running) : null, nowNs) >= STUCK_NS
+                        && isSettled;
     }
 }

@@ -142,6 +142,7 @@ final class HealingCost {
         } else if (!before.isReady(id)
                 && after.isReady(id)
                 && replaced.contains(replica)
+                && after.readyCount() >= after.resource().replicationFactor()
                 && !isCrashLooping(id)
                 && survivors.isHealthy(after, id)) {
             cluster.queue()

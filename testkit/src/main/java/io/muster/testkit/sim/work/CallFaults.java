@@ -80,6 +80,11 @@ public final class CallFaults {
         deadly.put(partition, onCrash);
     }
 
+    /** False once the fault was repaired, which may happen during the call. */
+    boolean stillKills(Partition partition) {
+        return deadly.containsKey(partition) || poison.apply(partition) == Poison.KILLS;
+    }
+
     /** True if {@link #crashInLead} has ever hit the partition. */
     public boolean hasKilled(Partition partition) {
         return killers.contains(partition);

@@ -74,7 +74,7 @@ final class MadeUpWork extends BrokerWork {
             return;
         }
         host.process().after(takesNs, () -> {
-            if (poison == Poison.KILLS) {
+            if (poison == Poison.KILLS && faults.stillKills(callback.partition())) {
                 host.die();
                 return;
             }
