@@ -190,6 +190,10 @@ public final class Simulation {
     private void leaveUnattended() {
         awaitReverts();
         repair(cluster.liveBrokers(), "before the incidents");
+        // Moves that earlier failures have postponed would count as a cost of the incidents.
+        while (!cluster.setbacks().leads().isEmpty() && isBalanceDeferred()) {
+            cluster.runFor(SECOND);
+        }
         quiet(BALANCED_SECONDS);
         new HealingTrial(cluster, nemesis, operator, random).run(plan.mix().incidents());
     }
