@@ -56,8 +56,7 @@ final class CallDeadlines {
 
     /** The replica has taken a step. */
     void update(LocalReplica replica, long nowNs) {
-        boolean isBlocked =
-                replica.isReleasing() || (replica.target().leads() && replica.phase() != ReplicaPhase.LEADING);
+        boolean isBlocked = blocksService(replica);
         Wait wait = isBlocked ? waits.computeIfAbsent(replica, unused -> new Wait()) : waits.get(replica);
         if (wait == null) {
             return;
@@ -68,6 +67,14 @@ final class CallDeadlines {
         } else {
             waits.remove(replica);
         }
+    }
+
+    /** A grant puts a stateless replica in the ready set before it is prepared. Failovers rely on it even after the leadership has moved on. */
+    private static boolean blocksService(LocalReplica replica) {
+        ReplicaTarget target = replica.target();
+        return replica.isReleasing()
+                || (target.leads() && replica.phase() != ReplicaPhase.LEADING)
+                || (target.isReady() && !target.isDurable() && !replica.phase().isPrepared());
     }
 
     private void restartOnProgress(LocalReplica replica, Wait wait) {

@@ -157,4 +157,15 @@ class AgentDeadlineTest {
 
         assertThat(rig.heartbeatsDuring(10_000)).anyMatch(heartbeat -> heartbeat.getBecameUnreadyCount() == 1);
     }
+
+    @Test
+    void aStatelessReplicaThatIsReadyOnlyByAnEarlierGrantKeepsItsDeadline() {
+        rig.active().apply(rig.log.register(2, "other"));
+        rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
+        rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME, 2));
+        rig.apply(rig.log.change("orders", edit -> edit.ready(2, true).leader(2)));
+
+        assertThat(rig.heartbeatsDuring(19_000)).allMatch(heartbeat -> heartbeat.getBecameUnreadyCount() == 0);
+        assertThat(rig.heartbeatsDuring(4_000)).anyMatch(heartbeat -> heartbeat.getBecameUnreadyCount() == 1);
+    }
 }
