@@ -265,7 +265,7 @@ public final class ClusterPlan {
         }
         for (int i = 0; i < orders.length; i++) {
             ReplicaTable table = same.get(i).table();
-            orders[i].even(MAX_REORDERS).stream().forEach(p -> reorder(table, p));
+            orders[i].even(MAX_REORDERS).forEach(p -> reorder(table, p));
         }
         if (same.size() > 1) {
             totals.evenFirsts(this::reorder, MAX_REORDERS);

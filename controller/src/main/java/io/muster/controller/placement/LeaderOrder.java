@@ -3,6 +3,7 @@ package io.muster.controller.placement;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Evens out who is preferred as leader, inside the replica sets, so no data moves. A surplus travels to a lack along the shortest
@@ -17,6 +18,7 @@ public final class LeaderOrder {
     private final int[] floor;
     private final int[] ceil;
     private final BitSet changed = new BitSet();
+    private final IntStream.Builder inOrder = IntStream.builder();
     private int changes;
 
     /** Partitions by preferred broker, as linked lists; rebuilt for each run. */
@@ -60,16 +62,19 @@ public final class LeaderOrder {
         return canGive(from) && hasRoom(to);
     }
 
-    /** Evens out, changing at most about {@code limit} partitions; the partitions whose order changed. */
-    public BitSet even(int limit) {
+    /**
+     * Evens out once, changing at most about {@code limit} partitions. Returns them in the order of the changes, so that the next plan
+     * continues a path that did not fit into a batch instead of reverting it.
+     */
+    public IntStream even(int limit) {
         if (table.width() < 2 || isEven()) {
-            return changed;
+            return inOrder.build();
         }
         link();
         run(this::isOver, this::isUnder, limit);
         run(this::isOver, this::hasRoom, limit);
         run(this::canGive, this::isUnder, limit);
-        return changed;
+        return inOrder.build();
     }
 
     private boolean isEven() {
@@ -212,8 +217,11 @@ public final class LeaderOrder {
         linkTo(p, taker);
         standby[giver]++;
         standby[taker]--;
-        changes += changed.get(p) ? 0 : 1;
-        changed.set(p);
+        if (!changed.get(p)) {
+            changes++;
+            changed.set(p);
+            inOrder.add(p);
+        }
     }
 
     private void link() {

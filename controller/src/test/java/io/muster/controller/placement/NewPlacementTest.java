@@ -118,4 +118,17 @@ class NewPlacementTest {
         }
         return new BrokerIndex(decider.image(), PlacementRules.STANDARD);
     }
+
+    @Test
+    void aPathOfPreferredLeadersIsReturnedFromItsTakerToItsGiver() {
+        BrokerIndex brokers = brokers(4, 0, 7);
+        ReplicaTable table = new ReplicaTable(place(brokers, 4, 2).group(), brokers);
+        int[] seats = {0, 1, 0, 1, 1, 2, 2, 3};
+        for (int p = 0; p < 4; p++) {
+            table.fill(p, seats, 2 * p);
+        }
+        Quotas quotas = new Quotas(brokers, new double[] {1, 1, 1, 1}, all(brokers), 4, 2);
+
+        assertThat(new LeaderOrder(table, quotas).even(10).toArray()).containsExactly(3, 2, 0);
+    }
 }
