@@ -138,6 +138,17 @@ class MoveProgressTest {
     }
 
     @Test
+    void evennessWaitsWhileAReturnedBrokerCatchesUpWithItsReplacements() {
+        c.copySeconds = (broker, partition) -> 8;
+        c.kill(1);
+        c.run(7);
+        c.start(1);
+        c.run(3);
+        assertThat(c.count(state -> state.isRemoving(1))).isEqualTo(20);
+        assertThat(c.count(state -> state.isAdding(1))).isZero();
+    }
+
+    @Test
     void aRestartOfTheSourceCancelsNoBalanceMove() {
         addHungBroker();
         c.kill(1);

@@ -47,7 +47,7 @@ final class BalanceRound {
 
     private final MoveBudget budget;
 
-    /** Durable data of a broker that is down is being copied. Moves for evenness would slow that down, and be undone if the broker returns. */
+    /** A lost durable replica is being replaced. Moves for evenness would slow that down, and be undone if the original recovers. */
     private boolean isRepairing;
 
     private int replaced;
@@ -90,8 +90,8 @@ final class BalanceRound {
         replace(plan);
         replaceFailed(plan);
         int replacements = plan.moves().size();
-        isRepairing |= plan.moves().stream()
-                .anyMatch(move -> isDurableOnDeadBroker(transitions.now(move.slot()), move.from()));
+        isRepairing |=
+                plan.moves().stream().anyMatch(move -> isLostDurableReplica(transitions.now(move.slot()), move.from()));
         policies.add(plan);
         budget.planFor(MovePriority.DRAIN);
         emptyLeaving(plan);
@@ -201,13 +201,14 @@ final class BalanceRound {
 
     private boolean isAdvancingRepair(PartitionState state) {
         return state.leader() != PartitionState.NONE
-                && Arrays.stream(state.brokersIn(state.removingMask())).anyMatch(id -> isDurableOnDeadBroker(state, id))
+                && Arrays.stream(state.brokersIn(state.removingMask())).anyMatch(id -> isLostDurableReplica(state, id))
                 && Arrays.stream(state.brokersIn(state.addingMask() & ~state.readyMask()))
                         .anyMatch(id -> transitions.brokers().setbacks().stall(state, id) == null);
     }
 
-    private boolean isDurableOnDeadBroker(PartitionState state, int id) {
-        return state.resource().stateKind() == StateKind.STATE_DURABLE && !Blocker.runs(image, id);
+    private boolean isLostDurableReplica(PartitionState state, int id) {
+        return state.resource().stateKind() == StateKind.STATE_DURABLE
+                && !(Blocker.runs(image, id) && state.isReady(id));
     }
 
     /** Replicas of brokers that stayed away get another broker; what only they can lead waits for them. */
