@@ -2,6 +2,7 @@ package io.muster.testkit.sim.run;
 
 import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
+import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.Setbacks;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
@@ -15,10 +16,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 /** The part of invariant 23 that keeps log entries and copies proportional to the fault. It checks every committed batch. Not thread-safe. */
 final class HealingCost {
@@ -53,7 +57,7 @@ final class HealingCost {
 
     private final Map<Integer, Integer> changesBySlot = new HashMap<>();
 
-    /** The durable replicas that have failed or left the ready set by a fault. */
+    /** The replicas that have failed or left the ready set by a fault. */
     private final Set<Replica> affected = new HashSet<>();
 
     /** The durable replicas whose replacement began while their broker was down. */
@@ -98,9 +102,9 @@ final class HealingCost {
                 require.accept(
                         changes <= allowed,
                         () -> "too many log entries: " + changes + " in " + seconds + " s change " + after);
-                if (after.resource().stateKind() == StateKind.STATE_DURABLE) {
-                    for (int id : before.replicas()) {
-                        count(before, after, id);
+                for (int id : before.replicas()) {
+                    count(before, after, id);
+                    if (isDurable(after)) {
                         checkPartialCopy(before, after, id);
                         followReplacement(before, after, id);
                     }
@@ -113,7 +117,7 @@ final class HealingCost {
         if (!survivors.isHealthy(after, id) || (before.isReady(id) && after.hasReplica(id) && !after.isReady(id))) {
             affected.add(new Replica(after.slot(), id));
         }
-        if (before.isAdding(id) && !before.isReady(id) && after.isReady(id)) {
+        if (isDurable(after) && before.isAdding(id) && !before.isReady(id) && after.isReady(id)) {
             copies++;
         }
     }
@@ -164,18 +168,52 @@ final class HealingCost {
 
     /** Replicas that were requested or being added count as affected, and so does the share of a new or avoided broker. */
     void checkCopies() {
-        List<PartitionState> durable = survivors.partitions().stream()
-                .filter(state -> state.resource().stateKind() == StateKind.STATE_DURABLE)
-                .toList();
-        int requested = durable.stream()
-                .mapToInt(state -> missingAtFirst(state.resource(), first.partitionAt(state.slot())))
+        List<PartitionState> durable =
+                survivors.partitions().stream().filter(HealingCost::isDurable).toList();
+        Map<Integer, Long> displaced = displacedBySlot(durable);
+        long requested = durable.stream()
+                .mapToLong(state -> displaced.getOrDefault(state.slot(), 0L)
+                        * missingAtFirst(state.resource(), first.partitionAt(state.slot())))
+                .sum();
+        long lost = affected.stream()
+                .mapToLong(replica -> displaced.getOrDefault(replica.slot(), 0L))
                 .sum();
         int brokers = cluster.invariants().image().brokerCount();
         int share = durable.stream().mapToInt(PartitionState::replicaCount).sum() / brokers + 1;
-        long cause = affected.size() + requested + (brokers - first.brokerCount() + avoidedAtFirst) * share;
+        long cause = lost + requested + (brokers - first.brokerCount() + avoidedAtFirst) * share;
         require.accept(
                 copies <= COPIES_PER_REPLICA * cause + brokers,
                 () -> "too many copies: " + copies + " for " + cause + " affected replicas");
+    }
+
+    /** The durable replicas that move when one replica does: itself, those co-located with it, and lighter ones that make up its load. */
+    private Map<Integer, Long> displacedBySlot(List<PartitionState> durable) {
+        MetadataImage image = cluster.invariants().image();
+        Map<Integer, Long> loads = new HashMap<>();
+        Map<Integer, Long> displaced = new HashMap<>();
+        ToIntFunction<PartitionState> anchor =
+                state -> Objects.requireNonNullElse(Colocation.anchor(image, state), state)
+                        .slot();
+        for (PartitionState state : survivors.partitions()) {
+            long load = (long) state.resource().policy().weight()
+                    * image.sets().loads().of(state.slot());
+            loads.merge(anchor.applyAsInt(state), load, Long::sum);
+        }
+        long lightest = durable.stream()
+                .mapToLong(state -> loads.getOrDefault(anchor.applyAsInt(state), 1L))
+                .min()
+                .orElse(Long.MAX_VALUE);
+        loads.forEach((slot, load) -> displaced.put(slot, (load - 1) / lightest));
+        for (PartitionState state : durable) {
+            IntStream.of(state.slot(), anchor.applyAsInt(state))
+                    .distinct()
+                    .forEach(slot -> displaced.merge(slot, 1L, Long::sum));
+        }
+        return displaced;
+    }
+
+    private static boolean isDurable(PartitionState state) {
+        return state.resource().stateKind() == StateKind.STATE_DURABLE;
     }
 
     private static int missingAtFirst(Resource resource, PartitionState state) {

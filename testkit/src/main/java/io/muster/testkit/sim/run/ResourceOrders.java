@@ -318,7 +318,12 @@ final class ResourceOrders {
         CreateResourceRequest bad =
                 switch (random.nextInt(6)) {
                     case 0 -> good.toBuilder().setPartitions(0).build();
-                    case 1 -> good.toBuilder().setReplicas(31).build();
+                    case 1 ->
+                        good.toBuilder()
+                                .setReplicas(Math.max(
+                                        PartitionState.MAX_REPLICAS,
+                                        cluster.nodeIds().size() + 1))
+                                .build();
                     case 2 -> good.toBuilder().setName("").build();
                     case 3 -> good.toBuilder().setPartitions(1_000_000_000).build();
                     case 4 ->

@@ -145,11 +145,23 @@ public final class SimLogs {
     private void checkBestCopy(PartitionLog log, PartitionState granted, Predicate<Integer> counts) {
         LocalLogs leader = registered(granted.leader(), log);
         if (leader != null && !log.isComplete(leader.machine())) {
-            List<Integer> better =
-                    log.betterThan(leader.machine()).stream().filter(counts).toList();
+            List<Integer> better = log.betterThan(leader.machine()).stream()
+                    .filter(counts)
+                    .filter(id -> !isDisplaced(id))
+                    .toList();
             invariants.judge(22, better.isEmpty(), () -> SimData.staleElection(granted, better));
             log.giveUp(granted.leaderEpoch());
         }
+    }
+
+    /** True if a clone has registered under the broker's id. To Muster, that is a replaced disk. */
+    private boolean isDisplaced(int broker) {
+        return invariants
+                .image()
+                .broker(broker)
+                .map(known -> intact.getOrDefault(known.incarnation(), joining.get(known.incarnation())))
+                .filter(process -> process.machine() != broker)
+                .isPresent();
     }
 
     /** A broker that has lost data is checked again once its next process is unfenced. Until then it cannot lead. */
