@@ -10,6 +10,9 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 # Saves about a tenth of the compiler's processor time. Not in .mvn/jvm.config: huge pages need Linux, and a user may choose a collector.
 export MAVEN_OPTS=${MAVEN_OPTS:-}
 [[ "$MAVEN_OPTS ${JAVA_TOOL_OPTIONS:-}" == *-X* ]] || MAVEN_OPTS+=" -XX:+UseParallelGC -Xms1500m -XX:+UseTransparentHugePages"
+if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
+  MAVEN_OPTS+=" -Dtest.os.args=-XX:+UseTransparentHugePages"
+fi
 
 die() {
   echo "$0: $1" >&2
