@@ -86,14 +86,14 @@ final class Survivors {
         }
         return !state.resource().isReplicated()
                 || acknowledgesWrites(state, led)
-                || healthyCopies(state) < minimums.getOrDefault(state.slot(), 1)
-                || isMinimumOutOfReach(state);
+                || healthyCopies(state) < minimum(state);
     }
 
-    /** True if a replica has failed, and the operator has asked for more copies of each write than there are healthy brokers. */
-    private boolean isMinimumOutOfReach(PartitionState state) {
-        return suitable(state).count() < state.resource().minReady()
-                && !Arrays.stream(state.replicas()).allMatch(id -> isHealthy(state, id));
+    /** Until a raised minimum is reached, a write needs every replica that has caught up. */
+    private long minimum(PartitionState state) {
+        return Math.max(
+                minimums.getOrDefault(state.slot(), 1),
+                Math.min(state.resource().minReady(), lastComplete(state).count()));
     }
 
     private boolean acknowledgesWrites(PartitionState state, Ownership led) {
