@@ -35,7 +35,10 @@ final class EligibleReplicas {
         return edit.build();
     }
 
-    /** A new replica that has raised {@link PartitionState#minReady} keeps counting if it leaves the ready set before its move ends. */
+    /**
+     * {@link PartitionState#minReady} never falls. A new replica that has raised it keeps counting if it leaves the ready set before its move
+     * ends, and the source of a move that began before the raise stays.
+     */
     static PartitionState keepMinimum(PartitionState before, PartitionState after) {
         if (!after.resource().isReplicated() || after.leader() == PartitionState.NONE) {
             return after;
@@ -45,6 +48,12 @@ final class EligibleReplicas {
             int id = after.replica(i);
             if (before.isComplete(id) && !after.isComplete(id)) {
                 kept = kept.edit().adding(id, false).build();
+            }
+        }
+        for (int i = 0; i < before.replicaCount() && kept.minReady() < before.minReady(); i++) {
+            int id = before.replica(i);
+            if (!kept.hasReplica(id) && (before.isComplete(id) || !before.isAdding(id))) {
+                kept = kept.edit().addReplica(id).adding(id, false).build();
             }
         }
         return kept;

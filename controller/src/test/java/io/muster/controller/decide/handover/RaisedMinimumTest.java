@@ -6,6 +6,7 @@ import io.muster.config.Settings;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.forecast.Forecast;
 import io.muster.log.v1.FailurePolicy;
+import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ForecastReply;
@@ -124,5 +125,20 @@ class RaisedMinimumTest {
         cluster.unfence(ids[0]);
         assertThat(cluster.at(0).leader()).isEqualTo(ids[0]);
         assertThat(cluster.at(0).isBelowMinReady()).isTrue();
+    }
+
+    @Test
+    void aMoveFromBeforeTheRaiseKeepsItsDeadSource() {
+        DurableCluster cluster = cluster(2, 1);
+        int source = cluster.at(0).replica(1);
+        cluster.start(OperationKind.DRAIN, source, false);
+        cluster.decider.balance();
+        raise(cluster, 3, 3);
+        cluster.kill(source);
+        admitNewReplica(cluster);
+
+        assertThat(cluster.at(0).minReady()).isEqualTo(3);
+        assertThat(cluster.at(0).isComplete(source)).isTrue();
+        assertThat(cluster.at(0).isMoving()).isFalse();
     }
 }
