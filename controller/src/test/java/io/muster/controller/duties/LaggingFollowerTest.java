@@ -59,4 +59,17 @@ class LaggingFollowerTest {
         assertThat(grown.count(state -> state.isReady(4))).isEqualTo(3);
         assertThat(grown.copiesDiscarded).isZero();
     }
+
+    @Test
+    void aLeaderBelowTheMinimumHandsOverIfNoReplacementCanCopyFromIt() {
+        int cutOff = c.first().leader();
+        c.lag = (broker, seconds) -> c.first().leader() == cutOff ? stalled(seconds) : null;
+        c.kill(follower);
+        c.run(60);
+        assertThat(c.first().leader())
+                .as("one stalled target may be at fault itself")
+                .isEqualTo(cutOff);
+        c.run(120);
+        assertThat(c.first().isBelowMinReady()).isFalse();
+    }
 }

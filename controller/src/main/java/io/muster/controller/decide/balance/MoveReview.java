@@ -150,6 +150,23 @@ final class MoveReview {
             transitions.settle(state.edit().dropReplica(from).addReplica(next).build());
             abandonedTargets.add(from);
             redirected++;
+            changeSourceIfSuspect(transitions.now(state.slot()));
+        }
+    }
+
+    /** Two stalled targets point to the leader's link. Below the minimum there are no writes, so the leader cannot detect that itself. */
+    private void changeSourceIfSuspect(PartitionState state) {
+        if (state.isBelowMinReady()
+                && !brokers.setbacks()
+                        .triedTargets()
+                        .getOrDefault(state.slot(), List.of())
+                        .isEmpty()) {
+            Arrays.stream(state.readyBrokers())
+                    .filter(id -> id != state.leader()
+                            && brokers.mayLead(state, id)
+                            && brokers.setbacks().trustsToLead(state, id))
+                    .findFirst()
+                    .ifPresent(id -> transitions.grants().revoke(state, id));
         }
     }
 
