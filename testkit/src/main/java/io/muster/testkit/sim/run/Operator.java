@@ -109,6 +109,15 @@ final class Operator {
         revertsUntilNs = cluster.queue().nowNs() + REVERT_ROUNDS * REVERT_EVERY_NS;
     }
 
+    /** A drain cordons its broker when it ends, which may be after the other reverts. */
+    void uncordonAll() {
+        cluster.invariants().image().brokers().forEach(broker -> {
+            if (broker.isCordoned()) {
+                cordon(broker.id(), false);
+            }
+        });
+    }
+
     /** True while {@link #stop} still reverts changes. */
     boolean isReverting() {
         return cluster.queue().nowNs() < revertsUntilNs;
@@ -125,11 +134,7 @@ final class Operator {
                 change(operation, OperationAction.RESUME);
             }
         }
-        image.brokers().forEach(broker -> {
-            if (broker.isCordoned()) {
-                cordon(broker.id(), false);
-            }
-        });
+        uncordonAll();
         resources.resumeAll(image);
         resetSettings();
     }

@@ -38,6 +38,8 @@ public final class Simulation {
     private static final long SECOND = 1_000_000_000;
     /** The cluster must converge within this time after the last fault (invariant 12). */
     private static final long CONVERGE_SECONDS = 60;
+    /** A retry backoff can take all of that time. The work that waited for the retry then has this long. */
+    private static final long AFTER_RETRY_SECONDS = 20;
     /** How long nothing may be written in a converged cluster without faults (invariant 9). */
     private static final long QUIET_SECONDS = 15;
 
@@ -258,8 +260,17 @@ public final class Simulation {
 
     private void converge(String when) {
         long deadline = cluster.queue().nowNs() + CONVERGE_SECONDS * SECOND;
+        long latest = deadline + AFTER_RETRY_SECONDS * SECOND;
         Optional<String> missing = Optional.of("it has just started");
-        while (cluster.queue().nowNs() < deadline) {
+        while (cluster.queue().nowNs() < Math.min(deadline, latest)) {
+            if (cluster.nodes().stream()
+                    .map(SimNode::broker)
+                    .anyMatch(broker -> broker != null && broker.journal().awaitsRetry())) {
+                deadline = Math.max(deadline, cluster.queue().nowNs() + AFTER_RETRY_SECONDS * SECOND);
+            }
+            if (!operator.isReverting()) {
+                operator.uncordonAll();
+            }
             cluster.runFor(SECOND / 2);
             missing = missing();
             if (missing.isEmpty()) {

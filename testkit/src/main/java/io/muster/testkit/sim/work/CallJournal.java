@@ -59,6 +59,11 @@ public final class CallJournal {
         return entries.computeIfAbsent(partition, unused -> new Entry());
     }
 
+    /** True if a failed call has not been retried successfully yet. */
+    public boolean awaitsRetry() {
+        return entries.values().stream().anyMatch(entry -> entry.failed != null);
+    }
+
     /** A failure ends with its replica. No call says so, because a replica that was never prepared is not dropped. */
     public void forgetRemoved(MetadataImage image, int broker) {
         entries.forEach((partition, entry) -> {
