@@ -53,6 +53,8 @@ final class CopyDeadlines {
         Outcome outcome = Outcome.IN_TIME;
         if (copy.isReportedFailing(nowNs) && copy.failingForNs(nowNs) >= Math.min(LONG_NS, SHORT_NS * scale)) {
             outcome = Outcome.FAULTY;
+        } else if (copy.stallsUnderEveryLeader() && idleNs >= STALLED_NS) {
+            outcome = Outcome.UNPROVEN;
         } else if (Math.min(idleNs, copy.measuredForNs(nowNs)) >= STALLED_NS * scale) {
             outcome = judgeStalled(id, copy, blocks, nowNs);
         } else if (!copy.isMeasured() && blocks && idleNs >= SHORT_NS * scale) {

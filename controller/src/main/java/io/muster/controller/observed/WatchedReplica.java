@@ -33,6 +33,11 @@ final class WatchedReplica {
     private boolean reportsProgress;
     private boolean hasAdvanced;
     private boolean keepsLagging;
+    private long leaderEpoch;
+    /** At the last observation it was stalled, and writes were waiting for it. */
+    private boolean stalledWrites;
+
+    private int leadersWithoutProgress;
 
     WatchedReplica(PartitionState partition, int broker, long nowNs) {
         this.resourceId = partition.resource().id();
@@ -60,6 +65,7 @@ final class WatchedReplica {
 
     /** Returns true if it has advanced since the last observation. */
     boolean observe(Observation observation, PartitionState partition, int id, long nowNs) {
+        countLeaders(partition, nowNs);
         ObservedBroker broker = observation.broker(id);
         Optional<PrepareProgress> prepare = broker.progress().prepare(partition, id);
         Optional<FollowerLag> lag =
@@ -87,6 +93,7 @@ final class WatchedReplica {
         observedNs = nowNs;
         if (prepares || fetches) {
             hasAdvanced = true;
+            stalledWrites = false;
             excuse(nowNs);
             return true;
         }
@@ -96,6 +103,19 @@ final class WatchedReplica {
             failingSinceNs = nowNs;
         }
         return false;
+    }
+
+    private void countLeaders(PartitionState partition, long nowNs) {
+        if (partition.leaderEpoch() != leaderEpoch) {
+            leaderEpoch = partition.leaderEpoch();
+            leadersWithoutProgress = stalledWrites ? leadersWithoutProgress + 1 : 0;
+        }
+        stalledWrites = partition.isBelowMinReady() && idleForNs(nowNs) >= CopyDeadlines.STALLED_NS;
+    }
+
+    /** Leaders below the minimum take turns, and each change restarts the timers. True if this is the second under which it is stalled. */
+    boolean stallsUnderEveryLeader() {
+        return stalledWrites && leadersWithoutProgress > 0;
     }
 
     /** True if progress would be visible: {@code prepare} reports it, throws, or has returned and the leader tracks the position. */

@@ -72,4 +72,21 @@ class LaggingFollowerTest {
         c.run(120);
         assertThat(c.first().isBelowMinReady()).isFalse();
     }
+
+    @Test
+    void changesOfTheLeaderDoNotKeepAHungTargetInPlace() {
+        c.hangsInPrepare = (broker, state) -> state.isAdding(broker) && c.copiesStarted <= 3;
+        c.kill(follower);
+        c.run(70);
+        assertThat(c.copiesStarted).as("the third target has 160 s").isEqualTo(3);
+        c.leadSeconds = 2;
+        c.leadDeadlineSeconds = 20;
+        for (int round = 0; round < 4; round++) {
+            c.failingLead.add(c.first().leader());
+            c.run(2);
+            c.failingLead.clear();
+            c.run(60);
+        }
+        assertThat(c.first().readyCount()).isEqualTo(3);
+    }
 }

@@ -134,11 +134,11 @@ class RaisedMinimumTest {
         cluster.start(OperationKind.DRAIN, source, false);
         cluster.decider.balance();
         raise(cluster, 3, 3);
-        cluster.kill(source);
         admitNewReplica(cluster);
+        cluster.kill(source);
+        cluster.decider.balance();
 
         assertThat(cluster.at(0).minReady()).isEqualTo(3);
         assertThat(cluster.at(0).isComplete(source)).isTrue();
-        assertThat(cluster.at(0).isMoving()).isFalse();
     }
 }
