@@ -53,7 +53,7 @@ final class CopyDeadlines {
         Outcome outcome = Outcome.IN_TIME;
         if (copy.isReportedFailing(nowNs) && copy.failingForNs(nowNs) >= Math.min(LONG_NS, SHORT_NS * scale)) {
             outcome = Outcome.FAULTY;
-        } else if (copy.stallsUnderEveryLeader() && idleNs >= STALLED_NS) {
+        } else if (copy.isStalledAfter(scale) && idleNs >= STALLED_NS) {
             outcome = Outcome.UNPROVEN;
         } else if (Math.min(idleNs, copy.measuredForNs(nowNs)) >= STALLED_NS * scale) {
             outcome = judgeStalled(id, copy, blocks, nowNs);

@@ -113,9 +113,9 @@ final class WatchedReplica {
         stalledWrites = partition.isBelowMinReady() && idleForNs(nowNs) >= CopyDeadlines.STALLED_NS;
     }
 
-    /** Leaders below the minimum take turns, and each change restarts the timers. True if this is the second under which it is stalled. */
-    boolean stallsUnderEveryLeader() {
-        return stalledWrites && leadersWithoutProgress > 0;
+    /** Leaders below the minimum take turns, and each change restarts the timers. True if it is still stalled after so many changes. */
+    boolean isStalledAfter(long leaderChanges) {
+        return stalledWrites && leadersWithoutProgress >= leaderChanges;
     }
 
     /** True if progress would be visible: {@code prepare} reports it, throws, or has returned and the leader tracks the position. */

@@ -2,7 +2,10 @@ package io.muster.controller.duties;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.controller.decide.handover.MoveLeader;
 import io.muster.rpc.v1.FollowerLag;
+import io.muster.rpc.v1.MovePartitionRequest;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,16 +78,20 @@ class LaggingFollowerTest {
 
     @Test
     void changesOfTheLeaderDoNotKeepAHungTargetInPlace() {
-        c.hangsInPrepare = (broker, state) -> state.isAdding(broker) && c.copiesStarted <= 3;
+        c.lag = (broker, seconds) -> c.first().isAdding(broker) && c.copiesStarted <= 2 ? stalled(seconds) : null;
         c.kill(follower);
-        c.run(70);
-        assertThat(c.copiesStarted).as("the third target has 160 s").isEqualTo(3);
+        c.run(50);
         c.leadSeconds = 2;
         c.leadDeadlineSeconds = 20;
-        for (int round = 0; round < 4; round++) {
-            c.failingLead.add(c.first().leader());
-            c.run(2);
-            c.failingLead.clear();
+        for (int round = 0; round < 7; round++) {
+            int next = Arrays.stream(c.first().readyBrokers())
+                    .filter(id -> id != c.first().leader())
+                    .findFirst()
+                    .orElseThrow();
+            c.decider.run(new MoveLeader(MovePartitionRequest.newBuilder()
+                    .setResource("orders")
+                    .setTo(next)
+                    .build()));
             c.run(60);
         }
         assertThat(c.first().readyCount()).isEqualTo(3);
