@@ -417,7 +417,7 @@ class MutantSimulationTest {
                         }),
                 Arguments.of(
                         "a failed prepare empties the ready set",
-                        from(12),
+                        from(38),
                         "invariant 15: the last complete copy is forgotten",
                         deciding(DecisionBugs.EMPTIES_THE_READY_SET)),
                 Arguments.of(
