@@ -70,18 +70,28 @@ final class GenerationFaults {
         return random.nextInt(ONE_IN) == 0
                 && stopQuorum(() -> {
                     cluster.reformat();
-                    restartBrokers(2, left);
+                    restartBrokers(
+                            2,
+                            left,
+                            cluster.nodeIds().stream()
+                                    .filter(id -> cluster.node(id)
+                                            .machine()
+                                            .disk()
+                                            .dataLogId()
+                                            .isEmpty())
+                                    .toList());
                 });
     }
 
-    private void restartBrokers(int times, MetadataImage left) {
+    /** @param neverJoined the nodes without a log id; any data under their names was written by a clone */
+    private void restartBrokers(int times, MetadataImage left, List<Integer> neverJoined) {
         cluster.queue().after(RESTART_EVERY_NS, () -> {
             List<Integer> brokers =
                     cluster.nodeIds().stream().filter(cluster.shape()::isBroker).toList();
             if (times > 0) {
                 brokers.forEach(cluster::killWithCopies);
                 brokers.forEach(cluster::start);
-                restartBrokers(times - 1, left);
+                restartBrokers(times - 1, left, neverJoined);
                 return;
             }
             cluster.loseQuorum();
@@ -90,7 +100,7 @@ final class GenerationFaults {
                 // A broker without data may have joined the empty log. The operator resets it, as its error message
                 // says.
                 brokers.stream()
-                        .filter(id -> cluster.data().stored(id).isEmpty())
+                        .filter(id -> cluster.data().stored(id).isEmpty() || neverJoined.contains(id))
                         .forEach(id -> cluster.node(id).machine().disk().clearDataLogId());
                 cluster.beginGeneration(left);
                 brokers.forEach(cluster::start);
