@@ -62,11 +62,14 @@ final class Storage {
             }
             return new Log(path, disk, onFailure);
         } catch (Log.CorruptException e) {
-            onFailure.accept(e);
-            Files.delete(marker); // if this process ends now, the next one does not declare the partition
-            sync();
-            if (Files.exists(path)) {
-                Files.move(path, Path.of(path + ".corrupt"), StandardCopyOption.REPLACE_EXISTING);
+            try {
+                Files.delete(marker); // if this process ends now, the next one does not declare the partition
+                sync();
+                if (Files.exists(path)) {
+                    Files.move(path, Path.of(path + ".corrupt"), StandardCopyOption.REPLACE_EXISTING);
+                }
+            } finally {
+                onFailure.accept(e); // last, because failReplica interrupts this prepare
             }
             throw e;
         }
