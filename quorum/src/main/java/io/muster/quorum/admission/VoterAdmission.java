@@ -12,6 +12,7 @@ import io.muster.quorum.files.DiskFailure;
 import io.muster.quorum.files.RaftFiles;
 import io.muster.quorum.files.VoterMilestones;
 import io.muster.quorum.files.WayBack;
+import io.muster.quorum.wire.RatisIds;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -19,8 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +56,10 @@ public final class VoterAdmission {
     private volatile VoterPosition reached = VoterPosition.NONE;
     private volatile boolean takesPart;
     private volatile boolean wasRemoved;
+
+    /** The highest index of a stored configuration after which this voter can have been removed; -1 for none. */
+    private final AtomicLong voterSince = new AtomicLong(-1);
+
     private volatile Supplier<List<Voter>> present;
     /** Index of the newest configuration that other voters have reported; -1 for none. */
     private long learnedSince = -1;
@@ -212,23 +219,23 @@ public final class VoterAdmission {
     }
 
     /**
-     * Why this voter does not count any more; empty if nobody says so. The guards of the others refuse a removed voter, so Raft cannot tell
-     * it. Only one that once was a voter for certain can have been removed: another one is still to be added.
+     * Why this voter does not count any more; empty if nobody says so. Only a committed configuration that is at least as new as the one on
+     * this disk proves a removal, and only of a voter whose addition was committed: another one is still to be added.
      */
     private Optional<String> removal(List<PeerLog> answers) {
         Optional<String> recovered = recovery(answers);
         if (recovered.isPresent()) {
             return recovered;
         }
-        // Its own log may hold its removal already.
-        boolean hasLeft = takesPart && present.get().stream().noneMatch(voter -> voter.id() == nodeId);
+        LogEntryProto stored = StartChecks.lastConfiguration(storage);
         boolean isInitial = milestones.addedAs().isEmpty() && milestones.hasJoined();
-        boolean wasVoter = StartChecks.votersOnDisk(storage).stream()
-                .anyMatch(
-                        peer -> hasLeft || isInitial || peer.getId().toString().equals(raftId()));
-        return !wasVoter
+        if (stored.hasConfigurationEntry() && (isInitial || RatisIds.isNamed(raftId(), stored))) {
+            voterSince.accumulateAndGet(stored.getIndex(), Math::max);
+        }
+        long since = voterSince.get();
+        return since < 0
                 ? Optional.empty()
-                : knowing(answers, StartChecks.votersSince(storage))
+                : knowing(answers, since)
                         .filter(answer -> !answer.names(raftId()))
                         .map(answer -> "Voter " + nodeId + " was removed from the quorum, according to voter "
                                 + answer.nodeId() + ". " + WayBack.toTheQuorum(nodeId));

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -68,14 +67,6 @@ public final class OwnProgress implements AutoCloseable {
                 }
             }
         }
-    }
-
-    /** Ratis's present term; empty while the voter does not run. */
-    OptionalLong currentTerm() {
-        RaftServer.Division running = division;
-        return running == null
-                ? OptionalLong.empty()
-                : OptionalLong.of(running.getInfo().getCurrentTerm());
     }
 
     DurableTerm term() {

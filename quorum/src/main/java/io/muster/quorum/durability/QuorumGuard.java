@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Filters the requests to the Raft listener. Only messages between voters pass. Ratis also serves its client and
  * administration protocols there, with which anyone could write entries, change the members or delete the log; Muster
  * uses neither over the network. A message from a sender that is not a voter is refused (Ratis itself would answer
- * SUCCESS and adopt the stranger's term), unless it may have become one while this voter was away: a leader, or one of
- * the {@link UnknownCandidates}. A message addressed to another voter is refused too. Ratis does not check that, and if
+ * SUCCESS and adopt the stranger's term), unless it may have become one while this voter was away: a leader, or a
+ * candidate ({@link MembershipRules}). A message addressed to another voter is refused too. Ratis does not check that, and if
  * two addresses lead to one process (a stale name, a reused address), it would acknowledge for two voters. Before a
  * reply is sent, the state behind it is durable: the term and vote ({@link DurableTerm}), and the mark of what was
  * acknowledged ({@link CommittedMark}). With TLS, each message must also come from the node that it names as its sender, with a
@@ -49,18 +49,17 @@ public final class QuorumGuard implements ServerInterceptor {
     private final ByteString self;
     private final QuorumMembers members;
     private final OwnProgress own;
-    private final UnknownCandidates candidates;
+    private final MembershipRules rules;
     private final TransportSecurity security;
 
     /**
      * @param members who votes
      * @param own informed of each message that arrives, and before each reply
-     * @param candidates decides on vote requests of senders that the log does not name
+     * @param rules decides on vote requests of senders that the log does not name
      * @param security knows which certificates count
      */
-    public QuorumGuard(
-            QuorumMembers members, OwnProgress own, UnknownCandidates candidates, TransportSecurity security) {
-        this.candidates = candidates;
+    public QuorumGuard(QuorumMembers members, OwnProgress own, MembershipRules rules, TransportSecurity security) {
+        this.rules = rules;
         this.security = security;
         this.self = members.self().toByteString();
         this.members = members;
@@ -87,18 +86,18 @@ public final class QuorumGuard implements ServerInterceptor {
     }
 
     private <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, @Nullable Peer peer, String why) {
-        return refuse(call, peer, Status.PERMISSION_DENIED, why);
+        return refuse(call, peer, Status.PERMISSION_DENIED, why, new Metadata());
     }
 
     private <Q, A> ServerCall.Listener<Q> refuse(
-            ServerCall<Q, A> call, @Nullable Peer peer, Status status, String why) {
+            ServerCall<Q, A> call, @Nullable Peer peer, Status status, String why, Metadata trailers) {
         security.refusals()
                 .add(
                         Optional.ofNullable(peer).map(Peer::principal),
                         call.getMethodDescriptor().getFullMethodName(),
                         call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                         why);
-        call.close(status.withDescription(why), new Metadata());
+        call.close(status.withDescription(why), trailers);
         return new ServerCall.Listener<>() {};
     }
 
@@ -107,7 +106,7 @@ public final class QuorumGuard implements ServerInterceptor {
         return members.names(sender)
                 || members.all().isEmpty()
                 || (isFromLeader(message) && !members.hasOtherLeaderThan(sender))
-                || candidates.accepts(message);
+                || rules.decides(message);
     }
 
     /** Why a message is refused; empty if it may pass. */
@@ -245,7 +244,12 @@ public final class QuorumGuard implements ServerInterceptor {
                 boolean isMisaddressed = sender != null
                         && !RatisIds.areOfOneNode(
                                 self.toStringUtf8(), sender.getReplyId().toStringUtf8());
-                refuse(call, peer, isMisaddressed ? Status.NOT_FOUND : Status.PERMISSION_DENIED, why);
+                refuse(
+                        call,
+                        peer,
+                        isMisaddressed ? Status.NOT_FOUND : Status.PERMISSION_DENIED,
+                        why,
+                        rules.trailersFor(sender));
                 super.onCancel();
             }
         }

@@ -73,15 +73,14 @@ public final class StartChecks {
                 .toList();
     }
 
-    /** Index of that configuration in the log; -1 if there is none, or a change of the voters went on. */
+    /** Index of that configuration in the log; -1 if there is none. */
     public static long votersSince(StorageDirectory storage) {
         LogEntryProto last = lastConfiguration(storage);
-        boolean isSettled =
-                last.hasConfigurationEntry() && last.getConfigurationEntry().getOldPeersCount() == 0;
-        return isSettled ? last.getIndex() : -1;
+        return last.hasConfigurationEntry() ? last.getIndex() : -1;
     }
 
-    private static LogEntryProto lastConfiguration(StorageDirectory storage) {
+    /** The last applied configuration, which may be a joint one; an empty entry if there is none on this disk. */
+    public static LogEntryProto lastConfiguration(StorageDirectory storage) {
         Path file = configuration(storage);
         try {
             return Files.exists(file)

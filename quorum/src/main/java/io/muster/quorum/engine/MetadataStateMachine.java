@@ -12,6 +12,7 @@ import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.Replica;
 import io.muster.metadata.snapshot.SnapshotFile;
+import io.muster.quorum.durability.MembershipRules;
 import io.muster.quorum.durability.Truncations;
 import io.muster.quorum.files.DiskFailure;
 import io.muster.quorum.wire.ProtobufBridge;
@@ -63,6 +64,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final LogListener listener;
     private final Failure failure;
     private final QuorumMembers members;
+    private final MembershipRules rules;
     private final SnapshotWriter snapshots;
     private final LeadershipNotices leadership;
     private final Truncations truncations;
@@ -87,6 +89,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             LogListener listener,
             Failure failure,
             QuorumMembers members,
+            MembershipRules rules,
             Executor snapshotThread,
             Truncations truncations,
             Runnable onFirstCommit,
@@ -95,6 +98,8 @@ final class MetadataStateMachine extends BaseStateMachine {
         this.listener = listener;
         this.failure = failure;
         this.members = members;
+        this.rules = rules;
+        this.wasMember = members.isCommittedVoter();
         this.snapshots = new SnapshotWriter(store, failure, snapshotThread);
         this.leadership = new LeadershipNotices(listener);
         this.truncations = truncations;
@@ -250,10 +255,10 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         leadership.configured(term);
-        if (members.hasSelf()) {
+        members.applied(term, index, configuration);
+        if (members.hasSelf() || members.isCommittedVoter()) {
             wasMember = true;
         }
-        members.applied(index, configuration);
     }
 
     @Override
@@ -263,12 +268,14 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
+        rules.deposed();
         leadership.lost();
     }
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
         if (leader.equals(self.getPeerId())) {
+            rules.elected();
             leadership.elected();
         }
         long term = 0;

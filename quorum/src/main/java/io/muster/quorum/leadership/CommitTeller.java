@@ -4,13 +4,17 @@ import io.muster.logging.SafeLogger;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
@@ -19,6 +23,8 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.common.collect.Iterables;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +50,14 @@ public final class CommitTeller {
 
     private final long intervalMs;
 
-    /** @param intervalMs the longest silence of a leader */
-    public CommitTeller(long intervalMs) {
+    private final Supplier<Optional<LogEntryProto>> committedVoters;
+
+    /**
+     * @param intervalMs the longest silence of a leader
+     * @param committedVoters the last applied configuration
+     */
+    public CommitTeller(long intervalMs, Supplier<Optional<LogEntryProto>> committedVoters) {
+        this.committedVoters = committedVoters;
         this.intervalMs = intervalMs;
     }
 
@@ -89,7 +101,7 @@ public final class CommitTeller {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-            LogAppender appender = new Appender(division, leader, follower, teller.intervalMs);
+            LogAppender appender = new Appender(division, leader, follower, teller);
             teller.appenders.put(follower.getId(), appender);
             return appender;
         }
@@ -103,13 +115,15 @@ public final class CommitTeller {
         private static final SafeLogger LOG = SafeLogger.of(CommitTeller.class);
 
         private final long intervalMs;
+        private final Supplier<Optional<LogEntryProto>> committedVoters;
         private volatile long told = -1;
 
         private @Nullable Timestamp seemsLostSince;
 
-        Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower, long intervalMs) {
+        Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower, CommitTeller teller) {
             super(division, leader, follower);
-            this.intervalMs = intervalMs;
+            this.intervalMs = teller.intervalMs;
+            this.committedVoters = teller.committedVoters;
         }
 
         /**
@@ -132,6 +146,18 @@ public final class CommitTeller {
                 }
                 throw e;
             }
+        }
+
+        /** Ratis would send its newest configuration, which the follower stores as committed although a later leader may discard it. */
+        @Override
+        public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(
+                String requestId, SnapshotInfo snapshot) {
+            LogEntryProto voters = committedVoters.get().orElseThrow();
+            return Iterables.transform(
+                    super.newInstallSnapshotRequests(requestId, snapshot),
+                    chunk -> chunk.toBuilder()
+                            .setLastRaftConfigurationLogEntryProto(voters)
+                            .build());
         }
 
         private boolean isAddingItsFollower() {

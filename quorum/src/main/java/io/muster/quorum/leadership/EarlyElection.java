@@ -176,7 +176,7 @@ public final class EarlyElection implements AutoCloseable {
     /** Returns how long to wait before the next attempt; 0 for none. */
     private long tryToStand(Loss lost) throws IOException, InterruptedException {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-        if (last == null || !follows(lost.leader(), lost.term())) {
+        if (last == null || !members.hasSimpleMajority() || !follows(lost.leader(), lost.term())) {
             return 0;
         }
         var own = new VoterPosition(lost.term(), last.getTerm(), last.getIndex());

@@ -128,14 +128,13 @@ public final class PreVoteInterceptor implements ServerInterceptor, AutoCloseabl
 
     /**
      * Only where one grant makes a majority. In a larger quorum the other voters grant only the first request, and a tie-break could
-     * stop that very candidate. Polls and empty logs are excluded, and so are unknown candidates, which ask under this voter's id.
+     * stop that very candidate. Polls and empty logs are excluded.
      */
     private boolean appliesTo(RequestVoteRequestProto request, RequestVoteReplyProto reply) {
-        RaftRpcRequestProto header = request.getServerRequest();
-        return members.majority() == 2
+        return members.hasSimpleMajority()
+                && members.majority() == 2
                 && reply.getTerm() <= request.getCandidateTerm()
-                && !request.getCandidateLastEntry().equals(VoterPoll.BEHIND_ALL)
-                && !header.getRequestorId().equals(header.getReplyId());
+                && !request.getCandidateLastEntry().equals(VoterPoll.BEHIND_ALL);
     }
 
     @SuppressWarnings("unchecked") // the result has the type of the original

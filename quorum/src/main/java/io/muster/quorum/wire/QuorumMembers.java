@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -30,7 +31,8 @@ public final class QuorumMembers {
     private final Map<RaftPeerId, RaftPeer> moved = new ConcurrentHashMap<>();
 
     private volatile RaftServer.@Nullable Division division;
-    private volatile Settled settled;
+    private volatile Settled settled = new Settled(-1, List.of());
+    private volatile @Nullable LogEntryProto committed;
     private volatile Predicate<String> confirmation = raftId -> false;
 
     /**
@@ -42,17 +44,45 @@ public final class QuorumMembers {
     public record Settled(long sinceIndex, List<RaftPeer> peers) {}
 
     /**
-     * @param known the voters to start with
-     * @param sinceIndex index of the log entry that names them; -1 if they are only configured, or a change went on
+     * @param initial the voters to start with if none are stored
+     * @param stored the last applied configuration on this disk; an empty entry if there is none
      */
-    public QuorumMembers(RaftPeerId self, Collection<RaftPeer> known, long sinceIndex) {
+    public QuorumMembers(RaftPeerId self, Collection<RaftPeer> initial, LogEntryProto stored) {
         this.self = self;
-        this.known = List.copyOf(known);
-        this.settled = new Settled(sinceIndex, sinceIndex < 0 ? List.of() : this.known);
+        List<RaftPeer> onDisk =
+                ProtoUtils.toRaftPeers(stored.getConfigurationEntry().getPeersList());
+        this.known = List.copyOf(onDisk.isEmpty() ? initial : onDisk);
+        if (!onDisk.isEmpty()) {
+            applied(stored.getTerm(), stored.getIndex(), stored.getConfigurationEntry());
+        }
+    }
+
+    /** The last applied configuration, which may be a joint one. */
+    public Optional<LogEntryProto> committed() {
+        return Optional.ofNullable(committed);
+    }
+
+    /** Whether that configuration names this voter, as an old or a new one. */
+    public boolean isCommittedVoter() {
+        return committed()
+                .filter(entry -> RatisIds.isNamed(self.toString(), entry))
+                .isPresent();
+    }
+
+    /** Whether an election of this voter needs exactly {@link #majority} votes, including its own. That is not so during a change. */
+    public boolean hasSimpleMajority() {
+        RaftServer.Division running = division;
+        return hasSelf()
+                && (running == null || running.getRaftConf().getPreviousPeers().isEmpty());
     }
 
     /** A configuration is committed, and applied here. */
-    public void applied(long index, RaftConfigurationProto configuration) {
+    public void applied(long term, long index, RaftConfigurationProto configuration) {
+        committed = LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(configuration)
+                .build();
         if (configuration.getOldPeersCount() == 0) {
             settled = new Settled(index, ProtoUtils.toRaftPeers(configuration.getPeersList()));
         }
@@ -156,7 +186,7 @@ public final class QuorumMembers {
     /** Whether this voter leads, or follows somebody else than {@code sender}. A voter forgets a silent leader at its election timeout. */
     public boolean hasOtherLeaderThan(ByteString sender) {
         RaftServer.Division running = division;
-        if (running == null || !hasSelf()) {
+        if (running == null || !names(self.toByteString())) {
             return false;
         }
         RaftPeerId leader = running.getInfo().getLeaderId();

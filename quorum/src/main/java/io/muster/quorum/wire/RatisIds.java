@@ -8,6 +8,9 @@ import io.muster.metadata.storage.StorageIdentity;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -48,6 +51,13 @@ public final class RatisIds {
     /** Whether two Raft ids name the same node; they may be any text. */
     public static boolean areOfOneNode(String one, String other) {
         return node(one).equals(node(other));
+    }
+
+    /** Whether a configuration entry names the voter, as an old or a new one. */
+    public static boolean isNamed(String raftId, LogEntryProto entry) {
+        RaftConfigurationProto voters = entry.getConfigurationEntry();
+        return Stream.concat(voters.getPeersList().stream(), voters.getOldPeersList().stream())
+                .anyMatch(peer -> peer.getId().toStringUtf8().equals(raftId));
     }
 
     private static String node(String raftId) {

@@ -108,6 +108,26 @@ class NewVoterTest {
         }
     }
 
+    @Test
+    void theNewestConfigurationSurvivesARepeatedAppendAndATruncation() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 1, QuorumHarness.PATIENT)) {
+            Node added = quorum.startNewcomer(2);
+            var first = AppendEntriesRequestProto.newBuilder().addEntries(adding(quorum, 0));
+            assertThat(send(quorum, first.clone().addEntries(adding(quorum, 1))))
+                    .isEqualTo(AppendResult.SUCCESS);
+
+            assertThat(send(quorum, first)).isEqualTo(AppendResult.SUCCESS);
+            await("after the repeated append")
+                    .until(() -> added.log.newestVoters().since() == 1);
+
+            var replacing = first.setLeaderTerm(2)
+                    .addEntries(adding(quorum, 1).setTerm(2))
+                    .addEntries(adding(quorum, 2).setTerm(2));
+            assertThat(send(quorum, replacing)).isEqualTo(AppendResult.SUCCESS);
+            await("after the truncation").until(() -> added.log.newestVoters().since() == 2);
+        }
+    }
+
     /** A configuration of voter 1 and the new voter 2. */
     private static LogEntryProto.Builder adding(QuorumHarness quorum, long index) {
         VoterSeat added = quorum.seat(2);
@@ -137,7 +157,7 @@ class NewVoterTest {
                     channel,
                     RaftServerProtocolServiceGrpc.getAppendEntriesMethod(),
                     CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS));
-            call.write(append.setLeaderTerm(1)
+            call.write(append.setLeaderTerm(Math.max(1, append.getLeaderTerm()))
                     .setLeaderCommit(-1)
                     .setServerRequest(header)
                     .build());

@@ -86,10 +86,17 @@ public final class QuorumHarness implements AutoCloseable {
     /** As above, but the addresses of {@code astray} lead to the listener of {@code to}. */
     public QuorumHarness(Path root, int voters, UnaryOperator<QuorumSettings> adjust, List<Integer> astray, int to)
             throws IOException {
+        this(root, 1, voters, adjust, astray, to);
+    }
+
+    /** Quorums that run at the same time need distinct node ids, because Ratis keeps some state per JVM. */
+    QuorumHarness(
+            Path root, int firstId, int voters, UnaryOperator<QuorumSettings> adjust, List<Integer> astray, int to)
+            throws IOException {
         this.root = root;
         List<Voter> list = new ArrayList<>();
         int shared = freePort();
-        for (int id = 1; id <= voters; id++) {
+        for (int id = firstId; id < firstId + voters; id++) {
             boolean leadsThere = id == to || astray.contains(id);
             list.add(new Voter(id, new HostPort("127.0.0.1", leadsThere ? shared : freePort())));
             StorageDirectory.format(directory(id), CLUSTER, id, false);

@@ -1,0 +1,275 @@
+package io.muster.quorum.durability;
+
+import static java.util.Objects.requireNonNull;
+
+import io.muster.quorum.wire.QuorumMembers;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.ServerImplUtils;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Raft's rules for a voter change (Ongaro's dissertation, chapter 4), where Ratis 3.3.0 departs from them. A change writes a joint
+ * configuration, which needs a majority of both the old and the new voters, and then the final one. Thread-safe.
+ *
+ * <ul>
+ * <li>A voter answers vote requests whatever its own configuration says. Only the candidate's configuration decides which votes count.
+ * <li>A voter campaigns until its removal is committed, because it may have the longest log. Ratis would shut it down instead, so its
+ * elections are paused unless the voter is among the new ones, and {@link #look} starts them.
+ * <li>A leader that is elected in a joint configuration commits that first. Ratis would write the final one at once, and disjoint
+ * majorities of the old and the new voters could then both commit.
+ * <li>The newest configuration in the log is in effect ({@link LogConfigurations}).
+ * </ul>
+ */
+public final class MembershipRules implements ServerInterceptor {
+    /** Interval at which {@link #look} should be called. */
+    public static final long LOOK_MS = 200;
+
+    private final QuorumMembers members;
+
+    /** Held while a leader's message changes the log, because Ratis's configuration is unreliable meanwhile. */
+    private final ReentrantLock changing = new ReentrantLock();
+
+    private volatile @Nullable RatisInternals internals;
+
+    public MembershipRules(QuorumMembers members) {
+        this.members = members;
+    }
+
+    /** Must be called before the division starts. */
+    public void attach(RaftServer.Division division) {
+        internals = new RatisInternals(division);
+        ratis().pauseElections(true);
+    }
+
+    /** Must be called when the division has started. */
+    public void start() {
+        changing.lock();
+        try {
+            synchronized (division()) {
+                ratis().finishStart();
+                updatePause();
+            }
+        } finally {
+            changing.unlock();
+        }
+        look();
+    }
+
+    /** This voter has won an election, and has not written its first entry yet. */
+    public void elected() {
+        RaftConfiguration now = division().getRaftConf();
+        if (!now.getPreviousPeers().isEmpty()) {
+            ratis().beginTermWith(now);
+        }
+    }
+
+    /** This voter no longer leads. It may have written its own removal. */
+    public void deposed() {
+        if (!isCurrent(members.self())) {
+            ratis().pauseElections(true);
+        }
+    }
+
+    /** Starts the election of a voter whose timer expired while Ratis's elections were paused. */
+    public void look() {
+        if (!division().getInfo().isCandidate() || !changing.tryLock()) {
+            return;
+        }
+        try {
+            synchronized (division()) {
+                if (ratis().isIdleCandidate()) {
+                    ratis().forgetLeader();
+                    campaign(division().getRaftConf());
+                }
+            }
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    private void campaign(RaftConfiguration now) {
+        if (isCurrent(members.self())) {
+            ratis().campaign(now, failure -> false);
+            return;
+        }
+        // Ratis requires the candidate among the current voters. The halves of a joint configuration are
+        // interchangeable in an election, and a half with only the candidate adds no condition.
+        List<RaftPeer> ownHalf;
+        if (now.getPeer(members.self()) != null) {
+            ownHalf = List.copyOf(now.getPreviousPeers());
+        } else if (isRemovalUncommitted(now)) {
+            ownHalf = List.of(division().getPeer());
+        } else {
+            return;
+        }
+        long index = now.getLogEntryIndex();
+        ratis().campaign(
+                        ServerImplUtils.newRaftConfiguration(
+                                ownHalf, List.of(), index, List.copyOf(now.getCurrentPeers()), List.of()),
+                        failure -> RemovalProof.indexIn(failure) >= index);
+    }
+
+    private boolean isRemovalUncommitted(RaftConfiguration now) {
+        return now.getPreviousPeers().isEmpty()
+                && ratis().configurations().stream()
+                        .filter(known ->
+                                known.getLogEntryIndex() >= members.settled().sinceIndex())
+                        .anyMatch(known -> known.getPeer(members.self()) != null);
+    }
+
+    private void updatePause() {
+        ratis().pauseElections(!isCurrent(members.self()));
+    }
+
+    private boolean isCurrent(RaftPeerId voter) {
+        return division().getRaftConf().getCurrentPeers().stream()
+                .anyMatch(peer -> peer.getId().equals(voter));
+    }
+
+    /**
+     * Whether this is a vote request that Ratis would reject because of its configuration, although the quorum may depend on it. The
+     * candidate's log must be newer: with an equal log this voter can be elected itself, and a removed voter's log is older.
+     */
+    boolean decides(Object message) {
+        if (!(message instanceof RequestVoteRequestProto vote)) {
+            return false;
+        }
+        RaftRpcRequestProto header = vote.getServerRequest();
+        TermIndex end = TermIndex.valueOf(vote.getCandidateLastEntry());
+        return !isCurrent(RaftPeerId.valueOf(header.getRequestorId()))
+                && isOfThisGroup(header)
+                && division().getInfo().getLifeCycleState().isRunning()
+                && !members.all().isEmpty()
+                && !members.hasOtherLeaderThan(header.getRequestorId())
+                && end.getTerm() > 0
+                && end.compareTo(ratis().lastEntry()) > 0;
+    }
+
+    private boolean isOfThisGroup(RaftRpcRequestProto header) {
+        return header.getRaftGroupId()
+                .getId()
+                .equals(division().getMemberId().getGroupId().toByteString());
+    }
+
+    /** The trailers with which a request is refused. */
+    Metadata trailersFor(@Nullable RaftRpcRequestProto header) {
+        return header != null && isOfThisGroup(header)
+                ? RemovalProof.trailers(members.settled(), header.getRequestorId())
+                : new Metadata();
+    }
+
+    /** The reply, or null if the decision is left to Ratis. */
+    private @Nullable RequestVoteReplyProto answer(RequestVoteRequestProto vote) {
+        synchronized (division()) {
+            if (!decides(vote)) {
+                return null;
+            }
+            RaftRpcRequestProto header = vote.getServerRequest();
+            RaftPeerId candidate = RaftPeerId.valueOf(header.getRequestorId());
+            boolean isGranted = vote.getPreVote() || castVote(candidate, vote.getCandidateTerm());
+            return RequestVoteReplyProto.newBuilder()
+                    .setServerReply(RaftRpcReplyProto.newBuilder()
+                            .setRequestorId(header.getRequestorId())
+                            .setReplyId(header.getReplyId())
+                            .setRaftGroupId(header.getRaftGroupId())
+                            .setCallId(header.getCallId())
+                            .setSuccess(isGranted))
+                    .setTerm(division().getInfo().getCurrentTerm())
+                    .setLastEntry(ratis().lastEntry().toProto())
+                    .build();
+        }
+    }
+
+    private boolean castVote(RaftPeerId candidate, long term) {
+        long current = division().getInfo().getCurrentTerm();
+        RaftPeerId earlier = ratis().votedFor();
+        if (term < current || (term == current && earlier != null && !earlier.equals(candidate))) {
+            return false;
+        }
+        ratis().vote(candidate, term);
+        return true;
+    }
+
+    /** Lets Ratis handle entries or a snapshot, and starts no election until its configuration matches the log again. */
+    private void receive(Object message, Consumer<Object> handler) {
+        var configurations = new LogConfigurations(ratis(), members);
+        changing.lock();
+        try {
+            Object checked = configurations.withoutStaleConfiguration(message);
+            OptionalLong from = configurations.firstAffectedBy(checked);
+            if (from.isEmpty()) {
+                handler.accept(checked);
+                return;
+            }
+            ratis().pauseElections(true);
+            handler.accept(checked);
+            synchronized (division()) {
+                configurations.restoreFrom(from.getAsLong());
+                updatePause();
+            }
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // each request and reply has the type of its call
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+            private @Nullable RequestVoteRequestProto vote;
+
+            @Override
+            public void onMessage(Q message) {
+                if (message instanceof InstallSnapshotRequestProto
+                        || (message instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0)) {
+                    receive(message, checked -> super.onMessage((Q) checked));
+                } else {
+                    vote = decides(message) ? (RequestVoteRequestProto) message : null;
+                    super.onMessage(message);
+                }
+            }
+
+            /** Ratis would decide on a vote request here. */
+            @Override
+            public void onHalfClose() {
+                RequestVoteReplyProto reply = vote == null ? null : answer(vote);
+                if (reply == null) {
+                    super.onHalfClose();
+                } else {
+                    call.sendHeaders(new Metadata());
+                    call.sendMessage((A) reply);
+                    call.close(Status.OK, new Metadata());
+                }
+            }
+        };
+    }
+
+    private RatisInternals ratis() {
+        return requireNonNull(internals);
+    }
+
+    private RaftServer.Division division() {
+        return ratis().division();
+    }
+}

@@ -1,0 +1,276 @@
+package io.muster.quorum.durability;
+
+import static java.util.Objects.requireNonNull;
+
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.ServerImplUtils;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The private parts of a Ratis 3.3.0 division that Raft's membership rules need. All are looked up in the constructor, so that another
+ * version of Ratis fails at startup and not during a voter change. Callers hold the division's monitor, as Ratis does, except to pause
+ * elections.
+ */
+final class RatisInternals {
+    private final Class<?> serverType = type("RaftServerImpl");
+    private final Class<?> stateType = type("ServerState");
+    private final Class<?> electionType = type("LeaderElection");
+    private final Class<?> candidateType = type("LeaderElection$ServerInterface");
+
+    private final Method changeToFollower = method(
+            serverType,
+            "changeToFollower",
+            long.class,
+            boolean.class,
+            boolean.class,
+            Object.class,
+            AtomicBoolean.class);
+    private final Method setLeader = method(stateType, "setLeader", RaftPeerId.class, Object.class);
+    private final Method setRaftConf = method(stateType, "setRaftConf", RaftConfiguration.class);
+    private final Method getLastEntry = method(stateType, "getLastEntry");
+    private final Method persistMetadata = method(stateType, "persistMetadata");
+    private final Method newCandidate = method(candidateType, "get", serverType);
+    private final Method initElection = method(candidateType, "initElection", type("LeaderElection$Phase"));
+    private final Method requestVote = method(candidateType, "requestVote", RequestVoteRequestProto.class);
+    private final Method newElection = method(electionType, "newInstance", candidateType, boolean.class);
+    private final Method startElection = method(electionType, "start");
+    private final Method appendConfiguration = method(RaftLog.class, "append", long.class, RaftConfiguration.class);
+    private final Field votedFor = field(stateType, "votedFor");
+    private final Field electionVoters = field(type("LeaderElection$ConfAndTerm"), "conf");
+    private final Field leaderLog = field(type("LeaderStateImpl"), "raftLog");
+    private final Field oldVoters = field(type("RaftConfigurationImpl"), "oldConf");
+
+    private final RaftServer.Division division;
+    private final Object state;
+    private final LifeCycle lifeCycle;
+    private final AtomicBoolean isPaused;
+    private final AtomicReference<@Nullable Object> election;
+    private final AtomicReference<@Nullable Object> leader;
+    private final Object configurationManager;
+    private final Map<Long, RaftConfiguration> configurations;
+
+    /** @throws MusterException FAILED_PRECONDITION if this version of Ratis lacks a member */
+    @SuppressWarnings("unchecked")
+    RatisInternals(RaftServer.Division division) {
+        this.division = division;
+        this.state = part(division, "state");
+        this.lifeCycle = (LifeCycle) part(division, "lifeCycle");
+        Object role = part(division, "role");
+        this.isPaused = (AtomicBoolean) part(role, "pauseLeaderElection");
+        this.election = (AtomicReference<@Nullable Object>) part(role, "leaderElection");
+        this.leader = (AtomicReference<@Nullable Object>) part(role, "leaderState");
+        this.configurationManager = part(state, "configurationManager");
+        this.configurations = (Map<Long, RaftConfiguration>) part(configurationManager, "configurations");
+    }
+
+    RaftServer.Division division() {
+        return division;
+    }
+
+    /** Starts answering vote requests and starts the election timer, unless Ratis has done so. */
+    void finishStart() {
+        if (lifeCycle.compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)) {
+            becomeFollower(division.getInfo().getCurrentTerm());
+        }
+    }
+
+    /** While elections are paused, a follower whose timer expires becomes an idle candidate. */
+    void pauseElections(boolean pause) {
+        isPaused.set(pause);
+    }
+
+    boolean isIdleCandidate() {
+        return division.getInfo().isAlive() && division.getInfo().isCandidate() && election.get() == null;
+    }
+
+    void forgetLeader() {
+        call(setLeader, state, null, "election timeout");
+    }
+
+    /**
+     * Starts Ratis's election, with a pre-vote, on an idle candidate.
+     *
+     * @param voters whose votes count; its current voters must include this one
+     * @param provesRemoval whether the failure of a vote request is a reason to shut the division down
+     */
+    void campaign(RaftConfiguration voters, Predicate<Throwable> provesRemoval) {
+        Object candidate = requireNonNull(call(newCandidate, null, division));
+        Object adapted = proxy(candidateType, (unused, method, args) -> {
+            try {
+                Object result = forward(method, candidate, args);
+                if (method.equals(initElection)) {
+                    electionVoters.set(result, voters);
+                }
+                return result;
+            } catch (RuntimeException e) {
+                if (method.equals(requestVote) && provesRemoval.test(e)) {
+                    return RequestVoteReplyProto.newBuilder()
+                            .setServerReply(RaftRpcReplyProto.newBuilder()
+                                    .setReplyId(((RequestVoteRequestProto) args[0])
+                                            .getServerRequest()
+                                            .getReplyId()))
+                            .setShouldShutdown(true)
+                            .build();
+                }
+                throw e;
+            }
+        });
+        Object started = call(newElection, null, adapted, false);
+        election.set(started);
+        call(startElection, started);
+    }
+
+    /** Gives the first entry of a leader that has not started yet the old voters of {@code joint}. */
+    void beginTermWith(RaftConfiguration joint) {
+        Object elected = requireNonNull(leader.get());
+        RaftLog log = division.getRaftLog();
+        write(leaderLog, elected, proxy(RaftLog.class, (unused, method, args) -> {
+            if (method.equals(appendConfiguration)) {
+                leaderLog.set(elected, log);
+                oldVoters.set(args[1], oldVoters.get(joint));
+            }
+            return forward(method, log, args);
+        }));
+    }
+
+    /** The end of the log, or of the snapshot if the log is empty. */
+    TermIndex lastEntry() {
+        return call(getLastEntry, state) instanceof TermIndex last ? last : TermIndex.INITIAL_VALUE;
+    }
+
+    /** The vote in the current term. */
+    @Nullable
+    RaftPeerId votedFor() {
+        return (RaftPeerId) read(votedFor, state);
+    }
+
+    /** Becomes a follower in {@code term}, and stores the term and the vote. */
+    void vote(RaftPeerId candidate, long term) {
+        becomeFollower(term);
+        write(votedFor, state, candidate);
+        call(persistMetadata, state);
+    }
+
+    private void becomeFollower(long term) {
+        call(changeToFollower, division, term, true, false, "membership rules", new AtomicBoolean());
+    }
+
+    /** The stored configuration and those of the log. */
+    List<RaftConfiguration> configurations() {
+        synchronized (configurationManager) {
+            return List.copyOf(configurations.values());
+        }
+    }
+
+    /** Adds a configuration unless one with its index is known. The one with the highest index is in effect. */
+    void addConfiguration(LogEntryProto entry) {
+        synchronized (configurationManager) {
+            if (configurations.containsKey(entry.getIndex())) {
+                return;
+            }
+        }
+        call(setRaftConf, state, LogProtoUtils.toRaftConfiguration(entry));
+    }
+
+    private static Object proxy(Class<?> type, InvocationHandler handler) {
+        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
+    }
+
+    private static @Nullable Object forward(Method method, Object target, Object[] args) throws Throwable {
+        try {
+            method.setAccessible(true);
+            return method.invoke(target, args);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+
+    private static @Nullable Object call(Method method, @Nullable Object target, @Nullable Object... args) {
+        try {
+            return method.invoke(target, args);
+        } catch (InvocationTargetException e) {
+            throw new IllegalStateException("Ratis failed in " + method.getName() + ": " + e.getCause(), e);
+        } catch (IllegalAccessException e) {
+            throw unsupported(method.getName(), e);
+        }
+    }
+
+    private static Object part(Object owner, String name) {
+        return requireNonNull(read(field(owner.getClass(), name), owner));
+    }
+
+    private static @Nullable Object read(Field field, Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw unsupported(field.getName(), e);
+        }
+    }
+
+    private static void write(Field field, Object owner, Object value) {
+        try {
+            field.set(owner, value);
+        } catch (IllegalAccessException e) {
+            throw unsupported(field.getName(), e);
+        }
+    }
+
+    private static Class<?> type(String name) {
+        Class<?> neighbour = ServerImplUtils.class;
+        try {
+            return Class.forName(neighbour.getPackageName() + "." + name, false, neighbour.getClassLoader());
+        } catch (ClassNotFoundException e) {
+            throw unsupported(name, e);
+        }
+    }
+
+    private static Method method(Class<?> owner, String name, Class<?>... parameters) {
+        try {
+            Method method =
+                    owner.isInterface() ? owner.getMethod(name, parameters) : owner.getDeclaredMethod(name, parameters);
+            method.setAccessible(true);
+            return method;
+        } catch (NoSuchMethodException e) {
+            throw unsupported(owner.getSimpleName() + "." + name, e);
+        }
+    }
+
+    private static Field field(Class<?> owner, String name) {
+        try {
+            Field field = owner.getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (NoSuchFieldException e) {
+            throw unsupported(owner.getSimpleName() + "." + name, e);
+        }
+    }
+
+    private static MusterException unsupported(String member, Exception cause) {
+        return new MusterException(
+                ErrorCode.FAILED_PRECONDITION,
+                "Cannot access " + member + " in Apache Ratis. Use the version of Ratis that Muster depends on.",
+                cause);
+    }
+}
