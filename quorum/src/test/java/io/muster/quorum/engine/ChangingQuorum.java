@@ -1,5 +1,6 @@
 package io.muster.quorum.engine;
 
+import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.config.Voter;
@@ -33,7 +34,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
 import org.awaitility.core.ConditionTimeoutException;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** A quorum behind a {@link RaftFirewall} that remembers its acknowledged writes. Parties are as in {@link VoterChangeCase}. Not thread-safe. */
 final class ChangingQuorum implements AutoCloseable {
@@ -73,7 +76,21 @@ final class ChangingQuorum implements AutoCloseable {
     }
 
     RaftConfiguration configuration(int party) {
-        return node(party).log.division().getRaftConf();
+        return division(party).getRaftConf();
+    }
+
+    RaftServer.Division division(int party) {
+        return divisionOf(node(party));
+    }
+
+    /** By reflection, so that the cases also run against the jars of release 0.1.0, which has no accessor. */
+    private static RaftServer.Division divisionOf(Node node) {
+        return (RaftServer.Division) invoke(invoke(node.log, "started"), "division");
+    }
+
+    private static Object invoke(Object target, String method) {
+        return requireNonNull(ReflectionSupport.invokeMethod(
+                ReflectionSupport.findMethod(target.getClass(), method).orElseThrow(), target));
     }
 
     private int id(int party) {
@@ -170,7 +187,7 @@ final class ChangingQuorum implements AutoCloseable {
         if (!within(QuorumHarness.PATIENCE, condition)) {
             throw new AssertionError("Expected that " + expectation + ". Refused starts: " + refusedStarts
                     + running.values().stream()
-                            .map(node -> "\n" + node.log.division() + ", lacks " + missing(node) + ", failures "
+                            .map(node -> "\n" + divisionOf(node) + ", lacks " + missing(node) + ", failures "
                                     + node.listener.failures)
                             .collect(Collectors.joining()));
         }

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -43,8 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("membership")
 class InterruptedChangeTest {
-    /** The cases mostly wait for timers. */
-    private static final int CONCURRENT_CASES = Integer.getInteger("muster.membership.threads", 14);
+    /** The cases mostly wait for timers, so they overlap. With 70 voters on two cores, votes take longer than the election timeout. */
+    private static final int CONCURRENT_VOTERS = Integer.getInteger("muster.membership.voters", 24);
 
     private static final int ATTEMPTS = 5;
     private static final UnaryOperator<QuorumSettings> TIMEOUTS = settings -> settings.withElectionTimeoutMs(400, 800);
@@ -58,11 +59,20 @@ class InterruptedChangeTest {
     @TestFactory
     Stream<DynamicTest> aRunningMajorityCommits() {
         Pattern selected = Pattern.compile(System.getProperty("muster.membership.cases", ""));
-        ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_CASES, Threads.daemons("voter-change-case"));
+        ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_VOTERS, Threads.daemons("voter-change-case"));
+        var capacity = new Semaphore(CONCURRENT_VOTERS, true);
         List<DynamicTest> tests = new ArrayList<>();
         for (VoterChangeCase scenario : VoterChangeCase.all()) {
             if (selected.matcher(scenario.toString()).find()) {
-                Future<Boolean> ran = threads.submit(() -> run(scenario));
+                Future<Boolean> ran = threads.submit(() -> {
+                    int parties = Math.min(CONCURRENT_VOTERS, scenario.voters() + 1);
+                    capacity.acquire(parties);
+                    try {
+                        return run(scenario);
+                    } finally {
+                        capacity.release(parties);
+                    }
+                });
                 tests.add(DynamicTest.dynamicTest(
                         scenario.toString(),
                         () -> assertThat(ran.get())
@@ -125,13 +135,13 @@ class InterruptedChangeTest {
                 var unused = leader.cancelVoterChange();
                 quorum.until(
                         "the leader steps down",
-                        () -> !leader.division().getInfo().isLeader());
+                        () -> !quorum.division(LEADER).getInfo().isLeader());
             }
         } finally {
             receivers.complete(scenario.holders());
         }
         for (int party : scenario.holders()) {
-            RaftLog log = quorum.node(party).log.division().getRaftLog();
+            RaftLog log = quorum.division(party).getRaftLog();
             quorum.until(
                     "party " + party + " stores the entry",
                     () -> isReached.test(quorum.configuration(party))
@@ -140,7 +150,7 @@ class InterruptedChangeTest {
         }
         quorum.until(
                 "the leader stores the entry",
-                () -> leader.division().getRaftLog().getFlushIndex()
+                () -> quorum.division(LEADER).getRaftLog().getFlushIndex()
                         >= quorum.configuration(LEADER).getLogEntryIndex());
         return true;
     }
@@ -204,7 +214,7 @@ class InterruptedChangeTest {
             List<VoterSeat> next = quorum.form(Change.REMOVE.after(3));
             Node leader = quorum.node(LEADER);
             quorum.stop(1);
-            for (int i = 0; i < 100 && leader.log.division().getRaftLog().getStartIndex() < 100; i++) {
+            for (int i = 0; i < 100 && quorum.division(LEADER).getRaftLog().getStartIndex() < 100; i++) {
                 QuorumHarness.appendMany(leader, 50);
             }
             long committed = leader.log.settledSince();
