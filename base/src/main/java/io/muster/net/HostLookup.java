@@ -1,10 +1,12 @@
 package io.muster.net;
 
+import io.muster.net.AddressCache.Purpose;
+import io.muster.task.SharedThreads;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -13,21 +15,82 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Resolves the names of nodes, with results that are at most about a second old.
+ * Resolves the names of nodes, through one {@link AddressCache} for the JVM.
  *
  * <p>The JVM caches an address for 30 s and a failure for 10 s, and those settings belong to the host program. Its cache is
  * case-sensitive and DNS is not (RFC 4343), so each second has its own spelling of a name. A name with fewer than five letters has too
- * few spellings, and a case-sensitive hosts file knows only one; the JVM's settings then apply. Stateless.
+ * few spellings, and a case-sensitive hosts file knows only one; the JVM's settings then apply. Thread-safe.
  */
 public final class HostLookup {
     /** Limits the JVM's cache to 64 entries for each name. */
     private static final int VARIED_LETTERS = 6;
 
+    private static final int SLOW_NAMES_MAX = 10;
+
+    /** How long one spelling is used. */
+    static final long SPELLING_MS = 1_000;
+
+    private static final AddressCache CACHE = new AddressCache(HostLookup::query, HostLookup::start, HostLookup::nowMs);
+
     private HostLookup() {}
 
-    /** All addresses of {@code host}. Each carries the name as it was given, for TLS. Blocks. */
+    /**
+     * The current addresses of {@code host}, as a proof of death needs them. Blocks for at most a second.
+     *
+     * @throws UnknownHostException if the lookup fails or is slow, even if earlier addresses are known
+     */
     public static InetAddress[] resolve(String host) throws UnknownHostException {
-        String spelling = spelling(host, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()));
+        return lookUp(host, Purpose.PROBE).awaitCurrent().toArray(InetAddress[]::new);
+    }
+
+    /** The current addresses of {@code host}, or else the last known ones. Waits for a slow lookup only if none is known. */
+    public static InetAddress[] lastKnown(String host) throws UnknownHostException {
+        return lookUp(host, Purpose.PROBE).awaitKnown().toArray(InetAddress[]::new);
+    }
+
+    /** Resolves the name in the background, unless that was done recently. Does not block. */
+    public static void prefetch(HostPort endpoint) {
+        if (needsNameServer(endpoint.host())) {
+            CACHE.lookUp(endpoint.host(), Purpose.PREFETCH);
+        }
+    }
+
+    /** Whether a new connection may use addresses that the name no longer has. Does not block. */
+    public static boolean isStale(String host) {
+        return CACHE.isStale(host);
+    }
+
+    /** The first few names whose lookups take more than a second, sorted. Does not block. */
+    public static List<String> slowNames() {
+        return CACHE.slowNames().stream().limit(SLOW_NAMES_MAX).toList();
+    }
+
+    /** False for IP addresses and {@code localhost}, which are not cached. */
+    public static boolean needsNameServer(String host) {
+        return !host.contains(":") && !host.equals("localhost") && host.chars().anyMatch(Character::isLetter);
+    }
+
+    static Lookup lookUp(String host, Purpose purpose) {
+        if (needsNameServer(host)) {
+            return CACHE.lookUp(host, purpose);
+        }
+        Lookup local = new Lookup(host, List.of(), () -> 0);
+        local.run(InetAddress::getAllByName);
+        return local;
+    }
+
+    /** Through the timer, which retries if the system refuses a thread. */
+    private static void start(Runnable lookup) {
+        var unused = SharedThreads.after(0, lookup);
+    }
+
+    private static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /** Each address carries the name as it was given, for TLS. Blocks. */
+    private static InetAddress[] query(String host) throws UnknownHostException {
+        String spelling = spelling(host, nowMs() / SPELLING_MS);
         if (spelling.equals(host)) {
             return InetAddress.getAllByName(host);
         }
@@ -46,17 +109,21 @@ public final class HostLookup {
 
     /** The addresses to try in turn. Those of the preferred family are shuffled, so that a silent one cannot block every attempt. Blocks. */
     public static List<InetSocketAddress> inConnectOrder(HostPort endpoint) throws UnknownHostException {
-        List<InetAddress> addresses = Arrays.asList(resolve(endpoint.host()));
+        return inConnectOrder(lookUp(endpoint.host(), Purpose.CONNECT).awaitKnown(), endpoint.port());
+    }
+
+    static List<InetSocketAddress> inConnectOrder(List<InetAddress> known, int port) {
+        List<InetAddress> addresses = new ArrayList<>(known);
         Class<?> preferred = addresses.get(0).getClass();
         Collections.shuffle(addresses);
         return addresses.stream()
                 .sorted(Comparator.comparing(address -> !preferred.isInstance(address)))
-                .map(address -> new InetSocketAddress(address, endpoint.port()))
+                .map(address -> new InetSocketAddress(address, port))
                 .toList();
     }
 
     static String spelling(String host, long second) {
-        if (host.contains(":") || host.equals("localhost")) {
+        if (!needsNameServer(host)) {
             return host;
         }
         char[] letters = host.toCharArray();
@@ -70,11 +137,11 @@ public final class HostLookup {
         return new String(letters);
     }
 
-    /** All addresses to which the name resolves now, IPv4 and IPv6; empty if it cannot be resolved. */
+    /** Like {@link #lastKnown}; empty if the name has never been resolved. */
     public static Set<InetAddress> addressesOf(String host) {
         try {
-            return new LinkedHashSet<>(List.of(resolve(host)));
-        } catch (UnknownHostException | SecurityException e) {
+            return new LinkedHashSet<>(List.of(lastKnown(host)));
+        } catch (UnknownHostException e) {
             return Set.of();
         }
     }

@@ -5,6 +5,7 @@ import io.muster.agent.shell.Agent;
 import io.muster.agent.shell.AgentStatus;
 import io.muster.config.Voter;
 import io.muster.metadata.storage.StorageDirectory;
+import io.muster.net.HostLookup;
 import io.muster.node.http.HealthCheck;
 import io.muster.node.voter.VoterRole;
 import io.muster.rpc.v1.NodeStatus;
@@ -87,6 +88,7 @@ final class NodeHealth {
             checks.add(HealthCheck.warning("broker_not_removed", this::removalNotice));
         }
         checks.add(HealthCheck.warning("facts_agree", facts::problem));
+        checks.add(HealthCheck.warning("dns", NodeHealth::dnsProblem));
         return checks;
     }
 
@@ -110,6 +112,7 @@ final class NodeHealth {
                 .flatMap(check -> check.ask().stream())
                 .distinct()
                 .forEach(status::addProblems);
+        status.addAllSlowLookups(HostLookup.slowNames());
         if (voter != null) {
             voter.votersInLog()
                     .forEach(member -> status.addVoters(Voter.parse(member).id()));
@@ -140,6 +143,14 @@ final class NodeHealth {
                 ? Optional.of("no quorum, still serving " + status.partitionsNeedingNoQuorum()
                         + " token-fenced partitions; other partitions are not served")
                 : Optional.empty();
+    }
+
+    private static Optional<String> dnsProblem() {
+        List<String> slow = HostLookup.slowNames();
+        return slow.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "slow DNS lookups of " + String.join(", ", slow) + "; check the name servers of this host");
     }
 
     private static Optional<String> callbacksProblem(AgentStatus status) {

@@ -4,6 +4,8 @@ import io.grpc.ConnectivityState;
 import io.muster.client.transport.Channels;
 import io.muster.client.transport.OpenChannels;
 import io.muster.metadata.image.Generation;
+import io.muster.net.AddressPrefetch;
+import io.muster.net.HostLookup;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
 import java.util.List;
@@ -22,6 +24,7 @@ public final class KnownCluster implements AutoCloseable {
 
     final List<HostPort> bootstrap;
     final OpenChannels channels;
+    private final AddressPrefetch prefetch;
     /** The nodes that have answered as the controller, the latest first. */
     private volatile List<HostPort> recent = List.of();
 
@@ -52,6 +55,7 @@ public final class KnownCluster implements AutoCloseable {
         }
         this.bootstrap = List.copyOf(bootstrap);
         this.channels = new OpenChannels(channels);
+        this.prefetch = new AddressPrefetch(this::nodes);
     }
 
     /**
@@ -80,12 +84,12 @@ public final class KnownCluster implements AutoCloseable {
         return Optional.ofNullable(controller);
     }
 
-    /** The last known controller; null if unknown. A learned address is dropped with its connection, because it may pass to another cluster. */
+    /** The last known controller; null if unknown. A learned or cached address is dropped with its connection, because it may pass to another cluster. */
     @Nullable
     HostPort checkedController() {
         HostPort known = controller;
         if (known != null
-                && !bootstrap.contains(known)
+                && (!bootstrap.contains(known) || HostLookup.needsNameServer(known.host()))
                 && channels.to(known).getState(false) != ConnectivityState.READY) {
             controller = null;
             return null;
@@ -109,9 +113,9 @@ public final class KnownCluster implements AutoCloseable {
         }
     }
 
-    /** False if a learned address now leads to another cluster than the bootstrap nodes do. */
+    /** False if a learned or stale address now leads to another cluster than the bootstrap nodes do. */
     boolean isMember(HostPort node, DescribeNodeReply reply) {
-        if (bootstrap.contains(node)) {
+        if (bootstrap.contains(node) && (clusterId.isEmpty() || !HostLookup.isStale(node.host()))) {
             clusterId = reply.getClusterId();
             return true;
         }
@@ -134,6 +138,7 @@ public final class KnownCluster implements AutoCloseable {
     /** Cancels all calls. */
     @Override
     public void close() {
+        prefetch.close();
         channels.close();
     }
 }

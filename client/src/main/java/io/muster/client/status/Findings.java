@@ -14,6 +14,7 @@ import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.NodeStatus;
 import io.muster.rpc.v1.PartitionTrouble;
 import io.muster.rpc.v1.StatusReport;
+import io.muster.text.OneLine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -285,6 +286,16 @@ public final class Findings {
                 "will soon need a new certificate, or a new authority.",
                 "MusterCertificateExpires");
         warn(nodes, node -> node.getDifferencesCount() > 0, "found settings that differ between nodes.", "");
+        List<String> slowNames = nodes.stream()
+                .flatMap(node -> node.getSlowLookupsList().stream())
+                .map(OneLine::of)
+                .distinct()
+                .toList();
+        warn(
+                nodes,
+                node -> node.getSlowLookupsCount() > 0,
+                "reported slow DNS lookups of the " + named("name", slowNames) + ". Check the name servers.",
+                "");
     }
 
     /** Nodes of earlier versions report only the end. */

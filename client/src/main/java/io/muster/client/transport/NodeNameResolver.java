@@ -88,6 +88,8 @@ final class NodeNameResolver extends NameResolverProvider {
         }
 
         @Override
-        public void shutdown() {}
+        public void shutdown() {
+            lookup.stop();
+        }
     }
 }

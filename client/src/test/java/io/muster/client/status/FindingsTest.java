@@ -53,6 +53,17 @@ class FindingsTest {
     }
 
     @Test
+    void slowLookupsAreNamed() {
+        report.addNodesBuilder().setId(1).addSlowLookups("a.test");
+        report.addNodesBuilder().setId(2).addSlowLookups("a.test").addSlowLookups("b.test");
+
+        assertThat(Findings.judge(report, failure, NOW_MS).getFindingsList())
+                .map(Finding::getSentence)
+                .containsExactly(
+                        "Nodes 1, 2 reported slow DNS lookups of the names a.test, b.test. Check the name servers.");
+    }
+
+    @Test
     void workThatIsNotServedComesFirst() {
         cluster.addSilentVoters(2);
         cluster.addTroublesBuilder().setKind(PartitionTrouble.Kind.PARKED).setCount(1);

@@ -43,6 +43,9 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     private final int connectMs;
     private final int answerMs;
     private final Names names;
+    /** May be outdated, so it serves only calls in which the node identifies itself. */
+    private final Names lastKnown;
+
     private final ThreadPoolExecutor knocking = pool("muster-knock", KNOCK_THREADS);
     private final ThreadPoolExecutor asking = pool("muster-ask", ASK_THREADS);
 
@@ -59,10 +62,15 @@ public final class TcpDialer implements Dialer, AutoCloseable {
      * @param answerMs how long an answer may take then: longer than a busy process needs
      */
     public TcpDialer(Channels channels, String clusterId, int connectMs, int answerMs) {
-        this(channels, clusterId, connectMs, answerMs, HostLookup::resolve);
+        this(channels, clusterId, connectMs, answerMs, HostLookup::resolve, HostLookup::lastKnown);
     }
 
     TcpDialer(Channels channels, String clusterId, int connectMs, int answerMs, Names names) {
+        this(channels, clusterId, connectMs, answerMs, names, names);
+    }
+
+    private TcpDialer(Channels channels, String clusterId, int connectMs, int answerMs, Names names, Names lastKnown) {
+        this.lastKnown = lastKnown;
         this.channels = channels;
         this.clusterId = clusterId;
         this.connectMs = connectMs;
@@ -87,7 +95,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     public CompletionStage<Dialled> ask(String host, int port) {
         return on(
                 asking,
-                () -> dial(names, host, port, List.of(), address -> {
+                () -> dial(lastKnown, host, port, List.of(), address -> {
                     Answer met = knock(address, port, connectMs);
                     return met.kind() == Dialled.Kind.ANSWERED ? who(address, port) : met;
                 }));
