@@ -1,18 +1,19 @@
 package io.muster.quorum.leadership;
 
 import io.muster.logging.SafeLogger;
+import io.muster.net.HostLookup;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.leadership.FollowerSilence.Lag;
 import io.muster.quorum.wire.PeerChannels;
+import io.muster.quorum.wire.PeerProbe;
 import io.muster.quorum.wire.QuorumMembers;
-import io.muster.quorum.wire.RaftHeader;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
-import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
@@ -91,6 +92,7 @@ public final class PeerConnections {
             probes.clear();
         }
         wasLeaderless = isLeaderless;
+        members.voters().forEach(voter -> HostLookup.prefetch(voter.endpoint()));
     }
 
     /** A leader steps down before {@link #timeoutMs} has passed. Its pre-vote must not queue behind the stalled appends. */
@@ -154,15 +156,22 @@ public final class PeerConnections {
     /** Sends a small request that changes nothing, over the connection that votes use. Fails if there is no reply in time. */
     CompletableFuture<ReadIndexReplyProto> probe(RaftPeerId peer) {
         try {
-            // only a leader answers this question; any other voter replies that it is none
             return rpc.async()
-                    .readIndexAsync(ReadIndexRequestProto.newBuilder()
-                            .setServerRequest(RaftHeader.from(division.getMemberId(), peer))
-                            .build())
+                    .readIndexAsync(PeerProbe.request(division.getMemberId(), peer))
                     .orTimeout(probeTimeoutMs, TimeUnit.MILLISECONDS);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /**
+     * Opens and checks the connection that this voter's heartbeats will use if it becomes the leader. An unused connection could be
+     * dropped silently by a firewall. Blocks, and throws if there is no reply in time.
+     */
+    void probeHeartbeatChannel(RaftPeerId peer) throws IOException {
+        var unused = RaftServerProtocolServiceGrpc.newBlockingStub(channels.heartbeatChannel(peer))
+                .withDeadlineAfter(probeTimeoutMs, TimeUnit.MILLISECONDS)
+                .readIndex(PeerProbe.request(division.getMemberId(), peer));
     }
 
     /** Replaces the connections to the peer and fails the calls on them, unless {@code failure} is a refusal by the peer. Does not block. */

@@ -199,7 +199,7 @@ final class VoterPoll implements AutoCloseable {
     }
 
     /**
-     * Sends one small message to every follower, and one poll that nobody supports in each new term. Returns at once.
+     * Sends a small message on both connections to every follower, and one poll that nobody supports in each new term. Returns at once.
      *
      * @param leader the leader that this voter follows; it is not asked
      */
@@ -224,6 +224,7 @@ final class VoterPoll implements AutoCloseable {
                 connections.probe(idOf(voter)).get();
                 trips.took(System.nanoTime() - sentNs);
             }
+            connections.probeHeartbeatChannel(idOf(voter));
             failedNs.remove(voter);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
