@@ -8,8 +8,9 @@ final class HeapRoom {
 
     private HeapRoom() {}
 
-    /** Replicas that a broker with so large a heap can hold: in what it leaves to them, a quarter of it at least. */
-    static int replicas(long heapBytes) {
-        return (int) Math.min(Integer.MAX_VALUE, Math.max(heapBytes / 4, heapBytes - OWN_BYTES) / REPLICA_BYTES);
+    /** Replicas that fit in a heap. They get at least a quarter of a small one, or an eighth if it also holds a voter's image. */
+    static int replicas(long heapBytes, boolean isVoter) {
+        return (int) Math.min(
+                Integer.MAX_VALUE, Math.max(heapBytes / (isVoter ? 8 : 4), heapBytes - OWN_BYTES) / REPLICA_BYTES);
     }
 }

@@ -28,7 +28,7 @@ final class NodeSettings {
                 .bootstrapServers(config.controllerServers().stream()
                         .map(HostPort::toString)
                         .toList())
-                .replicaLimit(HeapRoom.replicas(Runtime.getRuntime().maxMemory()))
+                .replicaLimit(HeapRoom.replicas(Runtime.getRuntime().maxMemory(), config.isController()))
                 .configured(config.settings())
                 .diedLeading(diedLeading)
                 .data(data)
