@@ -36,7 +36,8 @@ public final class BrokerKeys {
             "broker.replicas.max",
             KeyTypes.integer(1, 100_000_000),
             Role.BROKERS,
-            "The maximum number of replicas that fit in this broker's memory. A resource is rejected if this broker "
+            "The maximum number of replicas that fit in this broker's memory. Further replicas go to other brokers, or wait. "
+                    + "A resource is rejected if this broker "
                     + "would exceed the limit after another broker's failure. The default is derived from the heap size: 100 MB "
                     + "for the broker and 1,100 bytes per replica, or about 390,000 with the default heap of 512 MB.");
 

@@ -117,6 +117,9 @@ public final class Findings {
                     "muster brokers list",
                     "MusterFencingHeld");
         }
+        if (!cluster.getReplicaShortage().isEmpty()) {
+            add(WARNING, cluster.getReplicaShortage(), "muster brokers list", "");
+        }
         List<BrokerInfo> fenced = new ArrayList<>();
         for (BrokerInfo broker : cluster.getBrokersList()) {
             if (broker.getState() != BrokerState.UNFENCED) {

@@ -43,6 +43,14 @@ class FindingsTest {
     }
 
     @Test
+    void aReplicaShortageIsAWarning() {
+        cluster.setReplicaShortage("No broker has room.");
+        StatusReport judged = Findings.judge(report, failure, NOW_MS);
+        assertThat(judged.getHealth()).isEqualTo(Finding.Severity.WARNING);
+        assertThat(judged.getFindings(0).getSentence()).isEqualTo("No broker has room.");
+    }
+
+    @Test
     void aPausedDurableResourceIsNotHealthy() {
         cluster.addPausedDurableResources("orders");
 

@@ -117,7 +117,9 @@ public final class PartitionExplanation {
                     + " prepares its replica, then " + names(state.brokersIn(state.removingMask()))
                     + " drops its own.";
         }
-        return affinity.isColocated() ? affinity.movement() : affinity.movement() + balance();
+        return new ReplicaShortage(image, brokers)
+                .of(state)
+                .orElseGet(() -> affinity.isColocated() ? affinity.movement() : affinity.movement() + balance());
     }
 
     /** What balance means to do with a partition that is placed on its own. */
@@ -136,6 +138,13 @@ public final class PartitionExplanation {
         int unsettled = MoveBudget.used(image, brokers.setbacks());
         if (unsettled >= movesMax) {
             return "Moves are queued: " + unsettled + " are in progress, and the limit is " + movesMax + ".";
+        }
+        for (int b = 0; b < brokers.size(); b++) {
+            if (brokers.lacksOnlyRoom(b, state.resource().requiredTags()) && seating.isOutsideShare(brokers.id(b))) {
+                return "The shares of " + state.resource().name() + " may stay uneven: "
+                        + brokers.objection(
+                                Question.GET_REPLICA, b, state.resource().requiredTags()) + ".";
+            }
         }
         return "The brokers do not all have their fair share of "
                 + state.resource().name() + " yet; partitions move a few at a time.";

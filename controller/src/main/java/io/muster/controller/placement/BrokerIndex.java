@@ -8,10 +8,12 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /**
  * The brokers of an image in a dense order (by id), with counts that run along while one decision is made. Everything in this
@@ -33,6 +35,10 @@ public final class BrokerIndex {
     private final boolean[] live;
     private final int[] leaders;
     private final int[] replicas;
+    /** Replicas that each broker may still get; negative above its limit. */
+    private final int[] room;
+
+    private final BitSet liveWithRoom = new BitSet();
     private final RuleAnswers answers;
     private final Set<Integer> beingReplaced = new HashSet<>();
     private Setbacks setbacks = Setbacks.NONE;
@@ -61,6 +67,7 @@ public final class BrokerIndex {
         live = new boolean[count];
         leaders = new int[count];
         replicas = new int[count];
+        room = new int[count];
         Map<String, Integer> rackNumbers = new HashMap<>();
         int nextRack = 0;
         int i = 0;
@@ -72,6 +79,8 @@ public final class BrokerIndex {
             BrokerWork work = image.work(broker.id());
             leaders[i] = work.leaders();
             replicas[i] = work.replicas();
+            room[i] = room(broker, replicas[i]);
+            noteRoom(i);
             // A broker that names no rack is a failure domain of its own.
             Integer rack = broker.rack().isEmpty() ? null : rackNumbers.get(broker.rack());
             if (rack == null) {
@@ -128,6 +137,7 @@ public final class BrokerIndex {
         int index = indexOf(id);
         if (index >= 0) {
             live[index] = isLive;
+            noteRoom(index);
             answers.forget();
         }
     }
@@ -174,13 +184,18 @@ public final class BrokerIndex {
         }
     }
 
-    BrokerStanding standing(int index, Map<String, String> requiredTags, boolean hasPlace) {
-        return new BrokerStanding(brokers[index], uses[index], live[index], hasPlace, requiredTags);
+    BrokerStanding standing(int index, Map<String, String> requiredTags, boolean hasPlace, boolean isFull) {
+        return new BrokerStanding(brokers[index], uses[index], live[index], hasPlace, isFull, requiredTags);
     }
 
     /** Whether the rules allow the broker another replica of a resource that asks for these tags. */
     public boolean mayGetReplica(int index, Map<String, String> requiredTags) {
         return answers.allow(Question.GET_REPLICA, index, requiredTags, false);
+    }
+
+    /** True if only its replica limit keeps the broker from getting a replica of such a resource. */
+    public boolean lacksOnlyRoom(int index, Map<String, String> requiredTags) {
+        return isFull(index) && answers.allow(Question.GET_REPLICA, index, requiredTags, false, false);
     }
 
     /** Whether the rules allow that the broker is made the leader of a partition of such a resource. */
@@ -277,8 +292,62 @@ public final class BrokerIndex {
         return replicas[index];
     }
 
+    /** Adds to the load by which brokers are ranked. The {@link #room(int)} is counted separately. */
     public void addReplica(int index, int by) {
         replicas[index] += by;
+    }
+
+    static int room(Broker broker, int replicas) {
+        return (broker.replicaLimit() > 0 ? broker.replicaLimit() : Integer.MAX_VALUE) - replicas;
+    }
+
+    /** How many more replicas fit within the broker's limit. A moving replica counts on both of its brokers. */
+    public int room(int index) {
+        return Math.max(0, room[index]);
+    }
+
+    /** How many replicas of so many partitions fit on the brokers that are selected by index. */
+    public long roomFor(int partitions, IntPredicate isSelected) {
+        long total = 0;
+        for (int b = 0; b < size(); b++) {
+            total += isSelected.test(b) ? Math.min(partitions, room(b)) : 0;
+        }
+        return total;
+    }
+
+    public boolean isFull(int index) {
+        return room[index] <= 0;
+    }
+
+    /** If false, a search for a broker is pointless. A million waiting partitions would repeat it in every round. */
+    boolean hasAnyRoom() {
+        return !liveWithRoom.isEmpty();
+    }
+
+    /** Takes room for planned replicas; a negative count returns it. */
+    public void reserve(int index, int count) {
+        room[index] -= count;
+        noteRoom(index);
+    }
+
+    private void noteRoom(int index) {
+        liveWithRoom.set(index, live[index] && !isFull(index));
+    }
+
+    /** Takes and returns room for the replicas that a change of a partition adds and drops. */
+    public void countChange(PartitionState before, PartitionState after) {
+        reserveDifference(after, before, 1);
+        reserveDifference(before, after, -1);
+    }
+
+    private void reserveDifference(PartitionState state, PartitionState other, int count) {
+        for (int i = 0; i < state.replicaCount(); i++) {
+            int id = state.replica(i);
+            boolean isInBoth = (i < other.replicaCount() && other.replica(i) == id) || other.hasReplica(id);
+            if (!isInBoth && indexOf(id) >= 0) {
+                reserve(indexOf(id), count);
+            }
+        }
     }
 
     /** True if {@code a}, given one more leadership, would be less loaded than {@code b} given one more. */

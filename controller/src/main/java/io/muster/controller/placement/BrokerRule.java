@@ -95,5 +95,19 @@ enum BrokerRule implements PlacementRule {
         private static boolean carries(BrokerStanding standing) {
             return standing.requiredTags().isEmpty() || standing.broker().carries(standing.requiredTags());
         }
+    },
+    /** A broker at its replica limit gets no further replica. It keeps those that it has, and may lead them. */
+    MEMORY {
+        @Override
+        public Answer answer(Question question, BrokerStanding standing) {
+            return question == Question.GET_REPLICA && standing.isFull() ? Answer.NOT_YET : Answer.YES;
+        }
+
+        @Override
+        public String sentence(Question question, BrokerStanding standing) {
+            return standing.isFull()
+                    ? "has reached its replica limit of " + standing.broker().replicaLimit()
+                    : "is below its replica limit";
+        }
     }
 }

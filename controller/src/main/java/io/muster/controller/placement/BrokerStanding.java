@@ -12,12 +12,20 @@ import java.util.Map;
  * @param isLive it is unfenced, or will be by this decision
  * @param hasPlace it holds replicas of the resource, and has not been away for so long that others get them; told for
  *     {@link Question#HAVE_SHARE} only
+ * @param isFull it has reached its replica limit, or will by this decision
  * @param requiredTags tags that the resource asks for
  */
 public record BrokerStanding(
-        Broker broker, BrokerUse use, boolean isLive, boolean hasPlace, Map<String, String> requiredTags) {
+        Broker broker,
+        BrokerUse use,
+        boolean isLive,
+        boolean hasPlace,
+        boolean isFull,
+        Map<String, String> requiredTags) {
     /** A broker as the image has it, asked for a new replica. */
     public static BrokerStanding of(MetadataImage image, Broker broker, Map<String, String> requiredTags) {
-        return new BrokerStanding(broker, BrokerUse.of(image, broker), broker.isUnfenced(), false, requiredTags);
+        boolean isFull = BrokerIndex.room(broker, image.work(broker.id()).replicas()) <= 0;
+        return new BrokerStanding(
+                broker, BrokerUse.of(image, broker), broker.isUnfenced(), false, isFull, requiredTags);
     }
 }

@@ -134,6 +134,7 @@ public final class ClusterPlan {
                     freezeNeighbours(table.resource().id(), table.group().number(partition));
                 }
                 if (budget.take(from, to)) {
+                    brokers.reserve(to, 1);
                     int giver = from == ReplicaMoves.NOBODY ? PartitionState.NONE : brokers.id(from);
                     moves.add(new Move(table.group().slot(partition), giver, brokers.id(to)));
                 }
@@ -283,7 +284,7 @@ public final class ClusterPlan {
         reorders.add(new Reorder(table.group().slot(partition), ids));
     }
 
-    /** The moves planned so far. */
+    /** The moves planned so far. Each has reserved room on its target. */
     public List<Move> moves() {
         return List.copyOf(moves);
     }

@@ -5,6 +5,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -200,10 +201,23 @@ public final class LeaderChoice {
     }
 
     private int elsewhere(PartitionState state, int except) {
+        return brokers.hasAnyRoom() ? newHost(state, except, b -> mayHost(state, b)) : PartitionState.NONE;
+    }
+
+    /** The best new host among the full brokers that can make room, selected by index; {@link PartitionState#NONE} if there is none. */
+    public int amongFull(PartitionState state, IntPredicate canMakeRoom) {
+        Map<String, String> tags = state.resource().requiredTags();
+        return newHost(
+                state,
+                PartitionState.NONE,
+                b -> b >= 0 && brokers.lacksOnlyRoom(b, tags) && brokers.mayLead(b, tags) && canMakeRoom.test(b));
+    }
+
+    private int newHost(PartitionState state, int except, IntPredicate mayHost) {
         int besideAnchor = neighbours.leaderOfAnchor(state);
         if (besideAnchor != except
                 && failureOrder(state, besideAnchor) == 0
-                && mayHost(state, brokers.indexOf(besideAnchor))
+                && mayHost.test(brokers.indexOf(besideAnchor))
                 && !state.hasReplica(besideAnchor)) {
             return besideAnchor;
         }
@@ -211,7 +225,7 @@ public final class LeaderChoice {
         int best = -1;
         int bestRank = Integer.MAX_VALUE;
         for (int b = 0; b < brokers.size(); b++) {
-            if (brokers.id(b) != except && mayHost(state, b) && !state.hasReplica(brokers.id(b))) {
+            if (brokers.id(b) != except && mayHost.test(b) && !state.hasReplica(brokers.id(b))) {
                 int rank = rank(state, brokers.id(b), besideAnchor);
                 if (rank < bestRank || (rank == bestRank && isBetterHost(avoided, b, best))) {
                     best = b;

@@ -25,7 +25,7 @@ public final class NewPlacement {
      *
      * @param resource what is to be placed
      * @param image the other resources
-     * @param eligible brokers that may get it; at least as many as it wants replicas
+     * @param eligible brokers that may get it; at least as many as it wants replicas, and with room for all of them
      */
     public static ReplicaTable place(MetadataImage image, Resource resource, BrokerIndex brokers, boolean[] eligible) {
         return place(image, resource, 0, brokers, eligible);
@@ -45,7 +45,8 @@ public final class NewPlacement {
                 CapacityLeft.forNew(image, brokers, group, eligible),
                 eligible,
                 resource.partitions(),
-                resource.replicationFactor());
+                resource.replicationFactor(),
+                b -> Math.min(resource.partitions(), brokers.room(b)));
         NewPlacement placement = new NewPlacement(resource, brokers, quotas);
         ReplicaTable table = new ReplicaTable(group, brokers);
         int[] lists = placement.lists();

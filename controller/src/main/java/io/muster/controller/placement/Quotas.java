@@ -1,6 +1,7 @@
 package io.muster.controller.placement;
 
 import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Fair shares of one resource's replicas: water is filled over racks in proportion to capacity, no rack above what its
@@ -16,7 +17,7 @@ public final class Quotas {
     private final boolean[] counted;
     private final double[] quota;
     private final double[] rackQuota;
-    private final int partitions;
+    private final IntUnaryOperator most;
     private final int perRack;
 
     /**
@@ -25,26 +26,39 @@ public final class Quotas {
      * @param replicas wanted replicas of each partition; fewer if there are fewer brokers
      */
     public Quotas(BrokerIndex brokers, double[] capacity, boolean[] counted, int partitions, int replicas) {
+        this(brokers, capacity, counted, partitions, replicas, broker -> partitions);
+    }
+
+    /** @param most the largest share of each broker, at most {@code partitions} */
+    Quotas(
+            BrokerIndex brokers,
+            double[] capacity,
+            boolean[] counted,
+            int partitions,
+            int replicas,
+            IntUnaryOperator most) {
         this.brokers = brokers;
         this.capacity = capacity.clone();
         this.counted = counted.clone();
-        this.partitions = partitions;
+        this.most = most;
         this.quota = new double[brokers.size()];
         this.rackQuota = new double[brokers.rackCount()];
         int[] inRack = new int[brokers.rackCount()];
         double[] rackWeight = new double[brokers.rackCount()];
+        long[] rackRoom = new long[brokers.rackCount()];
         int countedBrokers = 0;
         for (int b = 0; b < brokers.size(); b++) {
             if (counted[b]) {
                 countedBrokers++;
+                rackRoom[brokers.rack(b)] += most.applyAsInt(b);
                 inRack[brokers.rack(b)]++;
                 rackWeight[brokers.rack(b)] += capacity[b];
             }
         }
         int seats = Math.min(replicas, countedBrokers);
-        this.perRack = perRack(inRack, seats);
+        this.perRack = perRack(rackRoom, partitions, seats);
         double[] rackCap = new double[inRack.length];
-        Arrays.setAll(rackCap, r -> (double) Math.min(perRack, inRack[r]) * partitions);
+        Arrays.setAll(rackCap, r -> (double) Math.min((long) perRack * partitions, rackRoom[r]));
         System.arraycopy(fill((double) seats * partitions, rackWeight, rackCap), 0, rackQuota, 0, rackQuota.length);
         fillBrokers(inRack);
     }
@@ -64,7 +78,7 @@ public final class Quotas {
             double[] weight = new double[in.length];
             double[] cap = new double[in.length];
             Arrays.setAll(weight, i -> capacity[in[i]]);
-            Arrays.fill(cap, partitions);
+            Arrays.setAll(cap, i -> most.applyAsInt(in[i]));
             double[] share = fill(rackQuota[rack], weight, cap);
             for (int i = 0; i < in.length; i++) {
                 quota[in[i]] = share[i];
@@ -73,18 +87,14 @@ public final class Quotas {
     }
 
     /** The least number of replicas in one rack with which every partition can be placed. */
-    private static int perRack(int[] inRack, int seats) {
-        int racks = 0;
-        for (int count : inRack) {
-            racks += count > 0 ? 1 : 0;
-        }
-        int limit = racks == 0 ? 1 : Math.max(1, (seats + racks - 1) / racks);
+    private static int perRack(long[] rackRoom, long partitions, int seats) {
+        int limit = 1;
         while (limit < seats) {
-            int room = 0;
-            for (int count : inRack) {
-                room += Math.min(limit, count);
+            long room = 0;
+            for (long each : rackRoom) {
+                room += Math.min(limit * partitions, each);
             }
-            if (room >= seats) {
+            if (room >= seats * partitions) {
                 break;
             }
             limit++;

@@ -268,7 +268,7 @@ final class ReplicaMoves {
      * @param otherRack only to another rack
      */
     boolean replace(int p, int from, boolean otherRack) {
-        int best = best(p, from, otherRack);
+        int best = otherRack ? best(p, from, true) : bestWithRoom(p, from);
         if (best < 0) {
             return false;
         }
@@ -278,7 +278,7 @@ final class ReplicaMoves {
 
     /** Gives an empty seat to the broker that is fullest least and passes every rule, if there is one. */
     void add(int p) {
-        int best = best(p, NOBODY, false);
+        int best = bestWithRoom(p, NOBODY);
         if (best >= 0) {
             sink.move(table, p, NOBODY, best);
             table.take(p, best);
@@ -293,6 +293,30 @@ final class ReplicaMoves {
             table.move(p, target, to);
         }
         return to;
+    }
+
+    /** If the racks that should get the replica are full, one more copy in another rack is better than a missing copy. */
+    private int bestWithRoom(int p, int from) {
+        if (!table.brokers().hasAnyRoom()) {
+            return NOBODY;
+        }
+        int best = best(p, from, false);
+        for (int perRack = quotas.perRack();
+                best < 0 && perRack < table.width() && isAnyCandidateFull(p, from, perRack);
+                perRack++) {
+            best = best(p, from, perRack + 1, b -> !isAvoided(b));
+        }
+        return best;
+    }
+
+    private boolean isAnyCandidateFull(int p, int from, int perRack) {
+        for (int b = 0; b < table.brokers().size(); b++) {
+            if (table.brokers().lacksOnlyRoom(b, table.resource().requiredTags())
+                    && SeatRule.allButApartAllow(table.candidate(p, from, b, perRack))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private int best(int p, int from, boolean otherRack) {

@@ -22,15 +22,15 @@ final class RuleAnswers {
     private static final class OfTags {
         private static final int QUESTIONS = Question.values().length;
 
-        /** By question, once for brokers without a place in the resource and once for the others. */
+        /** By question, for each combination of {@code hasPlace} and {@code isFull}. */
         private final byte[][] answers;
 
         OfTags(int brokers) {
-            answers = new byte[2 * QUESTIONS][brokers];
+            answers = new byte[4 * QUESTIONS][brokers];
         }
 
-        byte[] answers(Question question, boolean hasPlace) {
-            return answers[question.ordinal() + (hasPlace ? QUESTIONS : 0)];
+        byte[] answers(Question question, boolean hasPlace, boolean isFull) {
+            return answers[question.ordinal() + (hasPlace ? QUESTIONS : 0) + (isFull ? 2 * QUESTIONS : 0)];
         }
     }
 
@@ -40,9 +40,13 @@ final class RuleAnswers {
     }
 
     boolean allow(Question question, int broker, Map<String, String> tags, boolean hasPlace) {
-        byte[] answers = of(tags).answers(question, hasPlace);
+        return allow(question, broker, tags, hasPlace, brokers.isFull(broker));
+    }
+
+    boolean allow(Question question, int broker, Map<String, String> tags, boolean hasPlace, boolean isFull) {
+        byte[] answers = of(tags).answers(question, hasPlace, isFull);
         if (answers[broker] == 0) {
-            answers[broker] = rules.allow(question, brokers.standing(broker, tags, hasPlace)) ? YES : NO;
+            answers[broker] = rules.allow(question, brokers.standing(broker, tags, hasPlace, isFull)) ? YES : NO;
         }
         return answers[broker] == YES;
     }
@@ -56,7 +60,7 @@ final class RuleAnswers {
     }
 
     String objection(Question question, int broker, Map<String, String> tags) {
-        return rules.objection(question, brokers.standing(broker, tags, false));
+        return rules.objection(question, brokers.standing(broker, tags, false, brokers.isFull(broker)));
     }
 
     /** What is known of a broker has changed. */

@@ -94,6 +94,11 @@ public final class Separation {
             }
 
             @Override
+            public boolean accepts(int broker) {
+                return table.replicas(broker) < table.brokers().room(broker);
+            }
+
+            @Override
             public void move(ReplicaTable moved, int partition, int from, int to) {
                 // The table is all that there is yet.
             }

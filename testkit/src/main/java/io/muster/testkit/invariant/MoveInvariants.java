@@ -53,7 +53,7 @@ final class MoveInvariants {
     }
 
     void check(Applied applied) {
-        applied.delta().partitions().forEach(change -> checkCount(change, applied.offset()));
+        applied.delta().partitions().forEach(change -> checkCount(change, applied));
         CauseKind cause = applied.batch().getCause().getKind();
         if (cause != CauseKind.BALANCE) {
             // Any other batch may give balancing a new reason.
@@ -67,7 +67,8 @@ final class MoveInvariants {
     }
 
     /** A partition that has as many replicas as its resource wants keeps that number. */
-    private void checkCount(ImageDelta.PartitionChange change, long offset) {
+    private void checkCount(ImageDelta.PartitionChange change, Applied applied) {
+        long offset = applied.offset();
         PartitionState before = change.before();
         PartitionState after = change.after();
         if (after == null || after.isMoving()) {
@@ -76,7 +77,10 @@ final class MoveInvariants {
         tally.checked(10);
         int wanted = after.resource().replicationFactor();
         if (after.replicaCount() != wanted
-                && (before == null || (keeps(before, wanted) && !keepsSurplusCopy(before, after, offset)))) {
+                && (before == null
+                        || (keeps(before, wanted)
+                                && !keepsSurplusCopy(before, after, offset)
+                                && !ReplicaLimits.isEviction(before, after, applied)))) {
             throw tally.broken(
                     10,
                     after + " is in no move and has " + after.replicaCount() + " replicas, not " + wanted
@@ -176,7 +180,10 @@ final class MoveInvariants {
         for (Broker broker : image.brokers()) {
             if (broker.isUnfenced() && !wasSilent.test(applied, broker.id())) {
                 live++;
-                candidate = Convergence.mayHost(image, broker.id(), after) ? broker.id() : candidate;
+                candidate =
+                        Convergence.mayHost(image, broker.id(), after) && !ReplicaLimits.wasFull(applied, broker.id())
+                                ? broker.id()
+                                : candidate;
             } else {
                 gone++;
             }

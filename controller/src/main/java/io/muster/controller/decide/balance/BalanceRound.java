@@ -303,6 +303,8 @@ final class BalanceRound {
             if (transitions.isFull()) {
                 return false;
             }
+            // The new replica takes the room that the plan has reserved.
+            transitions.brokers().reserve(transitions.brokers().indexOf(move.to()), -1);
             PartitionEdit edit = transitions.now(move.slot()).edit().addReplica(move.to());
             if (move.from() == PartitionState.NONE) {
                 transitions.settle(edit.build());

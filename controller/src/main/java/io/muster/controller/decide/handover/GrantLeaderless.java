@@ -21,11 +21,13 @@ public record GrantLeaderless() implements Command<Boolean> {
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         PartitionTransitions transitions = new PartitionTransitions(image, context);
-        boolean done = transitions.grants().grantLeaderless(false);
+        StandbyEviction eviction = new StandbyEviction(transitions);
+        boolean done = transitions.grants().grantLeaderless(false) && eviction.run();
         if (transitions.isEmpty()) {
             return Decision.nothing(false);
         }
-        String sentence = Sentences.join("Partitions without a leader were assigned", transitions.summary());
+        String sentence = Sentences.join(
+                "Partitions without a leader were assigned", Sentences.join(transitions.summary(), eviction.summary()));
         return new Decision<>(
                         Decision.cause(CauseKind.HAND_OVER, Decision.CONTROLLER, sentence),
                         transitions.records(),

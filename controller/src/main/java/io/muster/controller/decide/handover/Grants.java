@@ -167,6 +167,17 @@ public final class Grants {
         return hold.isActive() ? NONE : choice.unclean(s, except);
     }
 
+    /** True if the partition has no state, no owner and no replica that may lead, and another broker may adopt it now. */
+    boolean awaitsAdoption(PartitionState s) {
+        return s.leader() == NONE
+                && !s.isHandingOver()
+                && s.resource().stateKind() != StateKind.STATE_DURABLE
+                && !s.resource().isShrinking()
+                && !isParked(s)
+                && noReplicaMayLead(s)
+                && adoption.hasRoom();
+    }
+
     private boolean noReplicaMayLead(PartitionState s) {
         for (int i = 0; i < s.replicaCount(); i++) {
             if (brokers.mayLead(s, s.replica(i))) {

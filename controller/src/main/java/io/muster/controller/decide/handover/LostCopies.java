@@ -5,7 +5,6 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.LeaderChoice;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.PartitionChanges;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
 
@@ -15,13 +14,11 @@ import io.muster.metadata.image.PartitionState;
  */
 final class LostCopies {
     private final PartitionTransitions transitions;
-    private final PartitionChanges changes;
     private final LeaderChoice choice;
     private final Adoption adoption;
 
-    LostCopies(PartitionTransitions transitions, PartitionChanges changes, LeaderChoice choice, Adoption adoption) {
+    LostCopies(PartitionTransitions transitions, LeaderChoice choice, Adoption adoption) {
         this.transitions = transitions;
-        this.changes = changes;
         this.choice = choice;
         this.adoption = adoption;
     }
@@ -38,8 +35,8 @@ final class LostCopies {
     }
 
     private PartitionState distrust(PartitionState s, int id) {
-        changes.put(withoutCopy(s, id));
-        return changes.get(s.slot());
+        transitions.putUnprotected(withoutCopy(s, id));
+        return transitions.now(s.slot());
     }
 
     private static PartitionState withoutCopy(PartitionState s, int id) {
@@ -62,8 +59,8 @@ final class LostCopies {
                 edit.dropReplica(id); // otherwise its move goes on, and may need it again
             }
         }
-        changes.put(edit);
-        return changes.get(s.slot());
+        transitions.putUnprotected(edit.build());
+        return transitions.now(s.slot());
     }
 
     /**
@@ -81,7 +78,7 @@ final class LostCopies {
         } else {
             transitions.put(s.edit().ready(id, false).build());
         }
-        return !changes.get(s.slot()).isReady(id);
+        return !transitions.now(s.slot()).isReady(id);
     }
 
     /** The broker for an unclean election in which the operator names none; {@link PartitionState#NONE} if none may lead. */
@@ -105,7 +102,7 @@ final class LostCopies {
             adoption.take(edit, s, holder);
         }
         continueFrom(edit.build(), holder);
-        return changes.get(s.slot());
+        return transitions.now(s.slot());
     }
 
     /**
@@ -145,7 +142,8 @@ final class LostCopies {
 
     /** Lists a copy that a restore has forgotten, as a replica that is not ready. */
     void found(PartitionState s, int holder) {
-        changes.put(s.edit().addReplica(holder).adding(holder, false));
+        transitions.putUnprotected(
+                s.edit().addReplica(holder).adding(holder, false).build());
     }
 
     /** Replaces the replicas of an unconfirmed partition at once, because an operator says that its data is on {@code holder}. */
@@ -159,7 +157,10 @@ final class LostCopies {
 
     private void continueFrom(PartitionState s, int holder) {
         boolean isRestored = Blocker.of(transitions.image(), s) == Blocker.UNCONFIRMED;
-        changes.put(clearReady(s, s.edit()).ready(holder, true).target(isRestored ? holder : s.target()));
+        transitions.putUnprotected(clearReady(s, s.edit())
+                .ready(holder, true)
+                .target(isRestored ? holder : s.target())
+                .build());
     }
 
     /** Takes the ready replicas of {@code s} out of the ready set. */

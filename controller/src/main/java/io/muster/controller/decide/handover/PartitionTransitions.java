@@ -42,7 +42,7 @@ public final class PartitionTransitions {
         LeaderChoice choice = new LeaderChoice(brokers, adoption, neighbours);
         this.grants = new Grants(this, choice, adoption, context.hold());
         this.moves = new MoveSteps(this, grants, choice, neighbours);
-        this.lostCopies = new LostCopies(this, changes, choice, adoption);
+        this.lostCopies = new LostCopies(this, choice, adoption);
     }
 
     /** The image that the decision began with. */
@@ -91,7 +91,13 @@ public final class PartitionTransitions {
 
     /** Records a new state of a partition, as far as {@link LastCopy} and {@link EligibleReplicas} allow it. */
     public void put(PartitionState state) {
-        changes.put(protect(state));
+        putUnprotected(protect(state));
+    }
+
+    /** Bypasses the rules for the last copy; for {@link LostCopies}. Every change passes here, so the brokers' room is exact. */
+    void putUnprotected(PartitionState state) {
+        brokers.countChange(changes.get(state.slot()), state);
+        changes.put(state);
     }
 
     /** As {@link #put}, after the next step of its move, if it is in one and the step can be taken. */

@@ -122,7 +122,9 @@ final class OperationRound {
             boolean isBlocked = (!isOldLive && state.dependsOn(old)) || Blocker.blocksMoves(image, state);
             boolean lacksTags = successor.isPresent()
                     && !successor.get().carries(state.resource().requiredTags());
-            if (isBlocked || lacksTags || (state.hasReplica(to) && !state.isMoving())) {
+            boolean isFull = successor.isPresent()
+                    && transitions.brokers().isFull(transitions.brokers().indexOf(to));
+            if (isBlocked || lacksTags || ((isFull || state.hasReplica(to)) && !state.isMoving())) {
                 continue;
             }
             hasSeats = true;

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /** Whether the other brokers can take what some have. Stateless. */
 final class RoomElsewhere {
@@ -59,7 +60,23 @@ final class RoomElsewhere {
                 }
             }
         }
-        return Optional.empty();
+        return lackOfRoom(image, brokers, leaving, b -> !gone.contains(brokers.id(b)));
+    }
+
+    private static Optional<String> lackOfRoom(
+            MetadataImage image, BrokerIndex brokers, List<Broker> leaving, IntPredicate stays) {
+        int needed = 0;
+        for (Broker broker : leaving) {
+            needed += (int) image.work(broker.id())
+                    .replicaSlots()
+                    .filter(slot -> image.partitionAt(slot).keeps(broker.id()))
+                    .count();
+        }
+        long room = brokers.roomFor(needed, stays.and(brokers::isLive));
+        return room >= needed
+                ? Optional.empty()
+                : Optional.of(Sentences.count(needed, "replica")
+                        + " must move, and the replica limits of the other brokers leave room for " + room);
     }
 
     private static boolean mayTake(BrokerIndex brokers, int b, Resource resource, Set<Integer> gone) {

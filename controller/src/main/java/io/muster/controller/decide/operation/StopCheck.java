@@ -14,10 +14,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * The safety check for taking nodes away together. It objects if the quorum would lose its majority, a partition would have nobody to lead
@@ -104,21 +104,36 @@ public final class StopCheck {
                 && state.resource().stateKind() != StateKind.STATE_DURABLE
                 && !state.resource().isPaused()
                 && unconfirmed.stream().noneMatch(evidence::isResponding)
-                && !anotherMayLead(state.resource().requiredTags())) {
-            object(name + " would have no leader: no other broker may lead it");
+                && !reserveAnotherLeader(state)) {
+            object(name + " would have no leader: no other broker may lead it"
+                    + (isAnotherFull(state) ? " within its replica limit" : ""));
         }
     }
 
-    private boolean anotherMayLead(Map<String, String> tags) {
+    /** False if no broker that stays could lead the partition. One that has no replica of it needs room. */
+    private boolean reserveAnotherLeader(PartitionState state) {
+        for (int id : state.replicas()) {
+            if (staysAndMayLead(state, id)) {
+                return true;
+            }
+        }
         for (int b = 0; b < brokers.size(); b++) {
-            if (!stopping.contains(brokers.id(b))
-                    && evidence.isResponding(brokers.id(b))
-                    && brokers.mayGetReplica(b, tags)
-                    && brokers.mayLead(b, tags)) {
+            if (brokers.mayGetReplica(b, state.resource().requiredTags()) && staysAndMayLead(state, brokers.id(b))) {
+                brokers.reserve(b, 1);
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean isAnotherFull(PartitionState state) {
+        return IntStream.range(0, brokers.size())
+                .anyMatch(b -> brokers.lacksOnlyRoom(b, state.resource().requiredTags())
+                        && staysAndMayLead(state, brokers.id(b)));
+    }
+
+    private boolean staysAndMayLead(PartitionState state, int id) {
+        return !stopping.contains(id) && evidence.isResponding(id) && brokers.mayLead(state, id);
     }
 
     private void object(String reason) {

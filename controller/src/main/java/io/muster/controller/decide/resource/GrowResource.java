@@ -20,7 +20,7 @@ import java.util.List;
  * the next one goes on.
  *
  * @param id the resource
- * @param plan where they go; they are placed anew if it is empty, or names a broker that was removed
+ * @param plan where they go; they are placed anew if it is empty, or names a broker that was removed or has filled up
  * @param decidedAt the offset of the first step, for whoever asked for it
  */
 public record GrowResource(long id, ResourceSizeRecord plan, long decidedAt) implements Command<CreateResourceReply> {
@@ -70,7 +70,8 @@ public record GrowResource(long id, ResourceSizeRecord plan, long decidedAt) imp
     private static ResourceSizeRecord planAnew(MetadataImage image, Resource resource, int from, BrokerIndex brokers) {
         return NewPartitions.plan(image, resource, from, brokers)
                 .orElseThrow(() -> new MusterException(
-                        ErrorCode.FAILED_PRECONDITION,
+                        // Not a refusal either: the controller continues when it can.
+                        ErrorCode.UNKNOWN_OUTCOME,
                         "Resource " + resource.name() + " is blocked at " + resource.partitions() + " of "
                                 + resource.planned() + " partitions: " + NewPartitions.whyNot(resource, brokers)
                                 + "; start more brokers, or delete it."));

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps a resource from being created that would fill the memory of a broker when another one fails: it would end as well, and its work
- * would fill the next.
+ * Admits new replicas only while the brokers keep enough room for the failure of one of them. This is an estimate by fair shares; the
+ * placement rules enforce the limit itself.
  */
 final class MemoryRoom {
     private MemoryRoom() {}

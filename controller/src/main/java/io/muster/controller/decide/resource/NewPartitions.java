@@ -10,6 +10,7 @@ import io.muster.log.v1.ResourceSizeRecord;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,31 +23,52 @@ final class NewPartitions {
     private NewPartitions() {}
 
     /**
-     * The replica lists of the partitions from number {@code from} on; empty if too few brokers may get a replica. The same brokers with
-     * the same work give the same plan.
+     * The replica lists of the partitions from number {@code from} on; empty if too few brokers may get a replica, or they lack
+     * room. The same brokers with the same work give the same plan.
      */
     static Optional<ResourceSizeRecord> plan(MetadataImage image, Resource resource, int from, BrokerIndex brokers) {
         if (!isPossible(resource, brokers)) {
             return Optional.empty();
         }
         int more = resource.planned() - from;
-        ReplicaTable table = null;
+        int width = resource.replicationFactor();
+        boolean[] eligible = eligible(resource, brokers);
         ResourceSizeRecord.Builder plan = ResourceSizeRecord.newBuilder().setPartitions(resource.planned());
+        BitSet unplaced = new BitSet();
+        int[] reserved = new int[brokers.size()];
         for (int p = 0; p < more; p++) {
             List<Integer> besideAnchor = besideAnchor(image, resource, from + p, brokers);
-            if (besideAnchor.size() == resource.replicationFactor()) {
-                plan.addAllReplicas(besideAnchor);
-                continue;
-            }
-            if (table == null) {
-                table = NewPlacement.place(
-                        image, resource.withPartitions(more), from, brokers, eligible(resource, brokers));
-            }
-            for (int i = 0; i < resource.replicationFactor(); i++) {
-                plan.addReplicas(table.idAt(p, i));
+            unplaced.set(p, besideAnchor.size() < width);
+            for (int i = 0; i < width; i++) {
+                if (unplaced.get(p)) {
+                    plan.addReplicas(PartitionState.NONE);
+                } else {
+                    int b = brokers.indexOf(besideAnchor.get(i));
+                    plan.addReplicas(brokers.id(b));
+                    brokers.reserve(b, 1);
+                    reserved[b]++;
+                }
             }
         }
-        return Optional.of(plan.build());
+        // A table with a row for every partition, or only for the unplaced ones if room is short.
+        int rows = fits(more, width, brokers, eligible) ? more : unplaced.cardinality();
+        boolean fits = fits(rows, width, brokers, eligible);
+        if (fits && !unplaced.isEmpty()) {
+            ReplicaTable table = NewPlacement.place(image, resource.withPartitions(rows), from, brokers, eligible);
+            for (int p = unplaced.nextSetBit(0), row = 0; p >= 0; p = unplaced.nextSetBit(p + 1), row++) {
+                for (int i = 0; i < width; i++) {
+                    plan.setReplicas(p * width + i, table.idAt(rows == more ? p : row, i));
+                }
+            }
+        }
+        for (int b = 0; b < reserved.length; b++) {
+            brokers.reserve(b, -reserved[b]);
+        }
+        return fits ? Optional.of(plan.build()) : Optional.empty();
+    }
+
+    private static boolean fits(int partitions, int width, BrokerIndex brokers, boolean[] eligible) {
+        return brokers.roomFor(partitions, b -> eligible[b]) >= (long) partitions * width;
     }
 
     /** The brokers of the partition that a new one is co-located with, the leader first; fewer than wanted if that has too few that live. */
@@ -68,6 +90,9 @@ final class NewPartitions {
     /** Why there is no {@link #plan}, a clause. */
     static String whyNot(Resource resource, BrokerIndex brokers) {
         boolean[] eligible = eligible(resource, brokers);
+        if (count(eligible) >= resource.replicationFactor()) {
+            return "the new partitions do not fit within the replica limits of the eligible brokers";
+        }
         return "it requires " + Sentences.count(resource.replicationFactor(), "replica") + " and " + count(eligible)
                 + " of " + Sentences.count(brokers.size(), "broker") + " may get one"
                 + objection(resource.requiredTags(), brokers, eligible);
@@ -102,14 +127,16 @@ final class NewPartitions {
         return "";
     }
 
-    /** Whether the plan says where the partitions {@code from} to {@code to} go, and the cluster still has these brokers. */
+    /** Whether the plan says where the partitions {@code from} to {@code to} go, and the cluster still has these brokers, with enough room. */
     static boolean isCurrent(Resource resource, int from, int to, ResourceSizeRecord plan, BrokerIndex brokers) {
         int first = indexOf(resource, from, plan);
         if (first < 0) {
             return false;
         }
+        int[] added = new int[brokers.size()];
         for (int i = first; i < indexOf(resource, to, plan); i++) {
-            if (brokers.indexOf(plan.getReplicas(i)) < 0) {
+            int b = brokers.indexOf(plan.getReplicas(i));
+            if (b < 0 || ++added[b] > brokers.room(b)) {
                 return false;
             }
         }

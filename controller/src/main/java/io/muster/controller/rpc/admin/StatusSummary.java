@@ -1,6 +1,7 @@
 package io.muster.controller.rpc.admin;
 
 import io.muster.controller.decide.operation.OperationProgress;
+import io.muster.controller.explain.ReplicaShortage;
 import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.controller.liveness.LivenessSettings;
 import io.muster.controller.observed.Observation;
@@ -90,6 +91,7 @@ public final class StatusSummary implements LogListener {
                 .addAllRefusedBrokers(controller.observed().refusedBrokers(nanoClock.getAsLong()))
                 .setControllerSinceMs(controllerSinceMs)
                 .setFencingHold(controller.liveness().failures().hold().description())
+                .setReplicaShortage(ReplicaShortage.describe(image))
                 .putAllWeights(weights.of(image, nanoClock.getAsLong()))
                 .setLeaseMs(liveness.leaseMs())
                 .setSessionTimeoutMs(TimeUnit.NANOSECONDS.toMillis(liveness.sessionTimeoutNs()));

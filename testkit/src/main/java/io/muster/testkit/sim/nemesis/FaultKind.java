@@ -119,6 +119,8 @@ public enum FaultKind {
     FULL_DISK,
     /** The application reports that one replica has lost its data. */
     CORRUPT_REPLICA,
+    /** One broker, or all, restart with a replica limit close to the number that they hold, until all faults end. */
+    SMALL_HEAPS,
     /** A follower of replicated partitions falls behind again and again. */
     LAGGING_FOLLOWER,
     /** A leader of replicated partitions reaches the controller, but no other replica. */

@@ -148,6 +148,7 @@ public final class Nemesis {
             case DIFFERING_SETTINGS -> restarts.differ();
             case DUPLICATES -> links.duplicate();
             case CONTROLLER_CHASE -> restarts.chase();
+            case SMALL_HEAPS -> restarts.shrinkHeaps();
             case ROLLING_RESTART -> restarts.rollingRestart();
             case STALLED_LOOP -> gray.stallLoop();
             case UNHEALTHY -> gray.unhealthy();
@@ -224,6 +225,10 @@ public final class Nemesis {
         machine.clock().wake();
         if (node.differs()) {
             cluster.differ(node.id(), null);
+            cluster.kill(node.id());
+        }
+        if (node.replicaLimit() > 0) {
+            node.setReplicaLimit(0);
             cluster.kill(node.id());
         }
         disks.heal(node.id());

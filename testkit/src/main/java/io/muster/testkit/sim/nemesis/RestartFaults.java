@@ -4,6 +4,7 @@ import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
 import io.muster.testkit.sim.node.SimVoter;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** Stops processes, cleanly or not, and starts new ones. Not thread-safe. */
@@ -46,6 +47,21 @@ final class RestartFaults {
         cluster.differ(id, random.nextInt(3) == 0 ? null : cluster.settings().differing(random.nextBoolean()));
         killAndStart(id);
         return true;
+    }
+
+    /** Some limits are below what the broker already holds. */
+    boolean shrinkHeaps() {
+        List<Integer> ids = random.nextBoolean() ? List.of(victims.anyBroker()) : cluster.nodeIds();
+        List<SimNode> nodes = ids.stream()
+                .map(cluster::node)
+                .filter(node -> node.broker() != null && !node.isCopy() && node.replicaLimit() == 0)
+                .toList();
+        for (SimNode node : nodes) {
+            int held = cluster.invariants().image().work(node.id()).replicas();
+            node.setReplicaLimit(Math.max(1, held + random.nextInt(-2, 8)));
+            killAndStart(node.id());
+        }
+        return !nodes.isEmpty();
     }
 
     private void killAndStart(int id) {

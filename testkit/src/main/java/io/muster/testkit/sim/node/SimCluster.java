@@ -431,6 +431,7 @@ public final class SimCluster {
                 .advertised(AddressBook.nameOf(machine.advertised()), PORT)
                 .bootstrapServers(
                         nodes.ids().stream().map(SimCluster::endpointOf).toList())
+                .replicaLimit(node.replicaLimit())
                 .configured(settings.broker(node.brokerId, features()))
                 .diedLeading(List.copyOf(node.leadsUnderWay));
     }

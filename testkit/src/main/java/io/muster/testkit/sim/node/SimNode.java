@@ -29,6 +29,8 @@ public final class SimNode {
     @Nullable
     SimBroker broker;
 
+    private int replicaLimit;
+
     SimNode(SimMachine machine, int brokerId) {
         this.machine = machine;
         this.brokerId = brokerId;
@@ -55,6 +57,15 @@ public final class SimNode {
     /** True if it runs on a copy of another node's directory. */
     public boolean isCopy() {
         return brokerId != id();
+    }
+
+    /** The limit that its next process registers; 0 for none. */
+    public int replicaLimit() {
+        return replicaLimit;
+    }
+
+    public void setReplicaLimit(int limit) {
+        replicaLimit = limit;
     }
 
     public boolean runs() {

@@ -9,7 +9,9 @@ import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.observed.Observation;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.PartitionStatus.Service;
@@ -82,7 +84,12 @@ final class TruthOracle {
                 !controller.heartbeats().hasRejected(REJECTION_NS) || has(report, "MusterBrokersRefused"),
                 () -> "health omits a rejected broker");
         for (Finding finding : report.getFindingsList()) {
-            require(hasCause(finding, world), () -> "health raises a false alarm: " + finding.getSentence());
+            require(
+                    hasCause(finding, world)
+                            || (finding.getRunbook().isEmpty()
+                                    && !status.getReplicaShortage().isEmpty()
+                                    && isAnyFull(controller.image())),
+                    () -> "health raises a false alarm: " + finding.getSentence());
         }
         if (!world.brokers().isEmpty()) {
             checkCanStop(
@@ -188,6 +195,17 @@ final class TruthOracle {
         if (process != null && broker.isSteady() && process.outagesAged(REPORTED_NS, LAPSE_WINDOW_NS) >= LAPSES_MIN) {
             require(has(report, "MusterLeasesLapse"), () -> "health omits the repeated lapses of broker " + id);
         }
+    }
+
+    /** True if a broker is at its replica limit, or an unfinished creation could take it there. */
+    private static boolean isAnyFull(MetadataImage image) {
+        long pending = Math.max(0, image.resourceIndex().partitions() - image.partitionCount());
+        for (Broker broker : image.brokers()) {
+            if (broker.replicaLimit() > 0 && image.work(broker.id()).replicas() + pending >= broker.replicaLimit()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean hasCause(Finding finding, GroundTruth world) {

@@ -190,29 +190,35 @@ final class DecisionBugs {
 
     /** Placement does not ask what operators have planned for brokers in this use. */
     static DecisionMaker ignores(BrokerUse use) {
+        return seeing(s -> new BrokerStanding(
+                s.broker(),
+                s.use() == use ? BrokerUse.OPEN : s.use(),
+                s.isLive(),
+                s.hasPlace(),
+                s.isFull(),
+                s.requiredTags()));
+    }
+
+    /** The placement rules take no broker for full. */
+    static final DecisionMaker IGNORES_REPLICA_LIMITS =
+            seeing(s -> new BrokerStanding(s.broker(), s.use(), s.isLive(), s.hasPlace(), false, s.requiredTags()));
+
+    private static DecisionMaker seeing(UnaryOperator<BrokerStanding> view) {
         return new DecisionMaker() {
             @Override
             public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
                 PlacementRules rules = new PlacementRules(context.rules().rules().stream()
-                        .map(rule -> (PlacementRule) new Deaf(rule, use))
+                        .map(rule -> (PlacementRule) new Deaf(rule, view))
                         .toList());
                 return command.decide(image, context.withRules(rules));
             }
         };
     }
 
-    private record Deaf(PlacementRule rule, BrokerUse ignored) implements PlacementRule {
+    private record Deaf(PlacementRule rule, UnaryOperator<BrokerStanding> view) implements PlacementRule {
         @Override
         public Answer answer(Question question, BrokerStanding standing) {
-            BrokerStanding seen = standing.use() != ignored
-                    ? standing
-                    : new BrokerStanding(
-                            standing.broker(),
-                            BrokerUse.OPEN,
-                            standing.isLive(),
-                            standing.hasPlace(),
-                            standing.requiredTags());
-            return rule.answer(question, seen);
+            return rule.answer(question, view.apply(standing));
         }
 
         @Override

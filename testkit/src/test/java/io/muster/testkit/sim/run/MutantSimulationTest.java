@@ -456,6 +456,11 @@ class MutantSimulationTest {
                         from(7),
                         "invariant 17",
                         deciding(DecisionBugs.NEVER_REPLACES)),
+                Arguments.of(
+                        "full brokers get replicas",
+                        from(1).only(FaultKind.SMALL_HEAPS, FaultKind.KILL),
+                        "invariant 13: a replica limit",
+                        deciding(DecisionBugs.IGNORES_REPLICA_LIMITS)),
                 Arguments.of("a late release costs its broker the lease", from(1), "invariant 18", WITHHOLDS_LEASES),
                 Arguments.of(
                         "a lease after a gap waits for a change that never comes",

@@ -1,0 +1,260 @@
+package io.muster.controller.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.muster.controller.decide.Command;
+import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.handover.GrantLeaderless;
+import io.muster.controller.decide.handover.ReassignPartition;
+import io.muster.controller.decide.membership.StopBroker;
+import io.muster.controller.decide.operation.StartOperation;
+import io.muster.controller.decide.operation.StopCheck;
+import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.decide.resource.DeleteResource;
+import io.muster.controller.decide.resource.GrowResource;
+import io.muster.controller.explain.PartitionExplanation;
+import io.muster.controller.explain.ReplicaShortage;
+import io.muster.error.MusterException;
+import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.OperationKind;
+import io.muster.log.v1.StateKind;
+import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.DeleteResourceRequest;
+import io.muster.rpc.v1.ReassignPartitionRequest;
+import io.muster.rpc.v1.StartOperationRequest;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Every batch of these tests is checked against the limits. */
+class ReplicaLimitTest {
+    private static final int UNLIMITED = 0;
+    private final Decider decider = Decider.cluster(0);
+
+    ReplicaLimitTest() {
+        decider.onApplied(applied -> applied.after().brokers().forEach(broker -> {
+            if (broker.replicaLimit() > 0) {
+                assertThat(decider.replicas(broker.id()))
+                        .as(decider.sentence())
+                        .isLessThanOrEqualTo(Math.max(
+                                broker.replicaLimit(),
+                                applied.before().work(broker.id()).replicas()));
+            }
+        }));
+    }
+
+    private void join(int id, int limit) {
+        join(id, limit, "");
+    }
+
+    private void join(int id, int limit, String rack) {
+        decider.join(Decider.record(id, rack, 100, "start-" + decider.image().nextOffset()).toBuilder()
+                .setReplicaLimit(limit)
+                .build());
+    }
+
+    private void kill(int... ids) {
+        for (int id : ids) {
+            decider.fence(id, CauseKind.PROOF_OF_DEATH);
+        }
+        decider.advance(Decider.DELAY_MS + 1);
+        decider.run(new GrantLeaderless());
+        decider.settle();
+    }
+
+    private int leaderless() {
+        return decider.image().sets().leaderlessCount();
+    }
+
+    private String shortage() {
+        return ReplicaShortage.describe(decider.image());
+    }
+
+    private static CreateResourceRequest.Builder resource(String name, int partitions, int replicas) {
+        return CreateResourceRequest.newBuilder()
+                .setName(name)
+                .setPartitions(partitions)
+                .setReplicas(replicas);
+    }
+
+    /** Broker 1 holds 20 partitions, and broker 2 has room for 5. */
+    private void largeAndSmall() {
+        join(1, UNLIMITED);
+        decider.create("a", 20, 1);
+        join(2, 5);
+    }
+
+    @Test
+    void failoverLeavesTheRestWaitingUntilThereIsRoom() {
+        largeAndSmall();
+        decider.pieceBytes(30);
+        kill(1);
+        assertThat(leaderless()).isEqualTo(15);
+        assertThat(shortage()).contains("No broker has room", "broker 2");
+        assertThat(new PartitionExplanation(decider.image(), decider.partition("a", 19), 0, 100)
+                        .reply()
+                        .getMovement())
+                .contains("No broker has room for a replica of a/19");
+        assertThat(Decider.from(decider.reloaded(), decider.wallMs(), 1000).run(new GrantLeaderless()))
+                .as("a new controller knows the limit")
+                .isFalse();
+
+        join(3, 15);
+        assertThat(leaderless()).isZero();
+        assertThat(shortage()).isEmpty();
+    }
+
+    @Test
+    void aDeletionMakesRoom() {
+        join(1, UNLIMITED);
+        decider.create("a", 5, 1);
+        decider.create("b", 5, 1);
+        join(2, 5);
+        kill(1);
+        assertThat(leaderless()).isEqualTo(5);
+        decider.run(new DeleteResource(
+                DeleteResourceRequest.newBuilder().setName("a").build()));
+        decider.run(new GrantLeaderless());
+        assertThat(leaderless()).isZero();
+    }
+
+    @Test
+    void balanceAndManualPlansStopAtTheLimit() {
+        largeAndSmall();
+        decider.settle();
+        assertThat(decider.replicas(2)).isEqualTo(5);
+        assertThat(shortage()).as("nothing waits").isEmpty();
+        int other = decider.image()
+                .partitionAt(decider.image().work(1).iterator().nextInt())
+                .partition();
+        assertThatThrownBy(() -> decider.run(new ReassignPartition(ReassignPartitionRequest.newBuilder()
+                        .setResource("a")
+                        .setPartition(other)
+                        .addReplicas(2)
+                        .build())))
+                .hasMessageContaining("broker 2 has reached its replica limit of 5");
+    }
+
+    @Test
+    void aShutdownFinishesWithoutRoomAndCanStopWarnsOfIt() {
+        largeAndSmall();
+        assertThat(new StopCheck(decider.image(), List.of(1)).reasons())
+                .hasSize(15)
+                .allMatch(text -> text.endsWith("replica limit"));
+        decider.run(new StopBroker(1, decider.epoch(1)));
+        decider.settle();
+        assertThat(decider.run(new StopBroker(1, decider.epoch(1)))).isTrue();
+        assertThat(decider.leaders(2)).isEqualTo(5);
+    }
+
+    @Test
+    void aDrainWaitsForRoom() {
+        largeAndSmall();
+        StartOperationRequest.Builder drain =
+                StartOperationRequest.newBuilder().setKind(OperationKind.DRAIN).addBrokers(1);
+        assertThatThrownBy(() -> decider.run(new StartOperation(drain.build()))).hasMessageContaining("room for 5");
+        decider.run(new StartOperation(drain.setAsFarAsPossible(true).build()));
+        decider.settle();
+        assertThat(decider.leaders(1)).isEqualTo(15);
+        assertThat(shortage()).contains("No broker has room");
+        join(3, 15);
+        decider.settle();
+        assertThat(decider.replicas(1)).isZero();
+    }
+
+    @Test
+    void aSmallReplacementLeavesTheRestToOthers() {
+        largeAndSmall();
+        join(3, UNLIMITED);
+        decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.REPLACE)
+                .addBrokers(1)
+                .setReplacement(2)
+                .build()));
+        decider.settle();
+        assertThat(decider.replicas(3)).isEqualTo(15);
+    }
+
+    @Test
+    void aRepairUsesAnotherRackIfItsOwnIsFull() {
+        join(1, UNLIMITED, "x");
+        join(2, UNLIMITED, "y");
+        decider.create("a", 10, 2);
+        join(3, UNLIMITED, "x");
+        join(4, 3, "y");
+        kill(2);
+        assertThat(decider.replicas(2)).isZero();
+        assertThat(decider.replicas(4)).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STATE_NONE, 0", "STATE_DURABLE, 4"})
+    void onlyStatelessStandbysYieldToUnservedPartitions(StateKind kind, int unserved) {
+        join(2, 6);
+        join(3, 6);
+        decider.run(
+                new CreateResource(resource("pairs", 6, 2).setStateKind(kind).build()));
+        decider.settle();
+        join(1, UNLIMITED);
+        join(5, UNLIMITED);
+        decider.create("single", 4, 1);
+        kill(1, 5);
+        assertThat(leaderless()).isEqualTo(unserved);
+
+        join(4, UNLIMITED);
+        decider.settle();
+        assertThat(decider.partitions()).noneMatch(state -> state.isUnderReplicated());
+    }
+
+    @Test
+    void aBrokerAboveItsLimitKeepsAndLeadsItsReplicas() {
+        join(1, UNLIMITED);
+        decider.create("a", 10, 1);
+        kill(1);
+        join(1, 4);
+        decider.settle();
+        assertThat(decider.leaders(1)).isEqualTo(10);
+        assertThat(shortage()).contains("exceeded on broker 1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', ''", "a, ''", "'', a"})
+    void aCreationPassesOverABrokerThatFillsUp(String with, String apartFrom) {
+        join(1, 22, "x");
+        join(2, UNLIMITED, "y");
+        decider.create("a", 20, 2);
+        for (int id = 3; id <= 6; id++) {
+            join(id, UNLIMITED, "y");
+        }
+        decider.run(new CreateResource(resource("b", 20, 2)
+                .setColocateWith(with)
+                .setApartFrom(apartFrom)
+                .build()));
+        decider.settle();
+        assertThat(decider.partitions()).hasSize(40).allMatch(state -> state.readyCount() == 2);
+    }
+
+    @Test
+    void aCreationWaitsIfAFailoverTakesItsRoom() {
+        join(1, 15);
+        join(2, UNLIMITED);
+        join(3, UNLIMITED);
+        decider.create("a", 15, 1);
+        decider.pieceBytes(10);
+        Command<?> rest = Objects.requireNonNull(
+                decider.runOnePiece(new CreateResource(resource("b", 15, 1).build())));
+        kill(2, 3);
+        assertThatThrownBy(() -> decider.run(rest))
+                .isInstanceOfSatisfying(
+                        MusterException.class,
+                        e -> assertThat(e.code().isRefusal()).isFalse())
+                .hasMessageContaining("replica limit");
+        join(4, UNLIMITED);
+        decider.run(new GrowResource(decider.partition("b", 0).resource().id()));
+        decider.settle();
+        assertThat(decider.leaders(1) + decider.leaders(4)).isEqualTo(30);
+    }
+}
