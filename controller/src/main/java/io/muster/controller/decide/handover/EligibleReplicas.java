@@ -52,7 +52,7 @@ final class EligibleReplicas {
         }
         for (int i = 0; i < before.replicaCount() && kept.minReady() < before.minReady(); i++) {
             int id = before.replica(i);
-            if (!kept.hasReplica(id) && (before.isComplete(id) || !before.isAdding(id))) {
+            if (LastCopy.isDropped(before, kept, id)) {
                 kept = kept.edit().addReplica(id).adding(id, false).build();
             }
         }

@@ -66,7 +66,7 @@ final class LastCopy {
     }
 
     /** Cancelling the addition of a replica that has not caught up drops no copy. */
-    private static boolean isDropped(PartitionState before, PartitionState after, int id) {
+    static boolean isDropped(PartitionState before, PartitionState after, int id) {
         return !after.hasReplica(id) && (before.isComplete(id) || !before.isAdding(id));
     }
 
