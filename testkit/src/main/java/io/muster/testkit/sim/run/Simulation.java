@@ -261,7 +261,8 @@ public final class Simulation {
     }
 
     private void converge(String when) {
-        long deadline = cluster.queue().nowNs() + CONVERGE_SECONDS * SECOND;
+        long startNs = cluster.queue().nowNs();
+        long deadline = startNs + CONVERGE_SECONDS * SECOND;
         long latest = deadline + AFTER_RETRY_SECONDS * SECOND;
         Optional<String> missing = Optional.of("it has just started");
         while (cluster.queue().nowNs() < Math.min(deadline, latest)) {
@@ -279,11 +280,9 @@ public final class Simulation {
                 return;
             }
         }
+        long seconds = (cluster.queue().nowNs() - startNs) / SECOND;
         cluster.invariants()
-                .judge(
-                        12,
-                        false,
-                        "not converged " + CONVERGE_SECONDS + " s " + when + ": " + missing.orElse("it just has"));
+                .judge(12, false, "not converged " + seconds + " s " + when + ": " + missing.orElse("it just has"));
     }
 
     private Optional<String> missing() {
