@@ -8,6 +8,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.testkit.invariant.ReplicaLimits;
 import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.nemesis.Nemesis;
 import io.muster.testkit.sim.node.PlantedBugs;
@@ -84,6 +85,7 @@ public final class Simulation {
         this.plan = setup == null || setup.brokers() == 0 ? anyPlan : anyPlan.withBrokers(setup.brokers());
         this.random = new SplittableRandom(seed() ^ 0x5eed);
         this.cluster = new SimCluster(plan.shape(), plan.mix().features(), bugs, application, trace);
+        cluster.invariants().observe(applied -> ReplicaLimits.check(applied, cluster.invariants()));
         this.nemesis = new Nemesis(cluster, plan.mix().faults(), plan.faultEveryMs(), random.split());
         this.operator = new Operator(
                 cluster, random.split(), plan.requestEveryMs(), plan.mix().commands());
@@ -259,7 +261,8 @@ public final class Simulation {
     }
 
     private void converge(String when) {
-        long deadline = cluster.queue().nowNs() + CONVERGE_SECONDS * SECOND;
+        long startNs = cluster.queue().nowNs();
+        long deadline = startNs + CONVERGE_SECONDS * SECOND;
         long latest = deadline + AFTER_RETRY_SECONDS * SECOND;
         Optional<String> missing = Optional.of("it has just started");
         while (cluster.queue().nowNs() < Math.min(deadline, latest)) {
@@ -277,11 +280,9 @@ public final class Simulation {
                 return;
             }
         }
+        long seconds = (cluster.queue().nowNs() - startNs) / SECOND;
         cluster.invariants()
-                .judge(
-                        12,
-                        false,
-                        "not converged " + CONVERGE_SECONDS + " s " + when + ": " + missing.orElse("it just has"));
+                .judge(12, false, "not converged " + seconds + " s " + when + ": " + missing.orElse("it just has"));
     }
 
     private Optional<String> missing() {
