@@ -113,6 +113,7 @@ final class NodeHealth {
         if (voter != null) {
             voter.votersInLog()
                     .forEach(member -> status.addVoters(Voter.parse(member).id()));
+            status.putAllBrokerConnections(voter.brokerConnections());
         }
         broker().ifPresent(broker -> status.setCallbacksHung(broker.callbacksHung())
                 .setCallbacksDelayed(broker.callbacksDelayed())

@@ -4,7 +4,10 @@ import io.muster.controller.liveness.DeathSigns;
 import io.muster.controller.liveness.Dialer;
 import io.muster.controller.liveness.Dialled;
 import io.muster.controller.liveness.Dialled.Answer;
+import io.muster.controller.liveness.SecondVoter;
 import io.muster.controller.liveness.VoterSigns;
+import io.muster.rpc.v1.ConfirmDeathReply;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,12 +18,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * A network of names and addresses in memory: broker n advertises "host" + n, which means the address "ip" + n, where the
  * incarnation "i" + n listens, until a test says something else.
  */
-public final class FakeAddresses implements Dialer {
+public final class FakeAddresses implements Dialer, SecondVoter {
     /** Host to what it means. */
     public final Map<String, List<String>> names = new HashMap<>();
     /** Address to what is met there. */
@@ -33,6 +37,11 @@ public final class FakeAddresses implements Dialer {
     public final Map<Integer, Long> raftHeardNs = new HashMap<>();
     /** Incarnations of voters that are proved gone by their Raft streams. */
     public final Set<String> gone = new HashSet<>();
+
+    /** The voters that may confirm a death. */
+    public final Set<Integer> otherVoters = new HashSet<>();
+    /** The requests for confirmation so far; a test replies to them. */
+    public final List<Consumer<ConfirmDeathReply>> confirmations = new ArrayList<>();
 
     public int asked;
     public int knocked;
@@ -48,7 +57,17 @@ public final class FakeAddresses implements Dialer {
     }
 
     public DeathSigns signs() {
-        return new DeathSigns(this, new Voters());
+        return new DeathSigns(this, new Voters(), this);
+    }
+
+    @Override
+    public Set<Integer> otherVoters() {
+        return otherVoters;
+    }
+
+    @Override
+    public void askAll(int broker, String incarnation, Consumer<ConfirmDeathReply> onReply) {
+        confirmations.add(onReply);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.controller.runtime.ControllerSettings;
 import io.muster.controller.runtime.Environment;
 import io.muster.controller.session.BrokerSession;
+import io.muster.controller.session.ControllerWatchers;
 import io.muster.controller.session.SessionPeer;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -23,6 +24,7 @@ import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.memory.InMemoryMetadataLog;
 import io.muster.metadata.log.memory.InMemoryQuorum;
 import io.muster.metadata.record.LogCodec;
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.Register;
 import io.muster.rpc.v1.Registration;
@@ -211,11 +213,16 @@ public final class Rig implements AutoCloseable {
 
     /** The broker's watch of this voter ends in that way. */
     public void watchEnds(int id, SessionEnd how) {
+        watch(id, ConnectionPath.CONNECTION_DIRECT).closed(how, nowNs);
+    }
+
+    /** Opens a broker's watch of this voter. */
+    public ControllerWatchers.Watcher watch(int id, ConnectionPath path) {
         WatchControllerRequest request = WatchControllerRequest.newBuilder()
                 .setBrokerId(id)
                 .setIncarnation("i" + id)
                 .build();
-        controller.watchers().open(request, notice -> {}).closed(how, nowNs);
+        return controller.watchers().open(request, path, notice -> {});
     }
 
     /** A broker's end of a session. */
@@ -224,6 +231,7 @@ public final class Rig implements AutoCloseable {
         public final List<SessionDown> heard = new ArrayList<>();
         public final BrokerSession session;
         public boolean ended;
+        public ConnectionPath path = ConnectionPath.CONNECTION_DIRECT;
         public long epoch = -1;
         public long sequence;
         /** Fake agent: always caught up. */
@@ -275,6 +283,11 @@ public final class Rig implements AutoCloseable {
             if (message.hasRegistered()) {
                 epoch = message.getRegistered().getBrokerEpoch();
             }
+        }
+
+        @Override
+        public ConnectionPath path() {
+            return path;
         }
 
         /** Its host ends the session, as when its process was killed, and nobody listens any more. */

@@ -7,9 +7,11 @@ import io.muster.quorum.engine.RatisMetadataLog;
 import io.muster.voter.peers.LeaderWatch;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The signs of life of the other voters that this one sees, for the {@link LeaderWatch} and for the controller. Thread-safe. */
@@ -36,6 +38,10 @@ final class QuorumSigns implements VoterSigns, LeaderWatch.Quorum {
 
     private Optional<Voter> voter(int node) {
         return log.voters().stream().filter(voter -> voter.id() == node).findFirst();
+    }
+
+    Set<Integer> votersExcept(int node) {
+        return log.voters().stream().map(Voter::id).filter(id -> id != node).collect(Collectors.toSet());
     }
 
     // ---- for the controller

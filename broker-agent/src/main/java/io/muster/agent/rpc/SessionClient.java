@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.muster.client.transport.Channels;
+import io.muster.client.transport.SocketPair;
 import io.muster.client.transport.StreamFailure;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionServiceGrpc;
@@ -39,6 +40,7 @@ public final class SessionClient implements AutoCloseable {
     /** A new channel for a session or a watch. Events only enter a queue, so they may run on gRPC's own threads. */
     static ManagedChannel open(Channels channels, String endpoint) {
         return channels.to(endpoint)
+                .intercept(SocketPair.SEND)
                 .executor(Runnable::run)
                 .keepAliveTime(Channels.KEEP_ALIVE_S, TimeUnit.SECONDS)
                 .keepAliveTimeout(Channels.KEEP_ALIVE_TIMEOUT_S, TimeUnit.SECONDS)

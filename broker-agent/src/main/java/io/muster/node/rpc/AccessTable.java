@@ -41,7 +41,10 @@ final class AccessTable {
         allow(
                 table,
                 MEMBER,
-                List.of(SessionServiceGrpc.getSessionMethod(), SessionServiceGrpc.getWatchControllerMethod()));
+                List.of(
+                        SessionServiceGrpc.getSessionMethod(),
+                        SessionServiceGrpc.getWatchControllerMethod(),
+                        SessionServiceGrpc.getConfirmDeathMethod()));
         allow(
                 table,
                 ABOUT_ITSELF,

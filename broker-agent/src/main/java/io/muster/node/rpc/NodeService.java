@@ -1,6 +1,7 @@
 package io.muster.node.rpc;
 
 import io.grpc.stub.StreamObserver;
+import io.muster.client.transport.SocketPair;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
@@ -17,7 +18,9 @@ public final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public void describeNode(DescribeNodeRequest request, StreamObserver<DescribeNodeReply> reply) {
-        reply.onNext(facts.apply(request));
+        reply.onNext(facts.apply(request).toBuilder()
+                .setConnection(SocketPair.currentPath())
+                .build());
         reply.onCompleted();
     }
 }

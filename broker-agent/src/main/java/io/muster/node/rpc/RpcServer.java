@@ -16,6 +16,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.FutureListener;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ImmediateEventExecutor;
 import io.muster.client.transport.EventLoops;
 import io.muster.client.transport.MessageLimits;
+import io.muster.client.transport.SocketPair;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
@@ -85,6 +86,7 @@ public final class RpcServer implements AutoCloseable {
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(10, TimeUnit.SECONDS)
                 .keepAliveTimeout(5, TimeUnit.SECONDS)
+                .intercept(SocketPair.COMPARE)
                 .intercept(budget)
                 .addStreamTracerFactory(budget)
                 .addService(health.service());

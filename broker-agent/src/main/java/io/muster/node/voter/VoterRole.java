@@ -6,10 +6,12 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.muster.client.feed.Feed;
 import io.muster.client.feed.FeedListener;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.TimelineSample;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -40,6 +42,9 @@ public interface VoterRole extends AutoCloseable {
 
     /** Adds the voter's part to the description of this node, and answers questions of other voters. */
     void describe(DescribeNodeRequest request, DescribeNodeReply.Builder reply);
+
+    /** The path of this voter's connections with each broker, by node id. */
+    Map<Integer, ConnectionPath> brokerConnections();
 
     /** The cluster since the last call, for the timeline. */
     TimelineSample sample();

@@ -8,6 +8,7 @@ import io.muster.client.transport.ErrorStatus;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.net.HostPort;
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.DumpNodeRequest;
@@ -96,12 +97,20 @@ public final class NodeSurvey {
     static NodeList merged(List<NodeStatus> nodes, Map<String, Integer> known) {
         long furthest =
                 nodes.stream().mapToLong(NodeStatus::getAppliedOffset).max().orElse(0);
+        Map<Integer, ConnectionPath> paths = new TreeMap<>();
+        for (NodeStatus voter : nodes) {
+            voter.getBrokerConnectionsMap().forEach((broker, path) -> paths.merge(broker, path, Reachability::worse));
+        }
+        paths.values().removeIf(path -> path == ConnectionPath.UNRECOGNIZED);
         Set<Integer> listed = new HashSet<>();
         NodeList.Builder list = NodeList.newBuilder();
         nodes.stream()
                 .map(node -> answers(node)
                         ? node.toBuilder()
                                 .clearPeers()
+                                .clearBrokerConnections()
+                                .setConnection(
+                                        paths.getOrDefault(node.getId(), ConnectionPath.CONNECTION_PATH_UNSPECIFIED))
                                 .setLag(furthest - node.getAppliedOffset())
                                 .build()
                         : node.toBuilder()

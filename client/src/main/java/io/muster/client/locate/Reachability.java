@@ -1,6 +1,7 @@
 package io.muster.client.locate;
 
 import io.muster.rpc.v1.AddressState;
+import io.muster.rpc.v1.ConnectionPath;
 
 /** Describes whether a broker can be reached at its advertised address. Stateless. */
 public final class Reachability {
@@ -34,5 +35,10 @@ public final class Reachability {
         return "The controller cannot reach broker " + broker + " at its advertised address " + endpoint + ": " + met
                 + ". If the broker dies, failover takes the session timeout. Correct its advertised.listener, or the "
                 + "network between the two hosts.";
+    }
+
+    /** The path to report for a broker that has connections of both kinds. */
+    public static ConnectionPath worse(ConnectionPath one, ConnectionPath other) {
+        return one.compareTo(other) >= 0 ? one : other;
     }
 }

@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +20,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>every address that its name means now refuses connections, and so does each at which this very process answered
  *       before ({@link ListenerAddress}); there is at least one of those. Whoever else answers there proves nothing;
  *   <li>nothing contradicts: no session, no heartbeat, no later registration;
- *   <li>of a process that votes, its Raft port refuses too, and nothing was heard from it.
+ *   <li>of a process that votes, its Raft port refuses too, and nothing was heard from it;
+ *   <li>another voter, if there is one, has received a FIN too ({@link SecondVoter}).
  * </ol>
+ *
+ * <p>Only direct connections give these signs ({@link SessionEnd#over}).
  *
  * <p>A new controller has had no session with anybody. For a voter, the end of its Raft streams stands in for it
  * ({@link VoterSigns#isGone}); a process that is only a broker waits. Probing is started by the liveness thread; answers come on
@@ -107,13 +111,10 @@ final class DeathProver {
         if (!fins.has(track.id, track.incarnation, nowNs) || !signs.voters().isGone(track.id, track.incarnation)) {
             return;
         }
-        synchronized (track) {
-            if (!mayBeDead(track) || track.heard) {
-                return;
-            }
-            track.proof = PROOF;
-        }
-        proved(tracks, track);
+        signs.secondVoter()
+                .confirmation(track.id, track.incarnation)
+                .thenRun(
+                        () -> prove(tracks, track, () -> !track.heard && fins.has(track.id, track.incarnation, nowNs)));
     }
 
     private void knock(BrokerTracks tracks, BrokerTrack track, List<String> verified, long nowNs) {
@@ -123,8 +124,14 @@ final class DeathProver {
         CompletionStage<Dialled> own = signs.dialer().knock(track.host, track.port, verified);
         CompletionStage<List<Dialled>> raft =
                 votes ? probeRaftPort(track.id).thenApply(List::of) : CompletableFuture.completedStage(List.of());
-        own.thenCombine(raft, Probes::new)
-                .whenComplete((met, error) -> answered(tracks, track, sessionLostNs, votes, met, nowNs));
+        CompletionStage<Void> confirmed = signs.secondVoter().confirmation(track.id, track.incarnation);
+        own.thenCombine(raft, Probes::new).whenComplete((met, error) -> {
+            if (answered(track, sessionLostNs, votes, met, nowNs)) {
+                confirmed.thenRun(() -> prove(tracks, track, () -> isCurrent(track, sessionLostNs, nowNs)));
+                // Probing continues meanwhile: the question may have overtaken the other voter's FIN.
+                wake.run();
+            }
+        });
     }
 
     private record Probes(Dialled listener, List<Dialled> raftPorts) {}
@@ -136,30 +143,28 @@ final class DeathProver {
                 .orElseGet(() -> CompletableFuture.completedStage(Dialled.nowhere()));
     }
 
-    private void answered(
-            BrokerTracks tracks,
-            BrokerTrack track,
-            long sessionLostNs,
-            boolean votes,
-            @Nullable Probes met,
-            long startedNs) {
+    /** Ends a probe. Returns true if the evidence of this voter is complete. */
+    private boolean answered(
+            BrokerTrack track, long sessionLostNs, boolean votes, @Nullable Probes met, long startedNs) {
         inFlight.decrementAndGet();
         boolean silent = !votes || isSilent(track.id, sessionLostNs, startedNs);
         synchronized (track) {
             track.probing = false;
-            // A session that came back in between outweighs what was met.
-            boolean current = mayBeDead(track) && track.sessionLostNs == sessionLostNs && hasSigns(track, startedNs);
+            boolean current = mayBeDead(track) && isCurrent(track, sessionLostNs, startedNs);
             if (met == null || !DeathRule.isProved(current, track.address.verified(), met::listener, met::raftPorts)) {
-                return;
+                return false;
             }
             if (!silent) {
                 track.nextProbeNs = startedNs + RAFT_SILENCE_NS;
                 wake.run();
-                return;
             }
-            track.proof = PROOF;
+            return silent;
         }
-        proved(tracks, track);
+    }
+
+    /** A session that was opened since the probe began invalidates its result. */
+    private boolean isCurrent(BrokerTrack track, long sessionLostNs, long startedNs) {
+        return track.sessionLostNs == sessionLostNs && hasSigns(track, startedNs);
     }
 
     /** Whether the voter was sent something after its session ended, as every commit does, and did not answer. */
@@ -168,8 +173,14 @@ final class DeathProver {
         return heardNs.isPresent() && nowNs - BrokerTracks.later(heardNs.getAsLong(), sessionLostNs) >= RAFT_SILENCE_NS;
     }
 
-    private void proved(BrokerTracks tracks, BrokerTrack track) {
-        LOG.info("Broker {} epoch {}: {}", track.id, track.epoch, track.proof);
+    private void prove(BrokerTracks tracks, BrokerTrack track, BooleanSupplier evidenceHolds) {
+        synchronized (track) {
+            if (!mayBeDead(track) || !evidenceHolds.getAsBoolean()) {
+                return;
+            }
+            track.proof = PROOF;
+        }
+        LOG.info("Broker {} epoch {}: {}", track.id, track.epoch, PROOF);
         tracks.attention.set(true);
         wakeLoop.run();
     }

@@ -1,5 +1,6 @@
 package io.muster.controller.liveness;
 
+import io.muster.rpc.v1.ConnectionPath;
 import java.util.Map;
 
 /**
@@ -29,14 +30,20 @@ public record Dialled(boolean resolved, Map<String, Answer> answers) {
      * @param kind what it did
      * @param incarnation the process start that answers there, if that was asked and answered by a node of the same cluster;
      *     else empty
+     * @param direct it answered on a provably direct connection
      */
-    public record Answer(Kind kind, String incarnation) {
-        public static final Answer REFUSED = new Answer(Kind.REFUSED, "");
-        public static final Answer SILENT = new Answer(Kind.SILENT, "");
+    public record Answer(Kind kind, String incarnation, boolean direct) {
+        public static final Answer REFUSED = new Answer(Kind.REFUSED, "", false);
+        public static final Answer SILENT = new Answer(Kind.SILENT, "", false);
 
         /** @param incarnation who says that it listens; empty for a stranger */
         public static Answer by(String incarnation) {
-            return new Answer(Kind.ANSWERED, incarnation);
+            return by(incarnation, ConnectionPath.CONNECTION_DIRECT);
+        }
+
+        /** An answer on a connection that may not be direct. */
+        public static Answer by(String incarnation, ConnectionPath path) {
+            return new Answer(Kind.ANSWERED, incarnation, path == ConnectionPath.CONNECTION_DIRECT);
         }
     }
 

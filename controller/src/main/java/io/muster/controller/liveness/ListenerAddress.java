@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /**
  * Where one process start of a broker was found listening by this controller. A refusal means something only at an address at
- * which this very process answered before. Guarded by its {@link BrokerTrack}.
+ * which this very process answered before, on a direct connection. Guarded by its {@link BrokerTrack}.
  */
 final class ListenerAddress {
     private final String incarnation;
@@ -40,7 +40,11 @@ final class ListenerAddress {
         for (Map.Entry<String, Answer> met : dialled.answers().entrySet()) {
             Answer answer = met.getValue();
             if (answer.kind() == Kind.ANSWERED && answer.incarnation().equals(incarnation)) {
-                verified.add(met.getKey());
+                if (answer.direct()) {
+                    verified.add(met.getKey());
+                } else {
+                    verified.remove(met.getKey());
+                }
                 doubted.remove(met.getKey());
                 here = true;
             } else if (answer.kind() == Kind.REFUSED || !answer.incarnation().isEmpty()) {
@@ -77,5 +81,10 @@ final class ListenerAddress {
     /** What the newest check found; unspecified before the first. */
     AddressState state() {
         return state;
+    }
+
+    /** True if the process answers, but only through a proxy or NAT. */
+    boolean isIndirect() {
+        return state == AddressState.ADDRESS_VERIFIED && verified.isEmpty();
     }
 }

@@ -9,9 +9,11 @@ import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.AddressState;
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.RefusalCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -184,6 +186,19 @@ public final class Liveness {
             AddressState address = track.sink == null ? AddressState.ADDRESS_STATE_UNSPECIFIED : track.address.told;
             String version = track.sink == null ? "" : track.sink.version();
             return new BrokerLiveness(contact, lease, track.sink != null, address, version);
+        }
+    }
+
+    /** Reports the id of each broker with a session, and the path of the connections in both directions. */
+    public void forEachPath(BiConsumer<Integer, ConnectionPath> action) {
+        for (BrokerTrack track : term.tracks().byId.values()) {
+            synchronized (track) {
+                if (track.sink != null) {
+                    ConnectionPath session = track.sink.path();
+                    boolean isOneWay = session == ConnectionPath.CONNECTION_DIRECT && track.address.isIndirect();
+                    action.accept(track.id, isOneWay ? ConnectionPath.CONNECTION_INDIRECT : session);
+                }
+            }
         }
     }
 

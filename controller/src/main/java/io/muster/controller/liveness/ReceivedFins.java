@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * The broker processes whose idle connection to this voter has just ended with a FIN and without a GOAWAY. The kernel does that for a
+ * The broker processes whose direct, idle connection to this voter has just ended with a FIN and without a GOAWAY. The kernel does that for a
  * dead process. A living one says GOAWAY first, and a firewall sends only resets. Thread-safe.
  */
 public final class ReceivedFins {
@@ -38,7 +38,8 @@ public final class ReceivedFins {
         }
     }
 
-    boolean has(int broker, String incarnation, long nowNs) {
+    /** True if the process has recently sent such a FIN. */
+    public boolean has(int broker, String incarnation, long nowNs) {
         Fin fin = byBroker.get(broker);
         return fin != null && fin.incarnation().equals(incarnation) && isRecent(fin, nowNs);
     }

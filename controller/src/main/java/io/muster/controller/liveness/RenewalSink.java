@@ -1,5 +1,6 @@
 package io.muster.controller.liveness;
 
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.RefusalCode;
 
 /** The controller's end of a broker's session. Called from the liveness thread and others; must not block. */
@@ -10,6 +11,11 @@ public interface RenewalSink {
     /** The version of the broker's software, as it says. */
     default String version() {
         return "";
+    }
+
+    /** Whether the session's connection is direct. */
+    default ConnectionPath path() {
+        return ConnectionPath.CONNECTION_UNVERIFIED;
     }
 
     /** True if the broker ends a late release by itself. */

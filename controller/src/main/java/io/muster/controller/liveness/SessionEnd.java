@@ -1,5 +1,7 @@
 package io.muster.controller.liveness;
 
+import io.muster.rpc.v1.ConnectionPath;
+
 /** How the stream of a broker's session ended, as the controller's end saw it. */
 public enum SessionEnd {
     /**
@@ -21,5 +23,10 @@ public enum SessionEnd {
     /** Whether a living process never gives this sign, unless something between the hosts forges it. */
     boolean isSignOfDeath() {
         return this == BY_PEER || this == RESET;
+    }
+
+    /** What this end says about the process. A proxy that exits also sends a FIN or a reset. */
+    public SessionEnd over(ConnectionPath path) {
+        return isSignOfDeath() && path != ConnectionPath.CONNECTION_DIRECT ? UNKNOWN : this;
     }
 }

@@ -2,11 +2,14 @@ package io.muster.controller.session;
 
 import io.muster.controller.liveness.ReceivedFins;
 import io.muster.controller.liveness.SessionEnd;
+import io.muster.rpc.v1.ConfirmDeathReply;
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.WatchControllerRequest;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +29,13 @@ public final class ControllerWatchers {
     /** One open watch. */
     public final class Watcher {
         private final WatchControllerRequest request;
+        private final ConnectionPath path;
         private final Consumer<ControllerNotice> sink;
         private @Nullable ControllerNotice last;
 
-        private Watcher(WatchControllerRequest request, Consumer<ControllerNotice> sink) {
+        private Watcher(WatchControllerRequest request, ConnectionPath path, Consumer<ControllerNotice> sink) {
             this.request = request;
+            this.path = path;
             this.sink = sink;
         }
 
@@ -47,7 +52,7 @@ public final class ControllerWatchers {
             synchronized (ControllerWatchers.this) {
                 open.remove(this);
             }
-            fins.closed(request.getBrokerId(), request.getIncarnation(), how, nowNs);
+            fins.closed(request.getBrokerId(), request.getIncarnation(), how.over(path), nowNs);
         }
     }
 
@@ -56,9 +61,10 @@ public final class ControllerWatchers {
      *
      * @param sink gets one notice at a time; must not block
      */
-    public synchronized Watcher open(WatchControllerRequest request, Consumer<ControllerNotice> sink) {
+    public synchronized Watcher open(
+            WatchControllerRequest request, ConnectionPath path, Consumer<ControllerNotice> sink) {
         fins.opened(request.getBrokerId(), request.getIncarnation());
-        Watcher watcher = new Watcher(request, sink);
+        Watcher watcher = new Watcher(request, path, sink);
         open.add(watcher);
         watcher.tell(current.get());
         return watcher;
@@ -70,5 +76,21 @@ public final class ControllerWatchers {
             ControllerNotice notice = current.get();
             List.copyOf(open).forEach(watcher -> watcher.tell(notice));
         }
+    }
+
+    /** This voter's evidence for the controller: the process's watch has ended with a FIN, and it has no other. */
+    public synchronized ConfirmDeathReply confirmDeath(int broker, String incarnation, long nowNs) {
+        boolean confirmed = fins.has(broker, incarnation, nowNs)
+                && open.stream()
+                        .noneMatch(watcher -> watcher.request.getIncarnation().equals(incarnation));
+        return ConfirmDeathReply.newBuilder()
+                .setVoterId(current.get().getVoterId())
+                .setConfirmed(confirmed)
+                .build();
+    }
+
+    /** Reports the broker id and the path of each open watch. */
+    public synchronized void forEachPath(BiConsumer<Integer, ConnectionPath> action) {
+        open.forEach(watcher -> action.accept(watcher.request.getBrokerId(), watcher.path));
     }
 }

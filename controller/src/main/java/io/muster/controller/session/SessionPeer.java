@@ -1,5 +1,6 @@
 package io.muster.controller.session;
 
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.SessionDown;
 
 /** The broker at the other end of a session's stream. Thread-safe; must not block. */
@@ -8,4 +9,7 @@ public interface SessionPeer {
 
     /** Closes the stream after what was sent. */
     void end();
+
+    /** Whether the connection is direct. */
+    ConnectionPath path();
 }

@@ -11,11 +11,16 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.ProofOfDeath;
 import io.muster.rpc.v1.AddressState;
+import io.muster.rpc.v1.ConfirmDeathReply;
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Farewell;
+import io.muster.rpc.v1.Register;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.rpc.v1.StartOperationRequest;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -369,5 +374,137 @@ class DeathProofTest {
         int before = addresses.asked;
         rig.pass(30_000, () -> beatNowAndThen(client));
         assertThat(addresses.asked - before).isBetween(2, 4);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CONNECTION_INDIRECT", "CONNECTION_UNVERIFIED"})
+    void aSessionThatIsNotProvablyDirectProvesNothing(ConnectionPath path) {
+        client.path = path;
+        assertThat(paths()).containsEntry(2, path);
+        client.die();
+        rig.watchEnds(2, SessionEnd.BY_PEER);
+        assertThat(isFencedSoon()).isFalse();
+
+        rig.pass(2500);
+        assertThat(rig.batches(CauseKind.SESSION_TIMEOUT)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CONNECTION_INDIRECT", "CONNECTION_UNVERIFIED"})
+    void aWatchThatIsNotProvablyDirectProvesNothingToAnyController(ConnectionPath path) {
+        addresses.refuse(2);
+        ends(SessionEnd.RESET);
+        rig.watch(2, path).closed(SessionEnd.BY_PEER, rig.nowNs);
+        assertThat(confirms("i2")).isFalse();
+        assertThat(isFencedSoon()).isFalse();
+
+        addresses.voters.add(2);
+        addresses.gone.add("i2");
+        anotherController();
+        assertThat(isFencedSoon()).isFalse();
+    }
+
+    @Test
+    void anAddressBehindAProxyIsReachableButItsRefusalProvesNothing() {
+        addresses.answers.put("ip2", Answer.by("i2", ConnectionPath.CONNECTION_INDIRECT));
+        rig.pass(12_000, () -> beatNowAndThen(client));
+        assertThat(rig.controller.liveness().unreachableAddresses()).isZero();
+        assertThat(paths()).containsEntry(2, ConnectionPath.CONNECTION_INDIRECT);
+
+        client.die();
+        assertThat(isFencedSoon()).isFalse();
+    }
+
+    @Test
+    void aSuccessorBehindAProxyWaitsForTheLeaseOfThePreviousProcess() {
+        client.path = ConnectionPath.CONNECTION_INDIRECT;
+        client.die();
+        rig.pass(1000, this::successorRegisters);
+        assertThat(rig.log.image().broker(2).orElseThrow().incarnation()).isEqualTo("i2");
+
+        rig.pass(2500, this::successorRegisters);
+        assertThat(rig.log.image().broker(2).orElseThrow().incarnation()).isEqualTo("next");
+    }
+
+    private void successorRegisters() {
+        Register.Builder register =
+                Register.newBuilder().setClusterId(Rig.CLUSTER).setBroker(Rig.broker(2, "next"));
+        register.getBrokerBuilder().setStartNumber(1000);
+        rig.new Client(2)
+                .session.onMessage(SessionUp.newBuilder().setRegister(register).build(), rig.nowNs);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSecondVoterMustAgree(boolean wasController) {
+        addresses.otherVoters.addAll(List.of(2, 3, 4));
+        if (wasController) {
+            addresses.voters.add(2);
+            addresses.gone.add("i2");
+            rig.watchEnds(2, SessionEnd.BY_PEER);
+            anotherController();
+        } else {
+            client.die();
+        }
+        rig.pass(50);
+        reply(3, false);
+        // The controller itself, the suspect and a node that does not vote.
+        List.of(1, 2, 9).forEach(node -> reply(node, true));
+        addresses.confirmations.clear();
+        assertThat(isFencedSoon()).isFalse();
+
+        reply(3, true);
+        rig.pass(20);
+        assertThat(rig.batches(CauseKind.PROOF_OF_DEATH))
+                .as("voter 4 need not reply")
+                .hasSize(1);
+    }
+
+    @Test
+    void aConfirmationDoesNotApplyToALaterSession() {
+        addresses.otherVoters.add(3);
+        client.die();
+        rig.pass(50);
+        addresses.listen(2);
+        rig.client(2).session.onClosed(SessionEnd.BY_PEER, rig.nowNs);
+
+        reply(3, true);
+        assertThat(isFencedSoon()).isFalse();
+    }
+
+    @Test
+    void aVoterConfirmsOnlyARecentFinOfAProcessWithoutAnotherWatch() {
+        rig.watchEnds(2, SessionEnd.RESET);
+        assertThat(confirms("i2")).isFalse();
+
+        var other = rig.watch(2, ConnectionPath.CONNECTION_DIRECT);
+        rig.watchEnds(2, SessionEnd.BY_PEER);
+        assertThat(confirms("i2")).isFalse();
+
+        other.closed(SessionEnd.BY_PEER, rig.nowNs);
+        assertThat(confirms("i2")).isTrue();
+        assertThat(confirms("next")).isFalse();
+
+        rig.pass(3100);
+        assertThat(confirms("i2")).isFalse();
+    }
+
+    private void reply(int voter, boolean confirmed) {
+        ConfirmDeathReply reply = ConfirmDeathReply.newBuilder()
+                .setVoterId(voter)
+                .setConfirmed(confirmed)
+                .build();
+        assertThat(addresses.confirmations).isNotEmpty();
+        addresses.confirmations.forEach(request -> request.accept(reply));
+    }
+
+    private boolean confirms(String incarnation) {
+        return rig.controller.watchers().confirmDeath(2, incarnation, rig.nowNs).getConfirmed();
+    }
+
+    private Map<Integer, ConnectionPath> paths() {
+        Map<Integer, ConnectionPath> paths = new HashMap<>();
+        rig.controller.liveness().forEachPath(paths::put);
+        return paths;
     }
 }

@@ -3,6 +3,7 @@ package io.muster.controller.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.Rig;
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.WatchControllerRequest;
 import java.util.ArrayList;
@@ -24,7 +25,9 @@ class ControllerChangeTest {
     @Test
     void watchersHearOfIt() {
         List<ControllerNotice> notices = new ArrayList<>();
-        rig.controller.watchers().open(WatchControllerRequest.getDefaultInstance(), notices::add);
+        rig.controller
+                .watchers()
+                .open(WatchControllerRequest.getDefaultInstance(), ConnectionPath.CONNECTION_DIRECT, notices::add);
         long before = rig.controller.epoch();
 
         changeController();

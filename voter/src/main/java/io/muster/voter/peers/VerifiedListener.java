@@ -4,11 +4,13 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.Channels;
+import io.muster.client.transport.SocketPair;
 import io.muster.controller.liveness.Dialled;
 import io.muster.controller.rpc.session.TcpDialer;
 import io.muster.logging.SafeLogger;
 import io.muster.net.HostLookup;
 import io.muster.net.HostPort;
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
@@ -20,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to the gRPC listener of one voter, at an address where this very process has answered. A refusal at any other address
- * would say nothing about the voter. Used by one thread.
+ * A connection to the gRPC listener of one voter, at an address where this very process has answered on a direct connection.
+ * A refusal at any other address would say nothing about the voter. Used by one thread.
  */
 final class VerifiedListener implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(VerifiedListener.class);
@@ -88,7 +90,7 @@ final class VerifiedListener implements AutoCloseable {
         }
         InetAddress next = meanings.get(attempts++ % meanings.size());
         address = next;
-        channel = channels.to(next, listener.port()).build();
+        channel = channels.to(next, listener.port()).intercept(SocketPair.SEND).build();
         return channel;
     }
 
@@ -122,7 +124,14 @@ final class VerifiedListener implements AutoCloseable {
             verified.clear();
             incarnation = reply.getIncarnation();
         }
-        if (address != null) {
+        if (reply.getConnection() != ConnectionPath.CONNECTION_DIRECT) {
+            verified.clear();
+            LOG.info(
+                    "The connection to voter {} at {} is not provably direct. If that voter dies while it leads,"
+                            + " this one waits for the election timeout.",
+                    nodeId,
+                    listener);
+        } else if (address != null) {
             verified.add(address);
         }
         return true;

@@ -3,6 +3,11 @@ package io.muster.voter.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import io.muster.client.transport.Channels;
 import io.muster.net.HostPort;
 import io.muster.node.rpc.NodeService;
@@ -19,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader's process is gone when all signs agree, and not before. */
@@ -136,6 +142,34 @@ class LeaderWatchTest {
         await().until(() -> quorum.asked.get() >= before + 5);
         assertThat(quorum.told).hasValue(0);
         assertThat(watch.isGone(LEADER, "start-3")).isFalse();
+    }
+
+    @Test
+    @Tag("leases")
+    void listenerThatIsNotProvablyDirectProvesNothing() throws Exception {
+        watch.close();
+        listener.close();
+        listener = listen(LEADER, quorum.listenerPort);
+        quorum.described.set(0);
+        // Drops the call option that sends the socket addresses.
+        ClientInterceptor withoutAddresses = new ClientInterceptor() {
+            @Override
+            public <Q, A> ClientCall<Q, A> interceptCall(
+                    MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                return next.newCall(method, CallOptions.DEFAULT.withExecutor(options.getExecutor()));
+            }
+        };
+        watch = new LeaderWatch(
+                endpoint -> Channels.plain().to(endpoint).intercept(withoutAddresses), SELF, CLUSTER, quorum);
+        awaitVerified();
+
+        listener.close();
+        raft.close();
+        quorum.hungUp = true;
+        awaitLooks();
+
+        assertThat(quorum.told).hasValue(0);
+        assertThat(watch.isGone(LEADER, "start-1")).isFalse();
     }
 
     @Test

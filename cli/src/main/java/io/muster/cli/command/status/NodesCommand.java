@@ -5,10 +5,12 @@ import io.muster.cli.command.ReadCommand;
 import io.muster.cli.output.Table;
 import io.muster.cli.output.Times;
 import io.muster.client.MusterAdmin;
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.NodeList;
 import io.muster.rpc.v1.NodeStatus;
 import io.muster.text.OneLine;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 
@@ -31,6 +33,32 @@ public final class NodesCommand extends ReadCommand<NodeList> implements Listing
             node.getDifferencesList()
                     .forEach(sentence -> out.println("Node " + node.getId() + " differs: " + OneLine.of(sentence)));
         }
+        printWithoutProof(reply, ConnectionPath.CONNECTION_INDIRECT, "they pass through a proxy or NAT", out);
+        printWithoutProof(
+                reply,
+                ConnectionPath.CONNECTION_UNVERIFIED,
+                "an earlier version cannot show that they are direct",
+                out);
+    }
+
+    private static void printWithoutProof(NodeList reply, ConnectionPath path, String cause, PrintWriter out) {
+        List<String> ids = reply.getNodesList().stream()
+                .filter(node -> node.getConnection() == path)
+                .map(node -> Integer.toString(node.getId()))
+                .toList();
+        if (!ids.isEmpty()) {
+            out.println("No proof of death on connections of " + (ids.size() == 1 ? "node " : "nodes ")
+                    + String.join(", ", ids) + ": " + cause + ". Failover can take the session timeout.");
+        }
+    }
+
+    private static String connection(NodeStatus node) {
+        return switch (node.getConnection()) {
+            case CONNECTION_DIRECT -> "direct";
+            case CONNECTION_UNVERIFIED -> "unverified";
+            case CONNECTION_INDIRECT -> "indirect";
+            case CONNECTION_PATH_UNSPECIFIED, UNRECOGNIZED -> "";
+        };
     }
 
     static Table<NodeStatus> table() {
@@ -54,6 +82,7 @@ public final class NodesCommand extends ReadCommand<NodeList> implements Listing
                         "HUNG/FAILING/WAITING",
                         node -> node.getCallbacksHung() + "/" + node.getPartitionsFailing() + "/"
                                 + node.getPartitionsWaiting())
+                .wide("CONNECTION", NodesCommand::connection)
                 .wide("PAGE", NodeStatus::getPage)
                 .text("PROBLEM", node -> node.getFailure() + String.join("; ", node.getProblemsList()));
     }

@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.ErrorStatus;
+import io.muster.client.transport.SocketPair;
 import io.muster.controller.liveness.SessionEnd;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.controller.session.BrokerSession;
@@ -11,6 +12,9 @@ import io.muster.controller.session.ControllerWatchers;
 import io.muster.controller.session.SessionPeer;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.rpc.v1.ConfirmDeathReply;
+import io.muster.rpc.v1.ConfirmDeathRequest;
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionServiceGrpc;
@@ -38,7 +42,7 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
 
     @Override
     public StreamObserver<SessionUp> session(StreamObserver<SessionDown> down) {
-        Peer peer = new Peer(down);
+        Peer peer = new Peer(down, SocketPair.currentPath());
         BrokerSession session = controller.newSession(peer);
         SessionStream stream = SessionStream.CURRENT.get();
         if (down instanceof ServerCallStreamObserver<SessionDown> call) {
@@ -86,7 +90,15 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
         // returned.
         call.setOnCancelHandler(
                 () -> Objects.requireNonNull(watcher.get()).closed(stream.end(), nanoClock.getAsLong()));
-        watcher.set(controller.watchers().open(request, call::onNext));
+        watcher.set(controller.watchers().open(request, SocketPair.currentPath(), call::onNext));
+    }
+
+    @Override
+    public void confirmDeath(ConfirmDeathRequest request, StreamObserver<ConfirmDeathReply> reply) {
+        reply.onNext(controller
+                .watchers()
+                .confirmDeath(request.getBrokerId(), request.getIncarnation(), nanoClock.getAsLong()));
+        reply.onCompleted();
     }
 
     /** A certificate is good for the session of its own node only; otherwise any node could take the place of another. */
@@ -101,10 +113,17 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
     /** Answers come from several threads; a gRPC stream takes one at a time. */
     private static final class Peer implements SessionPeer {
         private final StreamObserver<SessionDown> down;
+        private final ConnectionPath path;
         private boolean ended;
 
-        Peer(StreamObserver<SessionDown> down) {
+        Peer(StreamObserver<SessionDown> down, ConnectionPath path) {
             this.down = down;
+            this.path = path;
+        }
+
+        @Override
+        public ConnectionPath path() {
+            return path;
         }
 
         @Override

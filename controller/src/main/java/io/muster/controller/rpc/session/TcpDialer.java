@@ -3,6 +3,7 @@ package io.muster.controller.rpc.session;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.Channels;
+import io.muster.client.transport.SocketPair;
 import io.muster.controller.liveness.Dialer;
 import io.muster.controller.liveness.Dialled;
 import io.muster.controller.liveness.Dialled.Answer;
@@ -147,12 +148,14 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     }
 
     private Answer who(InetAddress address, int port) {
-        ManagedChannel channel = channels.to(address, port).build();
+        ManagedChannel channel =
+                channels.to(address, port).intercept(SocketPair.SEND).build();
         try {
             DescribeNodeReply reply = NodeServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(answerMs, TimeUnit.MILLISECONDS)
                     .describeNode(DescribeNodeRequest.getDefaultInstance());
-            return Answer.by(reply.getClusterId().equals(clusterId) ? reply.getIncarnation() : "");
+            return Answer.by(
+                    reply.getClusterId().equals(clusterId) ? reply.getIncarnation() : "", reply.getConnection());
         } catch (StatusRuntimeException e) {
             return Answer.by("");
         } finally {

@@ -8,6 +8,7 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.Channels;
+import io.muster.client.transport.SocketPair;
 import io.muster.controller.liveness.DeathRule;
 import io.muster.controller.liveness.Dialled;
 import io.muster.controller.liveness.Dialled.Answer;
@@ -88,12 +89,14 @@ class TcpDialerTest {
                 reply.onNext(DescribeNodeReply.newBuilder()
                         .setClusterId("c")
                         .setIncarnation("i")
+                        .setConnection(SocketPair.currentPath())
                         .build());
                 reply.onCompleted();
             }
         };
         Server server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                 .addService(node)
+                .intercept(SocketPair.COMPARE)
                 .build()
                 .start();
         try (TcpDialer other = new TcpDialer(Channels.plain(), "another", 900, 60_000);

@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
 /** Makes addresses and names misleading. Not thread-safe. */
 final class AddressFaults {
     private static final long LASTS_MAX_MS = 15_000;
+    private static final long PROXY_DOWN_MAX_MS = 4_000;
 
     private final SimCluster cluster;
     private final SplittableRandom random;
@@ -89,6 +90,22 @@ final class AddressFaults {
             resetSoon(id);
         });
         return true;
+    }
+
+    /** Puts a node behind a proxy, restarts the proxy, and later removes it. */
+    void exitProxy(Runnable onHit) {
+        int id = victims.preferred();
+        if (!network.addProxy(id)) {
+            return;
+        }
+        round.within(LASTS_MAX_MS, () -> {
+            onHit.run();
+            network.stopProxy(id);
+            round.within(PROXY_DOWN_MAX_MS, () -> {
+                network.startProxy(id);
+                round.within(LASTS_MAX_MS, () -> network.removeProxy(id));
+            });
+        });
     }
 
     private void resetSoon(int id) {

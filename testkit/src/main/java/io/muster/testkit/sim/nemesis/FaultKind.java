@@ -124,7 +124,9 @@ public enum FaultKind {
     /** A leader of replicated partitions reaches the controller, but no other replica. */
     BROKEN_REPLICATION_LINK,
     /** Copies of durable partitions take long, and report their progress. */
-    SLOW_COPIES;
+    SLOW_COPIES,
+    /** A node gets a sidecar proxy, which later restarts: it closes its connections with a FIN and refuses new ones. */
+    PROXY_EXIT;
 
     /** The name for people: "one way cut". */
     public String label() {

@@ -129,6 +129,7 @@ public final class Nemesis {
             case ONE_WAY_CUT -> links.cut(false);
             case RESET -> cluster.world().network().breakOne();
             case FALSE_REFUSAL -> addresses.refuseFalsely();
+            case PROXY_EXIT -> arm(kind, addresses::exitProxy);
             case WRONG_NAME -> addresses.misname();
             case SHARED_ADDRESS -> addresses.share();
             case SLOW_NETWORK -> links.slow();

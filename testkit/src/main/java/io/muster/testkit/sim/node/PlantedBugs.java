@@ -5,6 +5,7 @@ import io.muster.controller.liveness.SessionEnd;
 import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.placement.Evidence;
 import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.testkit.sim.quorum.QuorumBugs;
@@ -98,6 +99,16 @@ public interface PlantedBugs extends QuorumBugs, WorkBugs {
 
     /** A probe without a reply counts as refused. */
     default boolean silenceIsProof() {
+        return false;
+    }
+
+    /** The result of comparing the socket addresses of a connection. */
+    default ConnectionPath path(boolean isProxied) {
+        return isProxied ? ConnectionPath.CONNECTION_INDIRECT : ConnectionPath.CONNECTION_DIRECT;
+    }
+
+    /** A controller asks no second voter to confirm a death. */
+    default boolean skipsSecondVoter() {
         return false;
     }
 

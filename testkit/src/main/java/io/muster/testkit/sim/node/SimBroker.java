@@ -149,6 +149,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
             String endpoint = SimCluster.endpointOf(voter);
             new SimControllerWatch(
                             world.network(),
+                            bugs,
                             voters,
                             process,
                             voter,

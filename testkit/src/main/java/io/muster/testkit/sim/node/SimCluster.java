@@ -300,7 +300,7 @@ public final class SimCluster {
             quorum.admission().show(machine);
             machine.disk().believe();
             Settings own = node.settings == null ? settings.common() : node.settings;
-            SimVoter voter = new SimVoter(shared, quorum, machine, process, settings.controller(own));
+            SimVoter voter = new SimVoter(shared, quorum, nodes, machine, process, settings.controller(own));
             node.voter = voter;
             voter.start();
         }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SimControllerWatch(
         SimNetwork network,
+        PlantedBugs bugs,
         Voters voters,
         SimProcess process,
         int voterId,
@@ -51,6 +52,7 @@ record SimControllerWatch(
                     .watchers()
                     .open(
                             request,
+                            bugs.path(channel.isProxied()),
                             notice -> channel.down(() -> {
                                 if (notice.getControllerEpoch() > 0) {
                                     onController.accept(notice.getControllerEpoch());

@@ -7,6 +7,7 @@ import io.muster.controller.session.BrokerSession;
 import io.muster.controller.session.SessionPeer;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.Registration;
@@ -112,5 +113,10 @@ final class SimSession implements SessionPeer {
         open = false;
         channel.closeByServer();
         session.onClosed(SessionEnd.BY_THIS_NODE, voter.nowNs());
+    }
+
+    @Override
+    public ConnectionPath path() {
+        return bugs.path(channel.isProxied());
     }
 }

@@ -115,8 +115,13 @@ final class SimSigns implements Dialer, VoterSigns {
         if (!reaches(machine)) {
             return bugs.silenceIsProof() ? Answer.REFUSED : Answer.SILENT;
         }
+        if (!raft && world.network().isProxyStopped(process.node(), address)) {
+            return Answer.REFUSED;
+        }
         boolean listens = isOpen(machine) && (raft || !world.addresses().refuses(process.node(), address));
-        return listens ? Answer.by(machine.incarnation()) : Answer.REFUSED;
+        return listens
+                ? Answer.by(machine.incarnation(), bugs.path(world.network().isProxied(process.node(), address)))
+                : Answer.REFUSED;
     }
 
     private boolean reaches(SimMachine machine) {

@@ -2,6 +2,7 @@ package io.muster.testkit.sim.node;
 
 import io.muster.controller.liveness.DeathSigns;
 import io.muster.controller.liveness.Liveness;
+import io.muster.controller.liveness.SecondVoter;
 import io.muster.controller.rpc.admin.StatusSummary;
 import io.muster.controller.runtime.ControllerEvents;
 import io.muster.controller.runtime.ControllerRuntime;
@@ -63,7 +64,13 @@ public final class SimVoter implements LogListener {
     private boolean stalled;
     private long lagNs;
 
-    SimVoter(Shared shared, SimQuorum quorum, SimMachine machine, SimProcess process, ControllerSettings settings) {
+    SimVoter(
+            Shared shared,
+            SimQuorum quorum,
+            Voters voters,
+            SimMachine machine,
+            SimProcess process,
+            ControllerSettings settings) {
         this.world = shared.world();
         this.checks = shared.checks();
         this.invariants = checks.invariants();
@@ -81,7 +88,12 @@ public final class SimVoter implements LogListener {
                 settings,
                 shared.settings().clusterId(),
                 log,
-                new DeathSigns(signs, signs),
+                new DeathSigns(
+                        signs,
+                        signs,
+                        bugs.skipsSecondVoter()
+                                ? SecondVoter.NONE
+                                : new SimSecondVoter(world.network(), voters, process)),
                 new Environment(
                         nanoClock,
                         machine::wallMs,

@@ -13,6 +13,7 @@ public final class Channel {
     private final SimProcess server;
     private final Runnable clientBroken;
     private final Consumer<ConnectionEnd> serverBroken;
+    private final boolean proxied;
     private long upFreeAtNs;
     private long downFreeAtNs;
     private boolean clientOver;
@@ -31,6 +32,11 @@ public final class Channel {
         this.server = server;
         this.clientBroken = clientBroken;
         this.serverBroken = serverBroken;
+        this.proxied = network.isProxied(client.node(), server.node());
+    }
+
+    public boolean isProxied() {
+        return proxied;
     }
 
     /** Marks it as carrying nearly no data, so that the death of its client ends it with a FIN. */

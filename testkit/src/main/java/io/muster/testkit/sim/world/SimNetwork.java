@@ -2,7 +2,9 @@ package io.muster.testkit.sim.world;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -17,6 +19,10 @@ public final class SimNetwork {
     private final Links cuts = new Links();
 
     private final List<Channel> channels = new ArrayList<>();
+    /** The nodes whose connections to other nodes pass through a proxy. Raft traffic bypasses it. */
+    private final Set<Integer> proxies = new TreeSet<>();
+
+    private final Set<Integer> stoppedProxies = new TreeSet<>();
     /** Chance in 1000 that a message is slow. */
     private int slowPerMille = 5;
 
@@ -49,6 +55,7 @@ public final class SimNetwork {
 
     public void healAll() {
         cuts.clear();
+        List.copyOf(proxies).forEach(this::removeProxy);
         slow(5, 200);
         duplicatePerMille = 0;
     }
@@ -87,6 +94,9 @@ public final class SimNetwork {
         Channel channel = new Channel(this, client, server, clientBroken, serverBroken);
         channels.removeIf(Channel::isOver);
         channels.add(channel);
+        if (isProxyStopped(client.node(), server.node())) {
+            channel.lose(ConnectionEnd.LOST);
+        }
         return channel;
     }
 
@@ -116,6 +126,55 @@ public final class SimNetwork {
     public void died(SimProcess process) {
         for (Channel channel : List.copyOf(channels)) {
             channel.endpointDied(process);
+        }
+    }
+
+    /** Puts a node behind a proxy, which resets its connections; false if it has one. */
+    public boolean addProxy(int node) {
+        boolean added = proxies.add(node);
+        if (added) {
+            endRemoteConnections(node, ConnectionEnd.RESET);
+        }
+        return added;
+    }
+
+    /** The proxy of a node exits. */
+    public void stopProxy(int node) {
+        stoppedProxies.add(node);
+        endRemoteConnections(node, ConnectionEnd.FIN);
+    }
+
+    public void startProxy(int node) {
+        stoppedProxies.remove(node);
+    }
+
+    public void removeProxy(int node) {
+        proxies.remove(node);
+        stoppedProxies.remove(node);
+        endRemoteConnections(node, ConnectionEnd.FIN);
+    }
+
+    /** Whether a new connection between these nodes passes through a proxy. */
+    public boolean isProxied(int from, int to) {
+        return passes(proxies, from, to);
+    }
+
+    /** Whether a new connection between these nodes is refused because a proxy has exited. */
+    public boolean isProxyStopped(int from, int to) {
+        return passes(stoppedProxies, from, to);
+    }
+
+    private static boolean passes(Set<Integer> nodes, int from, int to) {
+        return from != to && (nodes.contains(from) || nodes.contains(to));
+    }
+
+    private void endRemoteConnections(int node, ConnectionEnd how) {
+        channels.removeIf(Channel::isOver);
+        for (Channel channel : channels) {
+            if (passes(Set.of(node), channel.client().node(), channel.server().node())) {
+                // A connection from before the proxy may still be closing; it gets no FIN from the proxy.
+                channel.lose(channel.isProxied() ? how : ConnectionEnd.RESET);
+            }
         }
     }
 }

@@ -17,6 +17,7 @@ import io.muster.metadata.image.Generation;
 import io.muster.metadata.log.memory.InMemoryQuorum;
 import io.muster.metadata.log.memory.Slot;
 import io.muster.metadata.record.LogCodec;
+import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.PartitionRefs;
@@ -159,7 +160,7 @@ class MutantSimulationTest {
                                 return () -> wallMs.getAsLong() * 1_000_000 + apartNs;
                             }
                         }),
-                mutant("a node closes its port before its last guard", from(283), new PlantedBugs() {
+                mutant("a node closes its port before its last guard", from(283), new WithoutSecondVoter() {
                     @Override
                     public boolean closesPortBeforeTheLastGuard() {
                         return true;
@@ -222,7 +223,7 @@ class MutantSimulationTest {
                 mutant(
                         "silence counts as proof of death",
                         from(1).only(FaultKind.ISOLATION, FaultKind.RESET, FaultKind.FAST_RESTART),
-                        new PlantedBugs() {
+                        new WithoutSecondVoter() {
                             @Override
                             public boolean silenceIsProof() {
                                 return true;
@@ -233,7 +234,16 @@ class MutantSimulationTest {
                                 return how == SessionEnd.UNKNOWN ? SessionEnd.BY_PEER : how;
                             }
                         }),
-                mutant("a firewall's resets are proof of death", from(38), new PlantedBugs() {
+                mutant(
+                        "a connection through a proxy counts as direct",
+                        from(1).only(FaultKind.PROXY_EXIT),
+                        new PlantedBugs() {
+                            @Override
+                            public ConnectionPath path(boolean isProxied) {
+                                return ConnectionPath.CONNECTION_DIRECT;
+                            }
+                        }),
+                mutant("a firewall's resets are proof of death", from(38), new WithoutSecondVoter() {
                     @Override
                     public SessionEnd sessionEnd(SessionEnd how) {
                         return how == SessionEnd.RESET ? SessionEnd.BY_PEER : how;
@@ -255,7 +265,7 @@ class MutantSimulationTest {
                                         : message;
                             }
                         }),
-                mutant("a refusal alone is proof of death", from(103), new PlantedBugs() {
+                mutant("a refusal alone is proof of death", from(103), new WithoutSecondVoter() {
                     @Override
                     public SessionEnd sessionEnd(SessionEnd how) {
                         return SessionEnd.BY_PEER;
@@ -264,7 +274,7 @@ class MutantSimulationTest {
                 mutant(
                         "a refusal at an address that was never verified is proof of death",
                         from(38),
-                        new PlantedBugs() {
+                        new WithoutSecondVoter() {
                             @Override
                             public Dialled verified(Dialled met, List<String> claimed) {
                                 return trusted(met, claimed, Dialled.Kind.REFUSED);
@@ -276,7 +286,7 @@ class MutantSimulationTest {
                                 return SessionEnd.BY_PEER;
                             }
                         }),
-                mutant("an answer of another node is proof of death", from(75), new PlantedBugs() {
+                mutant("an answer of another node is proof of death", from(75), new WithoutSecondVoter() {
                     @Override
                     public Dialled verified(Dialled met, List<String> claimed) {
                         return trusted(met, claimed, Dialled.Kind.ANSWERED);
@@ -579,6 +589,14 @@ class MutantSimulationTest {
                 : SessionDown.newBuilder()
                         .setRenewal(renewal.toBuilder().setLeaseMs(leaseMs))
                         .build();
+    }
+
+    /** For bugs in the controller's own evidence of a death, which a second voter would mask. */
+    private static class WithoutSecondVoter implements PlantedBugs {
+        @Override
+        public boolean skipsSecondVoter() {
+            return true;
+        }
     }
 
     /** Where the search for a bug begins. */

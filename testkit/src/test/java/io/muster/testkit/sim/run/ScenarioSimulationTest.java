@@ -16,6 +16,7 @@ import io.muster.testkit.sim.world.SimProcess;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -73,6 +74,17 @@ class ScenarioSimulationTest {
         cluster.kill(victim);
         assertThat(msUntilLedWithout(cluster, victim)).isLessThanOrEqualTo(500);
         assertThat(cluster.invariants().lastCause()).contains("PROOF_OF_DEATH");
+    }
+
+    @Test
+    void aBrokerWhoseProxyExitsKeepsItsWorkUntilTheSessionTimeout() {
+        SimCluster cluster = formed(1);
+        int victim = busiest(cluster.invariants().image());
+        cluster.world().network().addProxy(victim);
+        cluster.runFor(3 * SECOND);
+        cluster.world().network().stopProxy(victim);
+        assertThat(msUntilLedWithout(cluster, victim)).isGreaterThanOrEqualTo(SESSION_MS - 600);
+        assertThat(cluster.invariants().lastCause()).contains("SESSION_TIMEOUT");
     }
 
     @ParameterizedTest
