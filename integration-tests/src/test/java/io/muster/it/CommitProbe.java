@@ -13,6 +13,7 @@ import io.muster.testkit.history.CommitGap;
 import io.muster.testkit.history.FaultPeriod;
 import io.muster.testkit.history.Rule;
 import io.muster.testkit.history.Violation;
+import io.muster.testkit.history.VoterPeriod;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +24,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -58,6 +60,7 @@ final class CommitProbe implements AutoCloseable {
     }
 
     private final List<NodeProcess> voters;
+    private final Supplier<List<VoterPeriod>> voterPeriods;
     private final Queue<Sample> samples = new ConcurrentLinkedQueue<>();
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final Map<Integer, String> outputs = new HashMap<>();
@@ -66,8 +69,9 @@ final class CommitProbe implements AutoCloseable {
     private long endNanos;
     private volatile boolean closed;
 
-    /** Begins to measure. */
-    CommitProbe(ProcessCluster cluster) {
+    /** Begins to measure, on every node that may become a voter. */
+    CommitProbe(ProcessCluster cluster, Supplier<List<VoterPeriod>> voterPeriods) {
+        this.voterPeriods = voterPeriods;
         voters = cluster.voters();
         stalls = new Stalls(voters.stream().map(NodeProcess::id).collect(Collectors.toSet()), beginNanos);
         Threads.daemon("stall-probe", this::detectStalls).start();
@@ -163,7 +167,7 @@ final class CommitProbe implements AutoCloseable {
         samples.stream().filter(Sample::isProgress).forEach(s -> commits.add(s.nanos()));
         List<FaultPeriod> excluded = Stream.concat(faults.stream().map(this::untilStarted), stalls().stream())
                 .toList();
-        return CommitGap.find(commits, excluded, voters.size()).stream();
+        return CommitGap.find(commits, excluded, voterPeriods.get()).stream();
     }
 
     /** A voter that was down is healthy when its new process answers and has joined the quorum. */

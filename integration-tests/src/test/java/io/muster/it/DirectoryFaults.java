@@ -28,8 +28,7 @@ final class DirectoryFaults {
     private static final long REFUSED_MS_MAX = 60_000;
     private static final long STEP_MS = 100;
     private static final String JOINS = "controller.quorum.auto.join.enable=";
-    /** It asks every few seconds, and the network may be cut just then. */
-    private static final long JOINS_MS_MAX = 300_000;
+    static final String VOTERS = "controller.quorum.voters=";
 
     private final ProcessCluster cluster;
     private final Nemesis nemesis;
@@ -118,23 +117,21 @@ final class DirectoryFaults {
         nemesis.awaitListening(node);
     }
 
-    /** Until the empty one votes, no other disk may be lost: two of three are all that there are. */
+    /** The empty one rejoins by itself. Until that change is complete, no other disk may be lost. */
     void loseDisk(NodeProcess node) {
         nemesis.expectAlive(node);
         nemesis.note("the disk of voter " + node.id() + " is lost, and an empty one takes its place");
         node.kill();
+        startEmpty(node, true);
+    }
+
+    /** Starts a stopped node without its log and its partition data. */
+    void startEmpty(NodeProcess node, boolean joinsByItself) {
         deleteTree(node.dir());
         store.loseDisk(node.id());
         cluster.format(node);
-        configure(node, List.of("controller.quorum.voters=", JOINS), JOINS + "true\n");
-        int earlier = node.output().length();
+        configure(node, List.of(VOTERS, JOINS), JOINS + joinsByItself + "\n");
         node.start();
-        boolean votes =
-                waitFor(() -> !node.isAlive() || node.output().indexOf("is a voter now", earlier) >= 0, JOINS_MS_MAX);
-        nemesis.note("voter " + node.id() + (votes ? " votes again" : " does not vote yet"));
-        if (!votes && !nemesis.rest(0)) {
-            nemesis.surprise("voter " + node.id() + " did not come back with an empty disk\n" + node.tail());
-        }
     }
 
     /** True if the voter says that it takes part after {@code start}, before it ends or the time is up. */
@@ -173,7 +170,7 @@ final class DirectoryFaults {
     }
 
     /** Removes the lines of a config file that begin so, and adds others. */
-    private static void configure(NodeProcess node, List<String> removed, String added) {
+    static void configure(NodeProcess node, List<String> removed, String added) {
         try {
             List<String> lines = Files.readAllLines(node.config()).stream()
                     .filter(line -> removed.stream().noneMatch(line::startsWith))

@@ -36,6 +36,8 @@ enum FaultKind {
     PUT_BACK,
     /** The disk of a voter is lost for good, and an empty one takes its place in the quorum. */
     LOST_DISK,
+    /** A voter is added, removed or replaced, often with a kill -9 of another one meanwhile. */
+    CHANGE_VOTERS,
     /** The certificates of one node are revoked, and later count again. */
     REVOKE,
     /** One node changes to an earlier version, or back. */

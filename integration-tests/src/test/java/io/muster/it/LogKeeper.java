@@ -6,7 +6,9 @@ import io.muster.testkit.history.CommittedLog;
 import io.muster.testkit.history.CommittedLog.Entry;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -19,17 +21,28 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class LogKeeper {
     private final TreeMap<Long, Entry> kept = new TreeMap<>();
+    private final Map<Long, Long> terms = new HashMap<>();
 
     /** Takes over what the disk of a voter holds, whether it runs or not. */
     void look(Path storage) {
         RatisLogReader.read(storage, item -> {
-            if (item instanceof Item.Entry entry) {
-                kept.merge(
-                        entry.index(),
-                        new Entry(entry.term(), entry.entry()),
-                        (old, seen) -> seen.term() > old.term() ? seen : old);
+            if (item instanceof Item.Entry entry && supersedes(entry.index(), entry.term())) {
+                kept.put(entry.index(), new Entry(entry.term(), entry.entry()));
+            } else if (item instanceof Item.Configuration voters && supersedes(voters.index(), voters.term())) {
+                kept.remove(voters.index());
+            } else if (item instanceof Item.Metadata mark && supersedes(mark.index(), mark.term())) {
+                kept.remove(mark.index());
             }
         });
+    }
+
+    /** Records the term; true if it is higher than all that were seen at this index. */
+    private boolean supersedes(long index, long term) {
+        boolean isHigher = term > terms.getOrDefault(index, -1L);
+        if (isHigher) {
+            terms.put(index, term);
+        }
+        return isHigher;
     }
 
     /**

@@ -43,6 +43,9 @@ final class Nemesis {
 
     private static final int LISTENS_STEP_MS = 100;
 
+    /** One in this many faults of processes is a voter change. Left to chance, a short run might have none. */
+    private static final int VOTER_CHANGE_EVERY = 5;
+
     private static final List<FaultKind> TO_PROCESSES = List.of(
             FaultKind.KILL,
             FaultKind.KILL,
@@ -87,10 +90,12 @@ final class Nemesis {
     private final StoreFiles store;
     private final DirectoryFaults directories;
     private final Maintenance maintenance;
+    private final VoterChanges voterChanges;
     private final Map<Integer, WallClock> clocks;
     private final boolean canSlowLinks;
     private final String cannotReject;
     private volatile long startNanos;
+    private volatile boolean hasFailed;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final List<Thread> lanes = new ArrayList<>();
     private final Map<FaultKind, Integer> done = new EnumMap<>(FaultKind.class);
@@ -116,6 +121,7 @@ final class Nemesis {
         this.store = store;
         this.directories = new DirectoryFaults(cluster, this, store);
         this.maintenance = new Maintenance(cluster, this, earlier);
+        this.voterChanges = new VoterChanges(cluster, this, directories);
         this.cannotReject = lab.cannotReject().orElse("");
         this.clocks = clocks;
         this.canSlowLinks = lab.canSlowLinks();
@@ -135,25 +141,39 @@ final class Nemesis {
         return maintenance.changesVersions();
     }
 
-    void start() {
-        startNanos = System.nanoTime();
-        lane("nemesis-processes", TO_PROCESSES, new Random(seed));
-        lane("nemesis-network", TO_NETWORK, new Random(seed + 1));
-        lane("nemesis-application", TO_APPLICATION, new Random(seed + 2));
+    VoterChanges voterChanges() {
+        return voterChanges;
     }
 
-    private void lane(String name, List<FaultKind> kinds, Random random) {
+    /** True if a fault could not be injected or repaired, so the cluster need not converge. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    void start() {
+        startNanos = System.nanoTime();
+        lane("nemesis-processes", TO_PROCESSES, true, new Random(seed));
+        lane("nemesis-network", TO_NETWORK, false, new Random(seed + 1));
+        lane("nemesis-application", TO_APPLICATION, false, new Random(seed + 2));
+    }
+
+    private void lane(String name, List<FaultKind> kinds, boolean changesVoters, Random random) {
         Thread lane = new Thread(
                 () -> {
-                    while (!rest(REST_MIN_MS + random.nextInt(REST_MAX_MS - REST_MIN_MS))) {
-                        FaultKind kind = kinds.get(random.nextInt(kinds.size()));
+                    for (int turn = 0; !rest(REST_MIN_MS + random.nextInt(REST_MAX_MS - REST_MIN_MS)); turn++) {
+                        FaultKind kind = changesVoters && turn % VOTER_CHANGE_EVERY == 0
+                                ? FaultKind.CHANGE_VOTERS
+                                : kinds.get(random.nextInt(kinds.size()));
                         if (isPossible(kind)) {
                             runFault(kind, random);
                         }
                     }
                 },
                 name);
-        lane.setUncaughtExceptionHandler((t, e) -> surprises.add(name + " ended: " + e));
+        lane.setUncaughtExceptionHandler((t, e) -> {
+            surprises.add(name + " ended: " + e);
+            hasFailed = true;
+        });
         lane.setDaemon(true);
         lanes.add(lane);
         lane.start();
@@ -163,8 +183,8 @@ final class Nemesis {
         return switch (kind) {
             case CLOCK -> !clocks.isEmpty();
             case VERSION -> maintenance.changesVersions();
-            // the earlier version knows neither
-            case REVOKE, LOST_DISK -> !maintenance.changesVersions();
+            // these need this version on every node
+            case REVOKE, LOST_DISK, CHANGE_VOTERS -> !maintenance.changesVersions();
             case SLOW -> canSlowLinks;
             case REJECT_PORT -> cannotReject.isEmpty();
             default -> true;
@@ -250,11 +270,21 @@ final class Nemesis {
         }
     }
 
+    /** Runs a part of a fault, and records that only during this part the node may be unable to vote. */
+    void whileDown(FaultKind kind, NodeProcess node, Runnable part) {
+        long began = System.nanoTime();
+        try {
+            part.run();
+        } finally {
+            periods.add(new FaultPeriod(kind.name(), began, System.nanoTime(), Set.of(node.id()), Set.of()));
+        }
+    }
+
     private NodeProcess victim(FaultKind kind, Random random) {
         List<NodeProcess> candidates =
                 switch (kind) {
                     case COPY_DIRECTORY -> nodes.subList(cluster.voters().size(), nodes.size());
-                    case PUT_BACK, LOST_DISK, DIFFERING_SETTINGS -> cluster.voters();
+                    case PUT_BACK, LOST_DISK, DIFFERING_SETTINGS -> voterChanges.voters();
                     default -> nodes;
                 };
         return candidates.get(random.nextInt(candidates.size()));
@@ -311,7 +341,12 @@ final class Nemesis {
             case REJECT_PORT -> reject(node, links, holdMs, random);
             case COPY_DIRECTORY -> directories.copy(node, holdMs);
             case PUT_BACK -> directories.putBack(node, holdMs);
-            case LOST_DISK -> directories.loseDisk(node);
+            case LOST_DISK -> {
+                directories.loseDisk(node);
+                voterChanges.awaitAgreement();
+                note("voter " + node.id() + " votes again");
+            }
+            case CHANGE_VOTERS -> voterChanges.next(random, holdMs);
             case REVOKE -> maintenance.revoke(node, holdMs);
             case VERSION -> maintenance.changeVersion(node);
             case DIFFERING_SETTINGS -> directories.differ(node, random, holdMs);
@@ -345,7 +380,7 @@ final class Nemesis {
         }
     }
 
-    private void kill(List<NodeProcess> victims, int holdMs) {
+    void kill(List<NodeProcess> victims, int holdMs) {
         victims.forEach(this::expectAlive);
         note("kill -9 of " + names(victims) + ", back after " + holdMs + " ms");
         InjectedFault.kill(victims).during(() -> rest(holdMs));

@@ -27,6 +27,7 @@ import io.muster.testkit.history.Outcome;
 import io.muster.testkit.history.Rule;
 import io.muster.testkit.history.RunSize;
 import io.muster.testkit.history.Violation;
+import io.muster.testkit.history.VoterChangeCount;
 import io.muster.testkit.process.NetworkLab;
 import io.muster.testkit.witness.ServiceGap;
 import io.muster.testkit.witness.WitnessSink;
@@ -54,7 +55,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real nodes, each in its own network namespace, under random faults: three voters and two brokers, administrators that
+ * Real nodes, each in its own network namespace, under random faults: five brokers, two to four of which vote, administrators that
  * create, delete, move, fence and read, a careless operator, and owners that beat to a sink and write to a replicated store. When the
  * last fault has healed the cluster must converge without help; then the histories are judged against the log on the voters' disks.
  *
@@ -64,7 +65,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("nemesis")
 class NemesisIT {
-    private static final int VOTERS = 3;
+    /** Three initial voters and a standby. */
+    private static final int CONTROLLER_NODES = 4;
+
     private static final int BROKERS = 5;
     private static final int ADMINISTRATORS = 6;
     /** A voter keeps thousands of entries behind a snapshot, so this is often enough. */
@@ -136,6 +139,7 @@ class NemesisIT {
                     nemesis.diary().forEach(System.out::println);
                 }
                 if (!passed) {
+                    nemesis.surprises().forEach(System.out::println);
                     System.out.println("nemesis: the logs and the data of the nodes are kept in " + dir);
                 }
             }
@@ -156,8 +160,8 @@ class NemesisIT {
         settings.put("fencing.flap.wait.max.ms", "4000");
         return ProcessCluster.prepare(
                 dir,
-                VOTERS,
-                BROKERS - VOTERS,
+                CONTROLLER_NODES,
+                BROKERS - CONTROLLER_NODES,
                 List.of("--workload", "witness", "--witness-sink", sink.address(), "--witness-interval", "200ms"),
                 certificates.required(settings),
                 lab);
@@ -194,12 +198,16 @@ class NemesisIT {
         awaitServed(cluster, sink, System.nanoTime());
 
         long began = System.nanoTime();
-        CommitProbe probe = new CommitProbe(cluster);
+        CommitProbe probe = new CommitProbe(cluster, nemesis.voterChanges()::periods);
         double harmed;
         long end;
         try (probe) {
             harm(cluster, nemesis, operator);
             harmed = secondsSince(began);
+            assertThat(nemesis.hasFailed())
+                    .as("a fault failed: %s", nemesis.surprises())
+                    .isFalse();
+            nemesis.voterChanges().awaitAgreement();
             end = converge(cluster, sink, operator);
         } catch (AssertionError e) {
             probe.check(nemesis.periods()).forEach(System.out::println);
@@ -209,7 +217,7 @@ class NemesisIT {
 
         sink.close();
         cluster.nodes().forEach(NodeProcess::kill);
-        List<Violation> violations = judge(cluster, nemesis, operator, end);
+        List<Violation> violations = judge(nemesis, operator, end);
         violations.addAll(probe.check(nemesis.periods()));
         String summary = summary(nemesis, harmed)
                 + " longest without a leader beside a healthy, connected majority %.1f s,"
@@ -247,6 +255,7 @@ class NemesisIT {
                                 recorder.count(Outcome.UNKNOWN),
                                 nemesis.faults(),
                                 nemesis.byKind())
+                + " " + voterChangeCount(nemesis) + ";"
                 + " %d effects; %s; longest without an acknowledged change %.1f s,"
                         .formatted(recorder.history().effects().size(), dataSize(), recorder.longestSilenceSeconds());
     }
@@ -277,10 +286,11 @@ class NemesisIT {
             recorder.begin();
             nemesis.start();
             long began = System.nanoTime();
-            while (secondsSince(began) < seconds
-                    || (!checkSize(nemesis).isEmpty() && secondsSince(began) < seconds * TIMES_LONGER)) {
+            while (!nemesis.hasFailed()
+                    && (secondsSince(began) < seconds
+                            || (!checkSize(nemesis).isEmpty() && secondsSince(began) < seconds * TIMES_LONGER))) {
                 TimeUnit.SECONDS.sleep(LOOK_EVERY_SECONDS);
-                look(cluster);
+                look(nemesis);
             }
         } finally {
             // whatever went wrong, nobody may go on while the nodes and the lab are taken down
@@ -297,8 +307,8 @@ class NemesisIT {
         }
     }
 
-    private void look(ProcessCluster cluster) {
-        for (NodeProcess voter : cluster.voters()) {
+    private void look(Nemesis nemesis) {
+        for (NodeProcess voter : nemesis.voterChanges().voters()) {
             try {
                 keeper.look(voter.dir());
             } catch (MusterException | UncheckedIOException e) {
@@ -310,11 +320,16 @@ class NemesisIT {
 
     private List<Violation> checkSize(Nemesis nemesis) {
         List<Violation> violations = new ArrayList<>(new RunSize(recorder.operations(), nemesis.faults()).check());
-        // The store begins when the upgrade is final, which a short run does not reach.
+        // The store and the voter changes begin when the upgrade is final, which a short run does not reach.
         if (!nemesis.changesVersions()) {
             violations.addAll(dataSize().check());
+            violations.addAll(voterChangeCount(nemesis).check());
         }
         return violations;
+    }
+
+    private static VoterChangeCount voterChangeCount(Nemesis nemesis) {
+        return VoterChangeCount.of(nemesis.voterChanges().periods());
     }
 
     private DataSize dataSize() {
@@ -381,15 +396,16 @@ class NemesisIT {
                         || partition.getReadyCount() == partition.getReplicasCount());
     }
 
-    private List<Violation> judge(ProcessCluster cluster, Nemesis nemesis, CarelessOperator operator, long end) {
+    private List<Violation> judge(Nemesis nemesis, CarelessOperator operator, long end) {
         History history = recorder.history();
         List<Violation> violations = new ArrayList<>();
-        look(cluster);
-        CommittedLog first = keeper.of(cluster.node(1).dir(), end);
-        for (int id = 1; id <= VOTERS; id++) {
-            CommittedLog log = keeper.of(cluster.node(id).dir(), end);
-            violations.addAll(HistoryChecker.complete("voter " + id, log, end));
-            violations.addAll(HistoryChecker.compare("voter 1", first, "voter " + id, log));
+        look(nemesis);
+        List<NodeProcess> voters = nemesis.voterChanges().voters();
+        CommittedLog first = keeper.of(voters.get(0).dir(), end);
+        for (NodeProcess voter : voters) {
+            CommittedLog log = keeper.of(voter.dir(), end);
+            violations.addAll(HistoryChecker.complete("voter " + voter.id(), log, end));
+            violations.addAll(HistoryChecker.compare("voter " + voters.get(0).id(), first, "voter " + voter.id(), log));
         }
         violations.addAll(HistoryChecker.check(history, first));
         if (violations.stream().noneMatch(violation -> violation.rule() == Rule.LOG_INVARIANTS)) {

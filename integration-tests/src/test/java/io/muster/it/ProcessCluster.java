@@ -13,6 +13,7 @@ import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.rpc.v1.DescribeQuorumRequest;
@@ -169,7 +170,7 @@ final class ProcessCluster implements AutoCloseable {
         return nodes;
     }
 
-    /** The initial voters. */
+    /** The nodes that were prepared with the controller role. */
     List<NodeProcess> voters() {
         return nodes.subList(0, layout.voters());
     }
@@ -359,12 +360,16 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     private Optional<String> askIncarnation(NodeProcess node) {
+        return describe(node).map(DescribeNodeReply::getIncarnation);
+    }
+
+    /** Empty if the node does not answer. */
+    Optional<DescribeNodeReply> describe(NodeProcess node) {
         return ask(
                 node,
                 admin -> NodeServiceGrpc.newBlockingStub(admin.getChannel())
                         .withDeadline(admin.getCallOptions().getDeadline())
-                        .describeNode(DescribeNodeRequest.getDefaultInstance())
-                        .getIncarnation());
+                        .describeNode(DescribeNodeRequest.getDefaultInstance()));
     }
 
     void create(String name, int partitions, int replicas) {

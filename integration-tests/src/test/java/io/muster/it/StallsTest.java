@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.testkit.history.CommitGap;
+import io.muster.testkit.history.VoterPeriod;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -30,6 +31,7 @@ class StallsTest {
         Stalls stalls = new Stalls(Set.of(1, 2, 3), 0);
         LongStream.of(seconds).map(SECONDS::toNanos).forEach(stalls::tick);
         List<Long> commits = List.of(0L, SECONDS.toNanos(seconds[seconds.length - 1]));
-        return CommitGap.find(commits, stalls.periods(), 3).get(0);
+        VoterPeriod always = new VoterPeriod(Long.MIN_VALUE, Long.MAX_VALUE, Set.of(1, 2, 3));
+        return CommitGap.find(commits, stalls.periods(), List.of(always)).get(0);
     }
 }

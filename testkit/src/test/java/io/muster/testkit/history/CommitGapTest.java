@@ -21,8 +21,16 @@ class CommitGapTest {
         return new FaultPeriod("cut", at(from), at(to), Set.of(), Set.of(Set.of(one, other)));
     }
 
+    private static VoterPeriod voters(int from, int to, Integer... ids) {
+        return new VoterPeriod(at(from), at(to), Set.of(ids));
+    }
+
     private static List<CommitGap> tooLong(FaultPeriod... faults) {
-        return CommitGap.find(List.of(at(30), at(9), at(10), at(35)), List.of(faults), 3).stream()
+        return tooLong(List.of(voters(0, 40, 1, 2, 3)), faults);
+    }
+
+    private static List<CommitGap> tooLong(List<VoterPeriod> voters, FaultPeriod... faults) {
+        return CommitGap.find(List.of(at(30), at(9), at(10), at(35)), List.of(faults), voters).stream()
                 .filter(CommitGap::isTooLong)
                 .toList();
     }
@@ -31,6 +39,26 @@ class CommitGapTest {
     void faultsOfAMinorityOrOfBrokersExcuseNothing() {
         assertThat(tooLong(down(0, 40, 1, 4, 5), cut(0, 40, 1, 2), cut(0, 40, 3, 4)))
                 .containsExactly(new CommitGap(at(10), at(30), Set.of(2, 3)));
+    }
+
+    @Test
+    void aVoterChangeExcusesNothingWhileBothMajoritiesAreHealthy() {
+        assertThat(tooLong(List.of(voters(0, 28, 1, 2, 3), voters(12, 40, 2, 3, 4)), down(0, 40, 2)))
+                .containsExactly(new CommitGap(at(10), at(30), Set.of(1, 3, 4)));
+    }
+
+    @Test
+    void aVoterChangeNeedsBothMajoritiesUntilItIsComplete() {
+        List<VoterPeriod> replacement = List.of(voters(0, 22, 1, 2, 3), voters(12, 40, 2, 3, 4));
+        assertThat(tooLong(replacement, down(0, 40, 3, 4))).isEmpty();
+        assertThat(tooLong(replacement, down(0, 40, 1, 2)))
+                .containsExactly(new CommitGap(at(22), at(30), Set.of(3, 4)));
+    }
+
+    @Test
+    void halfOfTheVotersIsNoMajority() {
+        assertThat(tooLong(List.of(voters(0, 40, 1, 2, 3, 4)), down(0, 40, 1, 2)))
+                .isEmpty();
     }
 
     @Test

@@ -20,8 +20,10 @@ import io.muster.testkit.witness.Beat;
 import io.muster.testkit.witness.WitnessedPartition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Each rule fails on the history that was planted for it, and on that alone; a history without a fault passes. */
@@ -297,6 +299,21 @@ class HistoryCheckerTest {
         assertThat(HistoryChecker.complete("1", log, offset + 1))
                 .extracting(Violation::rule)
                 .containsExactly(Rule.LOGS_AGREE);
+    }
+
+    @Test
+    void aRunThatLacksAKindOfVoterChange() {
+        List<VoterPeriod> periods = Stream.of(Set.of(1), Set.of(1, 2), Set.of(1, 3), Set.of(3))
+                .map(voters -> new VoterPeriod(0, 0, voters))
+                .toList();
+        assertThat(VoterChangeCount.of(periods).check()).isEmpty();
+        for (int omitted : List.of(0, 1, 3)) {
+            List<VoterPeriod> fewer = new ArrayList<>(periods);
+            fewer.remove(omitted);
+            assertThat(VoterChangeCount.of(fewer).check())
+                    .extracting(Violation::rule)
+                    .containsExactly(Rule.LARGE_ENOUGH);
+        }
     }
 
     @Test
