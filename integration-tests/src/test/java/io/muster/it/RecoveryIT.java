@@ -105,13 +105,13 @@ class RecoveryIT {
             assertThat(done(run(survivor, "history --limit 0", Map.of())))
                     .contains("The quorum was recovered as generation");
 
-            // The new quorum is away, and the old one finds its disks: it leads, and broker 4 does not obey it.
+            // The new quorum is away, and the old one finds its disks: broker 4 tells it of the recovery.
             survivor.stop();
             cluster.node(1).start();
             cluster.node(2).start();
             cluster.awaitThat(
-                    "broker 4 refuses the old quorum",
-                    () -> cluster.node(4).output().contains("quorum was recovered as generation"));
+                    "the old quorum loses its majority",
+                    () -> !cluster.node(1).isAlive() || !cluster.node(2).isAlive());
             survivor.start();
             for (int id = 1; id <= 2; id++) {
                 assertThat(cluster.node(id).awaitExit(40)).isNotZero();

@@ -235,16 +235,8 @@ public final class VoterAdmission {
     }
 
     private Optional<String> recovery(List<PeerLog> answers) {
-        return newest(storage, answers).map(answer -> {
-            try {
-                storage.noteGeneration(answer.generation());
-            } catch (MusterException e) {
-                LOG.warn("Could not record the new generation, will retry at the next start: {}", e.getMessage());
-            }
-            return "The quorum was recovered without voter " + nodeId + ", according to voter " + answer.nodeId()
-                    + ". Restart this node: it then continues as a broker, if it has that role, and votes after 'muster quorum "
-                    + "add-voter " + nodeId + "'. Its old log stays in " + storage.path() + ".";
-        });
+        return newest(storage, answers)
+                .map(answer -> new NewerGeneration(answer.generation(), "voter " + answer.nodeId()).recordIn(storage));
     }
 
     /**

@@ -16,6 +16,7 @@ import io.muster.quorum.files.RatisLogReader.Item;
 import io.muster.quorum.wire.RatisIds;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The log on one disk, read to its end. Its last entries need not be committed: where the majority is lost, nobody can tell any more, and
@@ -62,6 +63,18 @@ public record SurvivingLog(
                         .toList(),
                 reader.replica.image(),
                 damage(storage));
+    }
+
+    /** The {@link MetadataImage#logId} of the voter's present files; empty if they hold no batch. Reads up to the first one. */
+    public static OptionalLong logId(StorageDirectory storage) {
+        Reader reader = new Reader();
+        if (!RaftFiles.isBlank(storage.raftDirectory())) {
+            RatisLogReader.readLogWhile(
+                    storage.raftDirectory(),
+                    item -> reader.take(item) && reader.replica.image().nextOffset() == 0);
+        }
+        MetadataImage first = reader.replica.image();
+        return first.nextOffset() == 0 ? OptionalLong.empty() : OptionalLong.of(first.logId());
     }
 
     private static Optional<String> damage(StorageDirectory storage) {

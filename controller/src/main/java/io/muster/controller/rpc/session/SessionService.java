@@ -12,6 +12,7 @@ import io.muster.controller.session.SessionPeer;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.rpc.v1.ControllerNotice;
+import io.muster.rpc.v1.Register;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionServiceGrpc;
 import io.muster.rpc.v1.SessionUp;
@@ -19,6 +20,7 @@ import io.muster.rpc.v1.WatchControllerRequest;
 import io.muster.security.Caller;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +31,16 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
 
     private final ControllerRuntime controller;
     private final LongSupplier nanoClock;
+    private final Consumer<Register> onRegister;
 
     /** @param nanoClock the clock that the controller was given */
     public SessionService(ControllerRuntime controller, LongSupplier nanoClock) {
+        this(controller, nanoClock, register -> {});
+    }
+
+    /** @param onRegister sees each registration whose sender may speak for that broker, also while this voter does not lead */
+    public SessionService(ControllerRuntime controller, LongSupplier nanoClock, Consumer<Register> onRegister) {
+        this.onRegister = onRegister;
         this.controller = controller;
         this.nanoClock = nanoClock;
     }
@@ -53,6 +62,9 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
                     return;
                 }
                 session.onMessage(message, nanoClock.getAsLong());
+                if (message.hasRegister()) {
+                    onRegister.accept(message.getRegister());
+                }
             }
 
             @Override
