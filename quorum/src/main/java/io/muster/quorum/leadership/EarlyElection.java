@@ -108,7 +108,11 @@ public final class EarlyElection implements AutoCloseable {
     public void look() {
         DivisionInfo info = division.getInfo();
         RaftPeerId leader = info.getLeaderId();
-        if (!info.isFollower() || leader == null) {
+        if (!info.isFollower()) {
+            return;
+        }
+        if (leader == null) {
+            standIfAlone(info.getCurrentTerm());
             return;
         }
         long nowNs = System.nanoTime();
@@ -121,6 +125,21 @@ public final class EarlyElection implements AutoCloseable {
         if (heardNs.isPresent() && silence.isTooLong(heardNs.getAsLong(), nowNs)) {
             BooleanSupplier stillSilent = () -> traffic.lastHeardNs(id).equals(heardNs);
             lost(leader, new Signs(false, stillSilent, () -> true), 0);
+        }
+    }
+
+    /** Ratis makes even a sole voter step down after a JVM pause. It has nobody to wait for. */
+    private void standIfAlone(long term) {
+        if (!members.hasSelf() || division.getRaftConf().getAllPeers().size() != 1) {
+            return;
+        }
+        try {
+            TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+            if (last != null && last.getTerm() == term) {
+                server.startLeaderElection(request(members.self(), last));
+            }
+        } catch (IOException | IllegalStateException e) {
+            LOG.debug("Voter {} waits for the election timeout: {}", self, e.toString());
         }
     }
 
