@@ -127,9 +127,9 @@ final class VoterChanges {
 
     /** Sends the request once there is a controller. Two times in three, one of the next voters is killed soon after. */
     private void begin(ChangeVotersRequest request, List<NodeProcess> next, Random random, int holdMs) {
-        NodeProcess controller = cluster.node(cluster.controllerId());
+        int leader = cluster.controllerId();
         NodeProcess other = any(next, random);
-        NodeProcess victim = random.nextBoolean() && next.contains(controller) ? controller : other;
+        NodeProcess victim = random.nextBoolean() && ids(next).contains(leader) ? cluster.node(leader) : other;
         CompletableFuture<Boolean> sent = CompletableFuture.supplyAsync(() -> send(request), SharedThreads.BLOCKING);
         if (random.nextInt(3) > 0) {
             nemesis.rest(1L << random.nextInt(KILL_DELAY_BITS / 2, KILL_DELAY_BITS));
