@@ -43,6 +43,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private final Site site;
     private boolean requestReceived;
     private boolean responded;
+    private boolean isHead;
+    private boolean acceptsChunks;
     private @Nullable CompletableFuture<HttpReply> pendingReply;
     private @Nullable ScheduledFuture<?> deadline;
 
@@ -83,6 +85,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         requestReceived = true;
+        isHead = request.method().equals(HttpMethod.HEAD);
+        acceptsChunks = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
         connections.requestReceived(context.channel());
         closeIn(context, limits.answerMs());
         if (request.decoderResult().isFailure()) {
@@ -182,6 +186,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                 .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         reply.headers().forEach(response.headers()::set);
+        if (reply.stream() != null) {
+            stream(context, response, reply.stream());
+            return;
+        }
         CompletionStage<byte[]> remainder = reply.remainder();
         if (remainder == null) {
             HttpUtil.setContentLength(response, reply.body().readableBytes());
@@ -201,6 +209,28 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                     }
                 },
                 context.executor());
+    }
+
+    /** For an HTTP/1.0 client, the end of the connection marks the end of the body. */
+    private void stream(ChannelHandlerContext context, DefaultHttpResponse response, HttpReply.BodyWriter body) {
+        HttpUtil.setTransferEncodingChunked(response, acceptsChunks);
+        var unused = context.write(response);
+        if (isHead) {
+            finish(context, Unpooled.EMPTY_BUFFER);
+            return;
+        }
+        cancelDeadline();
+        var unusedToo = body.writeTo(context.channel())
+                .whenCompleteAsync(
+                        (done, error) -> {
+                            if (error == null) {
+                                closeIn(context, limits.answerMs());
+                                finish(context, Unpooled.EMPTY_BUFFER);
+                            } else {
+                                exceptionCaught(context, error);
+                            }
+                        },
+                        context.executor());
     }
 
     private static void finish(ChannelHandlerContext context, ByteBuf end) {

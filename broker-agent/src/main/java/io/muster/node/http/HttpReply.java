@@ -2,6 +2,7 @@ package io.muster.node.http;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
@@ -21,17 +22,28 @@ import org.jspecify.annotations.Nullable;
  * @param body owned by whoever sends it
  * @param headers added to the default headers, or replacing them
  * @param remainder the end of the body, if it is not known yet. The reply is then chunked, which requires an HTTP/1.1 client.
+ * @param stream writes a body that is too large for memory; {@code body} is then empty
  */
 public record HttpReply(
         int status,
         String contentType,
         ByteBuf body,
         Map<CharSequence, String> headers,
-        @Nullable CompletionStage<byte[]> remainder) {
+        @Nullable CompletionStage<byte[]> remainder,
+        @Nullable BodyWriter stream) {
     private static final String PLAIN = "text/plain; charset=utf-8";
 
+    /** Writes a body after the header, and enforces its own deadline. */
+    public interface BodyWriter {
+        CompletionStage<@Nullable Void> writeTo(Channel channel);
+    }
+
+    static HttpReply streamed(String contentType, BodyWriter stream) {
+        return new HttpReply(200, contentType, Unpooled.EMPTY_BUFFER, Map.of(), null, stream);
+    }
+
     public HttpReply(int status, String contentType, ByteBuf body) {
-        this(status, contentType, body, Map.of(), null);
+        this(status, contentType, body, Map.of(), null, null);
     }
 
     /** A short plain text. */
@@ -42,11 +54,11 @@ public record HttpReply(
     public HttpReply withHeader(CharSequence name, String value) {
         Map<CharSequence, String> all = new HashMap<>(headers);
         all.put(name, value);
-        return new HttpReply(status, contentType, body, all, remainder);
+        return new HttpReply(status, contentType, body, all, remainder, stream);
     }
 
     public HttpReply withRemainder(CompletionStage<byte[]> bytes) {
-        return new HttpReply(status, contentType, body, headers, bytes);
+        return new HttpReply(status, contentType, body, headers, bytes, stream);
     }
 
     /** A Content-Security-Policy that allows this node and {@code moreSources}. */

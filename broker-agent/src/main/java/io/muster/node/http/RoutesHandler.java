@@ -37,12 +37,10 @@ final class RoutesHandler implements AutoCloseable {
     /** Limit on individually tracked resources; above it, all count as changed once. */
     private static final int CHANGED_MAX = 10_000;
 
-    private static final String JSON = "application/json";
-
     private final RouteSource source;
     private final ScheduledThreadPoolExecutor executor =
             new ScheduledThreadPoolExecutor(1, Threads.daemons("muster-http-routes"));
-    private final RoutesPages pages = new RoutesPages();
+    private final RoutesPages pages = new RoutesPages(this::run);
     private final Set<LongPoll> longPolls = new LinkedHashSet<>();
     private final Set<RoutesStream> streams = new LinkedHashSet<>();
     /** Started for the first waiting client. */
@@ -186,14 +184,8 @@ final class RoutesHandler implements AutoCloseable {
         if (!resource.isEmpty() && routes.partitionsOf(resource) == 0) {
             return new HttpReply(404, "no such resource\n");
         }
-        try {
-            return pages.of(routes, resource)
-                    .map(page -> new HttpReply(200, JSON, page))
-                    .orElseGet(
-                            () -> new HttpReply(503, "too many clients are reading the routes; retry in a moment\n"));
-        } catch (IllegalStateException e) {
-            return new HttpReply(500, e.getMessage() + "; request one resource: /routes?resource=NAME\n");
-        }
+        return pages.of(routes, resource)
+                .orElseGet(() -> new HttpReply(503, "too many clients are reading the routes; retry in a moment\n"));
     }
 
     private void run(Runnable task) {

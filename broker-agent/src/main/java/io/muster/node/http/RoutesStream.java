@@ -7,7 +7,6 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
 import io.muster.routes.Routes;
 import io.muster.routes.RoutesChange;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -19,6 +18,9 @@ import java.util.function.UnaryOperator;
 final class RoutesStream {
     static final String CONTENT_TYPE = "text/event-stream";
 
+    /** A change event is built in memory, so a larger change is sent as all routes. */
+    private static final int CHANGES_PER_EVENT_MAX = 20_000;
+
     private final Channel channel;
     private final String resource;
     private final Executor thread;
@@ -28,6 +30,9 @@ final class RoutesStream {
     private long offset;
 
     private boolean busy;
+    /** Large routes are being sent, under their own deadline. */
+    private boolean isStreaming;
+
     private boolean isBehind;
     /** It was busy at the last beat too. */
     private boolean isStuck;
@@ -61,7 +66,7 @@ final class RoutesStream {
         }
         if (busy) {
             isBehind = true;
-        } else if (isAll) {
+        } else if (isAll || size(change) > CHANGES_PER_EVENT_MAX) {
             sendAll(source.get());
         } else if (resource.isEmpty()
                 || !change.leadersOf(resource).isEmpty()
@@ -78,18 +83,41 @@ final class RoutesStream {
         } else if (isStuck) {
             var unused = channel.close();
         }
-        isStuck = busy;
+        isStuck = busy && !isStreaming;
+    }
+
+    private int size(RoutesChange change) {
+        return resource.isEmpty()
+                ? change.leaders().size() + change.replicas().size()
+                : change.leadersOf(resource).size()
+                        + change.replicasOf(resource).size();
     }
 
     private void sendAll(Routes routes) {
         isBehind = false;
         offset = routes.offset();
-        Optional<ByteBuf> all = pages.of(routes, resource);
-        if (all.isPresent()) {
-            send(Unpooled.wrappedBuffer(text("event: routes\ndata: "), all.get(), text("\n\n")));
-        } else {
+        HttpReply all = pages.of(routes, resource).orElse(null);
+        if (all == null) {
             var unused = channel.close(); // it will come back
+            return;
         }
+        ByteBuf start = text("event: routes\ndata: ");
+        if (all.stream() == null) {
+            send(Unpooled.wrappedBuffer(start, all.body(), text("\n\n")));
+            return;
+        }
+        busy = true;
+        isStreaming = true;
+        isStuck = false;
+        var unused = channel.write(new DefaultHttpContent(start));
+        var unusedToo = all.stream()
+                .writeTo(channel)
+                .thenRunAsync(
+                        () -> {
+                            isStreaming = false;
+                            send(text("\n\n"));
+                        },
+                        thread);
     }
 
     private void send(ByteBuf event) {

@@ -5,13 +5,18 @@ import static org.awaitility.Awaitility.await;
 
 import io.muster.agent.script.LogScript;
 import io.muster.client.follow.RouteBoard;
+import io.muster.client.follow.RoutesJson;
+import io.muster.log.v1.Batch;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.MetadataImage;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -131,5 +137,47 @@ class RoutesHandlerTest {
             stream.close();
         }
         await().until(() -> ask("?after=4").join().statusCode() == 200);
+    }
+
+    /** Long endpoints make a large page from few partitions. */
+    private String largePage(int megabytes) throws IOException {
+        log.create("large", StateKind.STATE_NONE, megabytes * 70, 1, 1);
+        MetadataImage image = log.image();
+        Batch.Builder batch =
+                Batch.newBuilder().setBaseOffset(image.nextOffset()).setControllerEpoch(image.controllerEpoch());
+        batch.addRecordsBuilder()
+                .getBrokerEndpointsBuilder()
+                .setBrokerId(1)
+                .setBrokerEpoch(image.broker(1).orElseThrow().epoch())
+                .putEndpoints("client", "h".repeat(15_000));
+        board.replaced(image.apply(batch.build()).after());
+        StringWriter page = new StringWriter();
+        RoutesJson.write(board.routes(), "", "", page);
+        return page.toString();
+    }
+
+    @Test
+    @Tag("gate")
+    void routesOfAnySizeAreStreamed() throws Exception {
+        String page = largePage(33);
+        assertThat(get(200, "").equals(page)).as("the complete page").isTrue();
+        try (BufferedReader events = stream("")) {
+            assertThat(event(events).equals("event: routes\ndata: " + page))
+                    .as("the complete event")
+                    .isTrue();
+        }
+    }
+
+    @Test
+    @Tag("gate")
+    void anHttp10ClientGetsStreamedRoutesWithoutChunks() throws Exception {
+        String page = largePage(5);
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
+            socket.getOutputStream().write("GET /routes HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(response.endsWith("\r\n\r\n" + page))
+                    .as("the complete page")
+                    .isTrue();
+        }
     }
 }

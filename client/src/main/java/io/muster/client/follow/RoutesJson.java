@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,28 +32,65 @@ public final class RoutesJson {
      * @throws IOException only if {@code out} does
      */
     public static void write(Routes routes, String resource, String indent, Writer out) throws IOException {
-        JsonWriter json = new JsonWriter(out);
-        json.setIndent(indent);
-        json.beginObject()
-                .name("offset")
-                .value(routes.offset())
-                .name("resources")
-                .beginObject();
-        for (String name : resource.isEmpty() ? routes.resources() : List.of(resource)) {
-            json.name(name).beginArray();
-            int partitions = routes.partitionsOf(name);
-            boolean isReplicated = routes.isReplicated(name);
-            for (int partition = 0; partition < partitions; partition++) {
+        Cursor cursor = new Cursor(routes, resource.isEmpty() ? routes.resources() : List.of(resource), out);
+        cursor.json.setIndent(indent);
+        while (!cursor.isDone()) {
+            cursor.writeNext();
+        }
+    }
+
+    /** Writes the same document as {@link #write}, at most one partition per step. Not thread-safe. */
+    public static final class Cursor {
+        private final Routes routes;
+        private final Iterator<String> names;
+        private final JsonWriter json;
+        private @Nullable String name;
+        private int partition;
+        private int partitions;
+        private boolean isReplicated;
+        private boolean isDone;
+
+        public Cursor(Routes routes, List<String> resources, Writer out) {
+            this.routes = routes;
+            this.names = resources.iterator();
+            this.json = new JsonWriter(out);
+        }
+
+        public boolean isDone() {
+            return isDone;
+        }
+
+        public void writeNext() throws IOException {
+            if (name == null) {
+                json.beginObject().name("offset").value(routes.offset());
+                json.name("resources").beginObject();
+                nextResource();
+            } else if (partition == partitions) {
+                json.endArray();
+                nextResource();
+            } else {
                 json.beginObject().name("partition").value(partition);
                 leader(routes.leaderOf(name, partition).orElse(null), json);
                 if (isReplicated) {
                     replicas(routes.replicasOf(name, partition), json);
                 }
                 json.endObject();
+                partition++;
             }
-            json.endArray();
         }
-        json.endObject().endObject().flush();
+
+        private void nextResource() throws IOException {
+            if (names.hasNext()) {
+                name = names.next();
+                partition = 0;
+                partitions = routes.partitionsOf(name);
+                isReplicated = routes.isReplicated(name);
+                json.name(name).beginArray();
+            } else {
+                json.endObject().endObject().flush();
+                isDone = true;
+            }
+        }
     }
 
     /**
