@@ -10,6 +10,9 @@ public final class Nearest {
 
     /** The candidate with the fewest edits to {@code typed}, unless it would take more than half of the letters. */
     public static Optional<String> to(String typed, Collection<String> candidates) {
+        if (candidates.stream().allMatch(c -> typed.length() > 2 * c.length())) {
+            return Optional.empty(); // too long to match any, and costly to compare
+        }
         return candidates.stream()
                 .min(Comparator.comparingInt((String c) -> edits(typed, c)).thenComparing(Comparator.naturalOrder()))
                 .filter(c -> edits(typed, c) <= Math.max(typed.length(), c.length()) / 2);

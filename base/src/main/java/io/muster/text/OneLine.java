@@ -69,4 +69,15 @@ public final class OneLine {
                 || (c >= 0x202A && c <= 0x202E)
                 || (c >= 0x2066 && c <= 0x2069);
     }
+
+    /** {@code text} with its middle replaced by "..." if it is longer than {@code maxChars}. The end of an error says what to do. */
+    public static String abbreviate(String text, int maxChars) {
+        if (text.length() <= maxChars) {
+            return text;
+        }
+        int head = (maxChars - 3) / 2;
+        int tail = text.length() - head;
+        return text.substring(0, Character.isLowSurrogate(text.charAt(head)) ? head - 1 : head) + "..."
+                + text.substring(Character.isLowSurrogate(text.charAt(tail)) ? tail + 1 : tail);
+    }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code muster plan apply}, against a controller that answers as told. */
@@ -201,5 +202,21 @@ class PlanCommandTest extends ControllerCommandTest {
         assertRefused(muster("plan apply " + dir.resolve("none")), ExitCodes.USAGE, "There is no file ");
         assertRefused(muster("plan apply " + dir), ExitCodes.USAGE, "Cannot read " + dir);
         assertRefused(muster("plan apply " + file("[".repeat(100_000))), ExitCodes.USAGE, "contains no plan");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{\"offset\": 7,} | column 14: trailing comma",
+                "{\"notes\": [\"a\",]} | column 16: trailing comma",
+                "{\"offset\": 7 | column 12: the JSON ends unexpectedly",
+                "{\"offset\": 7 \"notes\": []} | column 14: invalid JSON near",
+                "{\"ofset\": 7} | column 8: unknown field",
+                "{\"offset\": \"x\"} | column 14: invalid value \"x\" for",
+                "{}{} | column 3: a second JSON object"
+            })
+    void aMalformedPlanIsRefusedWithCauseAndPosition(String text, String expected) throws IOException {
+        assertRefused(muster("plan apply " + file("\n" + text)), ExitCodes.USAGE, "line 2, " + expected);
     }
 }

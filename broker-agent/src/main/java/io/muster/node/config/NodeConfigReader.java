@@ -107,8 +107,8 @@ public final class NodeConfigReader {
 
     private void checkKnown(String name, String where) {
         if (!NAMES.contains(name)) {
-            problems.add(
-                    where, KafkaKey.find(name).map(key -> key.sentenceFor(name)).orElseGet(() -> unknown(name)));
+            problems.add(() -> where + ": "
+                    + KafkaKey.find(name).map(key -> key.sentenceFor(name)).orElseGet(() -> unknown(name)));
         }
     }
 

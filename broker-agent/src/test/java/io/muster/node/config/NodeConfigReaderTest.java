@@ -17,6 +17,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -318,5 +320,19 @@ class NodeConfigReaderTest {
         assertThat(read(VOTER + "broker.session.timeout.ms=9000\nbroker.heartbeat.interval.ms=2000\n")
                         .get(BrokerKeys.LEASE_MS))
                 .isEqualTo(6000);
+    }
+
+    @Test
+    void oversizedInputGetsAShortError() throws IOException {
+        String unknown =
+                IntStream.range(0, 1_000).mapToObj(i -> "other." + i + "=1\n").collect(Collectors.joining());
+        assertThat(problemsOf(BROKER + unknown))
+                .contains("1000 problems", "and 950 more")
+                .hasSizeLessThan(10_000);
+        assertThat(problemsOf(BROKER + "k".repeat(100_000) + "=1"))
+                .contains("unknown key")
+                .hasSizeLessThan(2_000);
+        assertThat(problemsOf(BROKER + "broker.rack=" + "${A:".repeat(10_000) + "}".repeat(10_000)))
+                .contains(":6: broker.rack nests variables more than 32 deep");
     }
 }

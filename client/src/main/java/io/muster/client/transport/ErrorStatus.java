@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.net.HostPort;
+import io.muster.text.OneLine;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,12 @@ public final class ErrorStatus {
     private static final Metadata.Key<String> BROKER_SHORTAGE =
             Metadata.Key.of("muster-broker-shortage", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** A client resets a call whose trailers exceed 8 KB, and then cannot tell that its request was rejected. */
+    private static final int DESCRIPTION_BYTES_MAX = 6_000;
+
+    /** Fits even if each character takes nine bytes. */
+    private static final int ABBREVIATED_CHARS = 600;
+
     private ErrorStatus() {}
 
     /**
@@ -38,7 +45,7 @@ public final class ErrorStatus {
         if (error.code() == ErrorCode.NOT_CONTROLLER && !controller.isEmpty()) {
             trailers.put(CONTROLLER, controller);
         }
-        return status(error.code()).withDescription(error.getMessage()).asRuntimeException(trailers);
+        return status(error.code()).withDescription(description(error)).asRuntimeException(trailers);
     }
 
     /** Converts a refusal that more brokers would resolve. Its code stays the same; a trailer marks it. */
@@ -51,6 +58,15 @@ public final class ErrorStatus {
     /** True if a call failed with a reply made by {@link #ofBrokerShortage}. */
     public static boolean isBrokerShortage(MusterException failure) {
         return failure.getCause() instanceof StatusRuntimeException reply && trailer(reply, BROKER_SHORTAGE) != null;
+    }
+
+    private static String description(MusterException error) {
+        String text = String.valueOf(error.getMessage());
+        // gRPC percent-encodes all but printable ASCII
+        long bytes = text.chars()
+                .mapToLong(c -> c >= ' ' && c < '~' && c != '%' ? 1 : 9)
+                .sum();
+        return bytes <= DESCRIPTION_BYTES_MAX ? text : OneLine.abbreviate(text, ABBREVIATED_CHARS);
     }
 
     private static Status status(ErrorCode code) {

@@ -1,6 +1,5 @@
 package io.muster.cli.command.plan;
 
-import io.muster.cli.output.Json;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.rpc.v1.ForecastReply;
@@ -32,11 +31,14 @@ final class PlanFile {
         if (bytes.length == 0) {
             throw refused(source + " is empty");
         }
+        if (bytes.length > BYTES_MAX) {
+            throw refused(source + " contains no plan (it is larger than " + (BYTES_MAX >> 20) + " MB)");
+        }
         ForecastReply.Builder plan = ForecastReply.newBuilder();
         try {
-            if (bytes.length > BYTES_MAX || !Json.read(SavedText.decode(bytes), plan)) {
-                throw refused(source + " contains no plan");
-            }
+            JsonInput.read(SavedText.decode(bytes), plan).ifPresent(problem -> {
+                throw refused(source + " contains no plan (" + problem + ")");
+            });
         } catch (SavedText.Malformed e) {
             throw refused(source + " contains no plan (" + e.getMessage() + ")");
         }
