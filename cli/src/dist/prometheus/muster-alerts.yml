@@ -296,3 +296,12 @@ groups:
           summary: "{{ $labels.instance }} has less than 10 % free disk space"
           description: "A voter exits if it cannot write its log."
           runbook: docs/runbooks/MusterDiskFull.md
+      - alert: MusterMetadataQuota
+        expr: muster_metadata_size_bytes / muster_metadata_quota_bytes > 0.8 and on (job, instance) muster_controller_active == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The metadata takes {{ $value | humanizePercentage }} of its quota"
+          description: "At the quota, new resources, partitions, replicas and properties are rejected."
+          runbook: docs/runbooks/MusterMetadataQuota.md

@@ -92,6 +92,20 @@ tests:
     promql_expr_test:
       - {expr: 'count by (job) (ALERTS{alertname="MusterNodeDown",alertstate="firing"})', eval_time: 6m, exp_samples: [{labels: '{job="a"}', value: 1}]}
       - {expr: 'count by (job) (ALERTS{alertname="MusterDiskFull",alertstate="firing"})', eval_time: 6m, exp_samples: [{labels: '{job="a"}', value: 1}]}
+  - name: metadata near its quota
+    interval: 5s
+    input_series:
+      - {series: 'muster_controller_active{job="full",instance="1"}', values: '1x40'}
+      - {series: 'muster_metadata_size_bytes{job="full",instance="1"}', values: '81x40'}
+      - {series: 'muster_metadata_quota_bytes{job="full",instance="1"}', values: '100x40'}
+      - {series: 'muster_controller_active{job="roomy",instance="1"}', values: '1x40'}
+      - {series: 'muster_metadata_size_bytes{job="roomy",instance="1"}', values: '79x40'}
+      - {series: 'muster_metadata_quota_bytes{job="roomy",instance="1"}', values: '100x40'}
+      - {series: 'muster_controller_active{job="follower",instance="1"}', values: '0x40'}
+      - {series: 'muster_metadata_size_bytes{job="follower",instance="1"}', values: '81x40'}
+      - {series: 'muster_metadata_quota_bytes{job="follower",instance="1"}', values: '100x40'}
+    promql_expr_test:
+      - {expr: 'count by (job) (ALERTS{alertname="MusterMetadataQuota",alertstate="firing"})', eval_time: 2m, exp_samples: [{labels: '{job="full"}', value: 1}]}
   - name: partitions that have a leader and are not served
     interval: 5s
     input_series:

@@ -194,7 +194,7 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     /** All resources. */
     @Override
     public CompletionStage<ListResourcesReply> listResources(ListResourcesRequest request) {
-        return calls.read(stub -> stub.listResources(request));
+        return calls.run(() -> ResourcePages.read(request, page -> calls.call().ask(stub -> stub.listResources(page))));
     }
 
     /** One resource and its partitions. */

@@ -79,6 +79,7 @@ public final class Findings {
             findings.brokers(report.getCluster());
             findings.observed(report.getCluster());
             findings.voters(report.getCluster());
+            findings.quota(report.getCluster());
             findings.paused(report.getCluster().getPausedDurableResourcesList());
             report.getCluster()
                     .getTroublesList()
@@ -173,6 +174,12 @@ public final class Findings {
                                             + (left == 1 ? " more failure." : " more failures.")),
                     "muster quorum status",
                     left == 0 ? "MusterQuorumAtRisk" : "MusterVotersDown");
+        }
+    }
+
+    private void quota(ClusterStatus cluster) {
+        if (cluster.hasMetadataQuotaWarning()) {
+            add(WARNING, cluster.getMetadataQuotaWarning(), "muster resources list", "MusterMetadataQuota");
         }
     }
 

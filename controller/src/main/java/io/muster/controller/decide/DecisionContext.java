@@ -13,9 +13,27 @@ import io.muster.controller.placement.PlacementRules;
  * @param evidence which brokers respond, and which copies they confirm
  * @param copies what brokers store of partitions without a leader
  * @param hold whether copying and other irreversible steps wait after a mass failure
+ * @param quota how far the metadata may grow
  */
 public record DecisionContext(
-        long clockMs, int pieceBytes, PlacementRules rules, Evidence evidence, CopyReports copies, FencingHold hold) {
+        long clockMs,
+        int pieceBytes,
+        PlacementRules rules,
+        Evidence evidence,
+        CopyReports copies,
+        FencingHold hold,
+        MetadataQuota quota) {
+    /** Without a quota. */
+    public DecisionContext(
+            long clockMs,
+            int pieceBytes,
+            PlacementRules rules,
+            Evidence evidence,
+            CopyReports copies,
+            FencingHold hold) {
+        this(clockMs, pieceBytes, rules, evidence, copies, hold, MetadataQuota.UNLIMITED);
+    }
+
     /** For a hypothetical cluster, whose brokers confirm whatever the log lists. */
     public DecisionContext(long clockMs, int pieceBytes, PlacementRules rules) {
         this(clockMs, pieceBytes, rules, Evidence.ASSUMED, CopyReports.ASSUMED, FencingHold.NONE);
@@ -33,19 +51,23 @@ public record DecisionContext(
 
     /** For a decision that changes few partitions, all of them in one batch. */
     public DecisionContext inOnePiece() {
-        return new DecisionContext(clockMs, Integer.MAX_VALUE, rules, evidence, copies, hold);
+        return new DecisionContext(clockMs, Integer.MAX_VALUE, rules, evidence, copies, hold, quota);
     }
 
     public DecisionContext withRules(PlacementRules other) {
-        return new DecisionContext(clockMs, pieceBytes, other, evidence, copies, hold);
+        return new DecisionContext(clockMs, pieceBytes, other, evidence, copies, hold, quota);
     }
 
     /** With the reports of real brokers. */
     public DecisionContext withReports(Evidence confirmed, CopyReports reported) {
-        return new DecisionContext(clockMs, pieceBytes, rules, confirmed, reported, hold);
+        return new DecisionContext(clockMs, pieceBytes, rules, confirmed, reported, hold, quota);
     }
 
     public DecisionContext withHold(FencingHold current) {
-        return new DecisionContext(clockMs, pieceBytes, rules, evidence, copies, current);
+        return new DecisionContext(clockMs, pieceBytes, rules, evidence, copies, current, quota);
+    }
+
+    public DecisionContext withQuota(MetadataQuota current) {
+        return new DecisionContext(clockMs, pieceBytes, rules, evidence, copies, hold, current);
     }
 }

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 /** Parts of the sentences that decisions write into the log. Stateless. */
 public final class Sentences {
     private static final int MAX_REASON_CHARS = 200;
+    private static final int MAX_LABELS_CHARS = 300;
 
     private Sentences() {}
 
@@ -56,5 +57,10 @@ public final class Sentences {
     public static String brief(String reason) {
         String line = OneLine.of(reason.lines().findFirst().orElse("no reason given"));
         return line.length() > MAX_REASON_CHARS ? line.substring(0, MAX_REASON_CHARS) + "…" : line;
+    }
+
+    /** Abbreviates a list of tags or properties: voters keep thousands of sentences in memory, and the record has the full list. */
+    public static String labels(String list) {
+        return OneLine.abbreviate(list, MAX_LABELS_CHARS);
     }
 }

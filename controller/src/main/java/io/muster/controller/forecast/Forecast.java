@@ -5,6 +5,7 @@ import io.muster.config.Settings;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.KnownResources;
+import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.balance.ReplacementDelay;
@@ -49,10 +50,10 @@ public final class Forecast {
     private long awayMs;
     private boolean hasLost;
 
-    private Forecast(MetadataImage image, Voters voters, long clockMs, Settings node) {
+    private Forecast(MetadataImage image, Voters voters, long clockMs, Settings node, MetadataQuota quota) {
         this.voters = voters;
         this.before = image;
-        this.cluster = new ScratchCluster(image, clockMs, node);
+        this.cluster = new ScratchCluster(image, clockMs, node, quota);
         this.node = node;
     }
 
@@ -71,19 +72,53 @@ public final class Forecast {
             Settings node,
             ForecastRequest request,
             BooleanSupplier isLate) {
-        Forecast forecast = new Forecast(image, voters, clockMs, node);
+        return of(image, voters, clockMs, node, MetadataQuota.UNLIMITED, request, isLate);
+    }
+
+    /** The same under a quota. */
+    public static ForecastReply of(
+            MetadataImage image,
+            Voters voters,
+            long clockMs,
+            Settings node,
+            MetadataQuota quota,
+            ForecastRequest request,
+            BooleanSupplier isLate) {
+        checkBrokerCount(request, image);
+        Forecast forecast = new Forecast(image, voters, clockMs, node, quota);
         Set<Integer> lost = lost(request, image);
         lost.forEach(id -> KnownBrokers.named(image, id));
         // Settings come first: they determine the hold and the delay, whatever their place in the request.
         request.getSuppositionsList().stream()
                 .sorted(Comparator.comparing(one -> !one.hasSettings()))
-                .forEachOrdered(one -> forecast.suppose(one, lost));
+                .forEachOrdered(one -> {
+                    forecast.suppose(one, lost);
+                    checkDeadline(isLate);
+                });
         while (forecast.cluster.goOn()) {
-            if (isLate.getAsBoolean()) {
-                throw new MusterException(ErrorCode.TIMED_OUT, "The forecast timed out; retry with a longer timeout.");
-            }
+            checkDeadline(isLate);
         }
         return forecast.reply(request);
+    }
+
+    private static void checkDeadline(BooleanSupplier isLate) {
+        if (isLate.getAsBoolean()) {
+            throw new MusterException(ErrorCode.TIMED_OUT, "The forecast timed out; retry with a longer timeout.");
+        }
+    }
+
+    /** Checked first, because thousands of simulated registrations take seconds. */
+    private static void checkBrokerCount(ForecastRequest request, MetadataImage image) {
+        long brokers = image.brokerCount()
+                + request.getSuppositionsList().stream()
+                        .filter(Supposition::hasNewBroker)
+                        .count();
+        if (brokers > RegisterBroker.MAX_BROKERS) {
+            throw new MusterException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "The cluster would have " + brokers + " brokers and the limit is " + RegisterBroker.MAX_BROKERS
+                            + "; add fewer.");
+        }
     }
 
     /** The nodes that the request supposes to be lost or decommissioned. */
@@ -132,7 +167,7 @@ public final class Forecast {
             case ALTERATION -> alter(supposition.getAlteration());
             case TRAITS -> cluster.decide(new SetTraits(supposition.getTraits()));
             case LOST_BROKER, LOST_RACK -> lose(lost);
-            case NEW_BROKER -> join(supposition.getNewBroker());
+            case NEW_BROKER -> joinOrRefuse(supposition.getNewBroker());
             case SETTINGS -> set(supposition.getSettings());
             case WHAT_NOT_SET ->
                 throw new MusterException(
@@ -193,6 +228,17 @@ public final class Forecast {
     private void set(SetSettingsRequest request) {
         cluster.decide(new SetSettings(request, node));
         settings.addAll(request.getChangesList());
+    }
+
+    /** A real broker retries until there is room; the caller of a forecast must not. */
+    private void joinOrRefuse(NewBroker broker) {
+        try {
+            join(broker);
+        } catch (MusterException e) {
+            throw e.code() == ErrorCode.OVERLOADED
+                    ? new MusterException(ErrorCode.FAILED_PRECONDITION, String.valueOf(e.getMessage()), e)
+                    : e;
+        }
     }
 
     private void join(NewBroker broker) {

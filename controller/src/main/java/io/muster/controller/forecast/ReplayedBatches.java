@@ -4,6 +4,7 @@ import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.FencingLimits;
+import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.balance.ReplacementDelay;
 import io.muster.controller.decide.membership.Flapping;
 import io.muster.controller.placement.FinalReplicas;
@@ -161,7 +162,7 @@ final class ReplayedBatches {
 
     /** How many replicas of a fenced broker balance would place on others. */
     private static int replaceable(MetadataImage image, long clockMs, int id) {
-        ScratchCluster scratch = new ScratchCluster(image, clockMs, Settings.DEFAULTS);
+        ScratchCluster scratch = new ScratchCluster(image, clockMs, Settings.DEFAULTS, MetadataQuota.UNLIMITED);
         scratch.balance(0);
         return (int) image.work(id)
                 .replicaSlots()

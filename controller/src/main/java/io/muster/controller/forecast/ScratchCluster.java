@@ -8,6 +8,7 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.FencingLimits;
+import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.handover.ChangeReadySets;
 import io.muster.controller.decide.handover.ExpiredLease;
@@ -44,12 +45,14 @@ final class ScratchCluster {
     private static final int ALL = Integer.MAX_VALUE;
 
     private final Settings node;
+    private final MetadataQuota quota;
     private MetadataImage image;
     private long clockMs;
     private FencingHold hold = FencingHold.NONE;
 
     /** @param node what the controller's own node is configured with; the settings of the cluster win over it */
-    ScratchCluster(MetadataImage image, long clockMs, Settings node) {
+    ScratchCluster(MetadataImage image, long clockMs, Settings node, MetadataQuota quota) {
+        this.quota = quota;
         this.image = image;
         this.clockMs = clockMs;
         this.node = node;
@@ -99,7 +102,8 @@ final class ScratchCluster {
     <R> R decide(Command<R> command) {
         Command<R> next = command;
         while (true) {
-            Decision<R> decision = next.decide(image, new DecisionContext(clockMs, ALL).withHold(hold));
+            Decision<R> decision = next.decide(
+                    image, new DecisionContext(clockMs, ALL).withHold(hold).withQuota(quota));
             R reply = decision.reply().apply(image.nextOffset());
             if (!decision.isEmpty()) {
                 apply(decision.cause(), decision.records());

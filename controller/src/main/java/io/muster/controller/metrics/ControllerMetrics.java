@@ -176,6 +176,16 @@ public final class ControllerMetrics implements ControllerEvents {
                 "Brokers whose registration this controller has rejected within the last minute",
                 controller,
                 u -> u.observed().refusedBrokers(System.nanoTime()).size());
+        gauge(
+                "muster.metadata.size.bytes",
+                "Estimated heap that resources and brokers take on each voter",
+                controller,
+                u -> (double) u.image().sizeBytes());
+        gauge(
+                "muster.metadata.quota.bytes",
+                "Size beyond which metadata growth is rejected; it follows from the smallest voter's heap",
+                controller,
+                u -> (double) u.quota().bytes());
         gauge("muster.resources", "Resources", controller, u -> u.image().resourceCount());
     }
 

@@ -18,6 +18,9 @@ public final class RpcLimits {
     /** Bytes of one answer that is no stream; its client takes no more in one message. */
     public static final int ANSWER_BYTES_MAX = MessageLimits.REQUEST_BYTES_MAX;
 
+    /** Bytes after which a page of resources takes no further one. */
+    public static final int RESOURCE_PAGE_BYTES = 1 << 20;
+
     /** Bytes after which a piece of a history takes no further change. */
     public static final long HISTORY_PIECE_BYTES = 1L << 20;
 

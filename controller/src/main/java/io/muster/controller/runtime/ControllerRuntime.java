@@ -4,6 +4,7 @@ import io.muster.controller.confirm.Appends;
 import io.muster.controller.confirm.StrictReads;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.duties.Duties;
 import io.muster.controller.liveness.DeathSigns;
@@ -66,6 +67,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     private volatile IntFunction<Optional<String>> endpointOf =
             id -> image().broker(id).map(Broker::endpoint);
     private volatile Supplier<ControllerNotice.Builder> voters = ControllerNotice::newBuilder;
+    private volatile MetadataQuota quota = MetadataQuota.UNLIMITED;
     private volatile long epoch;
     private volatile ObservedStatus observed;
 
@@ -130,6 +132,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         observed.setbacks().absorb(image, environment.nanoClock().getAsLong());
         Observation observation = observe(image);
         return new DecisionContext(clockMs, pieceBytes)
+                .withQuota(quota)
                 .withHold(liveness.failures().hold())
                 .withReports(
                         observation,
@@ -194,6 +197,15 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     /** What is in force now: what this node is configured with, and the cluster's settings over it. */
     public ControllerSettings settings() {
         return settings.now();
+    }
+
+    public MetadataQuota quota() {
+        return quota;
+    }
+
+    /** Applies from the next decision on. */
+    public void setQuota(MetadataQuota current) {
+        quota = current;
     }
 
     public MetadataLog log() {

@@ -7,6 +7,7 @@ import io.muster.config.ClusterKeys;
 import io.muster.config.ConfigKey;
 import io.muster.config.Settings;
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.operation.StartOperation;
@@ -27,6 +28,7 @@ import io.muster.rpc.v1.SetSettingsRequest;
 import io.muster.rpc.v1.SettingChange;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.rpc.v1.Supposition;
+import java.util.Arrays;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.assertj.core.data.Offset;
@@ -242,5 +244,31 @@ class ForecastTest {
                 .hasMessageStartingWith("moves.in.flight.max: ");
         assertThatThrownBy(() -> forecast(setting("fencing.flap.wait.ms", "400000")))
                 .hasMessageContaining("the maximum backoff of 300000 ms is shorter");
+    }
+
+    @Test
+    void tooManyBrokersAreRejectedBeforeAnyIsSimulated() {
+        Supposition.Builder[] added = new Supposition.Builder[6_000];
+        Arrays.fill(added, Supposition.newBuilder().setNewBroker(NewBroker.getDefaultInstance()));
+        assertThatThrownBy(() -> forecast(added)).hasMessageContaining("the limit is 5000; add fewer");
+    }
+
+    @Test
+    void aDryRunObeysTheQuota() {
+        ForecastRequest.Builder request = ForecastRequest.newBuilder();
+        request.addSuppositionsBuilder()
+                .getCreationBuilder()
+                .setName("more")
+                .setPartitions(1)
+                .setReplicas(1);
+        assertThatThrownBy(() -> Forecast.of(
+                        decider.image(),
+                        Voters.NONE,
+                        decider.wallMs(),
+                        Settings.DEFAULTS,
+                        new MetadataQuota(0, 1),
+                        request.build(),
+                        () -> false))
+                .hasMessageContaining("quota");
     }
 }

@@ -29,6 +29,7 @@ final class BrokerTableEditor {
     private final PersistentTreeMap<Integer, Broker> before;
     private PersistentTreeMap<Integer, Broker> brokers;
     private PersistentTreeMap<Integer, RemovedBroker> removed;
+    private long bytes;
 
     private final Map<Integer, @Nullable Broker> changed = new LinkedHashMap<>();
     /**
@@ -41,6 +42,16 @@ final class BrokerTableEditor {
         this.before = image.brokers;
         this.brokers = image.brokers;
         this.removed = image.removedBrokers;
+        this.bytes = image.brokerBytes;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    private long bytesOf(int id) {
+        Broker broker = brokers.get(id);
+        return broker == null ? 0 : MetadataSize.of(broker);
     }
 
     PersistentTreeMap<Integer, Broker> table() {
@@ -85,6 +96,7 @@ final class BrokerTableEditor {
 
     void put(Broker broker) {
         remember(broker.id());
+        bytes += MetadataSize.of(broker) - bytesOf(broker.id());
         brokers = brokers.assoc(broker.id(), broker);
     }
 
@@ -169,6 +181,7 @@ final class BrokerTableEditor {
 
     void forget(int id) {
         remember(id);
+        bytes -= bytesOf(id);
         brokers = brokers.without(id);
     }
 

@@ -26,6 +26,7 @@ import io.muster.metadata.record.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.organicdesign.fp.collections.PersistentHashMap;
 import org.organicdesign.fp.collections.PersistentTreeMap;
 
@@ -42,6 +43,7 @@ final class ImageEditor {
     private PersistentTreeMap<String, Resource> resourcesByName;
     private PersistentTreeMap<Long, Resource> incomplete;
     private ResourceIndex resourceIndex;
+    private long resourceBytes;
     private KeptRequests requests;
     private PersistentTreeMap<Integer, Suspect> suspects;
     private Switches switches;
@@ -67,6 +69,7 @@ final class ImageEditor {
         this.resourcesByName = before.resourcesByName;
         this.incomplete = before.incomplete;
         this.resourceIndex = before.resourceIndex;
+        this.resourceBytes = before.resourceBytes;
         this.requests = before.requests;
         this.suspects = before.suspects;
         this.switches = before.switches;
@@ -138,7 +141,9 @@ final class ImageEditor {
                 operations,
                 settings,
                 revocations,
-                brokers.removed());
+                brokers.removed(),
+                resourceBytes,
+                brokers.bytes());
     }
 
     private void replay(Record record, Batch batch, long clockMs) {
@@ -359,11 +364,16 @@ final class ImageEditor {
     }
 
     private void put(Resource resource) {
-        resourceIndex = resourceIndex.replace(resourcesById.get(resource.id()), resource);
+        reindex(resourcesById.get(resource.id()), resource);
         resourcesById = resourcesById.assoc(resource.id(), resource);
         resourcesByName = resourcesByName.assoc(resource.name(), resource);
         incomplete =
                 resource.isComplete() ? incomplete.without(resource.id()) : incomplete.assoc(resource.id(), resource);
+    }
+
+    private void reindex(@Nullable Resource old, @Nullable Resource next) {
+        resourceIndex = resourceIndex.replace(old, next);
+        resourceBytes += (next == null ? 0 : MetadataSize.of(next)) - (old == null ? 0 : MetadataSize.of(old));
     }
 
     private Resource known(long id) {
@@ -381,7 +391,7 @@ final class ImageEditor {
     }
 
     void forgetResource(Resource resource) {
-        resourceIndex = resourceIndex.replace(resourcesById.get(resource.id()), null);
+        reindex(resourcesById.get(resource.id()), null);
         resourcesById = resourcesById.without(resource.id());
         resourcesByName = resourcesByName.without(resource.name());
         incomplete = incomplete.without(resource.id());

@@ -62,6 +62,8 @@ public final class MetadataImage {
     final ClusterSettings settings;
     final Revocations revocations;
     final PersistentTreeMap<Integer, RemovedBroker> removedBrokers;
+    final long resourceBytes;
+    final long brokerBytes;
 
     MetadataImage(
             String clusterId,
@@ -88,7 +90,9 @@ public final class MetadataImage {
             Operations operations,
             ClusterSettings settings,
             Revocations revocations,
-            PersistentTreeMap<Integer, RemovedBroker> removedBrokers) {
+            PersistentTreeMap<Integer, RemovedBroker> removedBrokers,
+            long resourceBytes,
+            long brokerBytes) {
         this.clusterId = clusterId;
         this.logId = logId;
         this.lastAssignedNodeId = lastAssignedNodeId;
@@ -114,6 +118,8 @@ public final class MetadataImage {
         this.settings = settings;
         this.revocations = revocations;
         this.removedBrokers = removedBrokers;
+        this.resourceBytes = resourceBytes;
+        this.brokerBytes = brokerBytes;
     }
 
     private static MetadataImage empty(PartitionTable table) {
@@ -142,7 +148,9 @@ public final class MetadataImage {
                 Operations.NONE,
                 ClusterSettings.NONE,
                 Revocations.NONE,
-                PersistentTreeMap.empty());
+                PersistentTreeMap.empty(),
+                0,
+                0);
     }
 
     /**
@@ -310,6 +318,16 @@ public final class MetadataImage {
             }
         }
         return found;
+    }
+
+    /** The {@link MetadataSize} of all resources and brokers; a running total. */
+    public long sizeBytes() {
+        return resourceBytes + brokerBytes;
+    }
+
+    /** The brokers' part of {@link #sizeBytes}. */
+    public long brokerBytes() {
+        return brokerBytes;
     }
 
     public int resourceCount() {

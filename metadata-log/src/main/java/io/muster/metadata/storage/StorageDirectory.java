@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * meta.properties    the identity of the directory; rewritten only to store an assigned node id
  * voter.properties   whether this voter was admitted, and the directories of the others at that time
  * voters.seen        the latest start that each other voter has announced
+ * voters.heaps       the heap size that each other voter has reported
  * voters.marks       the last known log position of each other voter; not fsynced
  * bootstrapped       empty; exists once an entry was committed here, so that a missing log is recognized as a loss
  * committed          how far the log was written here, so that a lost tail is recognized
@@ -49,12 +50,14 @@ public final class StorageDirectory implements AutoCloseable {
     private static final String COMMITTED = "committed";
     private static final String LEADS_UNDER_WAY = "leads.underway";
     private static final String VOTERS_SEEN = "voters.seen";
+    private static final String VOTERS_HEAPS = "voters.heaps";
     private static final String VOTERS_MARKS = "voters.marks";
     /** All files that Muster writes into the directory; a forced format deletes all of them. */
     static final Set<String> OWN_NAMES = Set.of(
             MetaProperties.FILE,
             VOTER_PROPERTIES,
             VOTERS_SEEN,
+            VOTERS_HEAPS,
             VOTERS_MARKS,
             BOOTSTRAPPED,
             COMMITTED,
@@ -367,6 +370,11 @@ public final class StorageDirectory implements AutoCloseable {
     /** The file that records the latest starts of the other voters. */
     public Path votersSeen() {
         return own(VOTERS_SEEN);
+    }
+
+    /** The file that records the heap sizes of the other voters. */
+    public Path votersHeaps() {
+        return own(VOTERS_HEAPS);
     }
 
     /** The file that records how far the logs of the other voters were. */

@@ -19,6 +19,7 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.DataIds;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.MetadataSize;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.BrokerLimits;
@@ -107,6 +108,12 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         Broker old = image.broker(broker.getBrokerId()).orElse(null);
         if (old == null) {
             checkRoom(image);
+            context.quota()
+                    .checkNewBroker(
+                            image,
+                            broker.getBrokerId(),
+                            MetadataSize.ofRegistration(
+                                    broker.getHost(), broker.getRack(), broker.getTagsMap(), broker.getEndpointsMap()));
             return register(
                     image,
                     context,

@@ -11,6 +11,7 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.MetadataSize;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.BrokerLimits;
 import io.muster.rpc.v1.ChangeReply;
@@ -54,8 +55,11 @@ public record SetTraits(SetBrokerTraitsRequest request) implements AdminCommand<
         if (now.equals(before)) {
             return OperatorDecision.nothing("Nothing changes for broker " + broker.id());
         }
+        context.quota()
+                .check(image, MetadataSize.of(now) - MetadataSize.of(before), clause -> unchanged(broker, clause));
         String why = Sentences.clause(request.getReason());
-        String sentence = "Broker " + broker.id() + " now uses " + words(now) + Sentences.because(why);
+        String sentence =
+                "Broker " + broker.id() + " now uses " + Sentences.labels(words(now)) + Sentences.because(why);
         return OperatorDecision.of(
                 sentence, List.of(Record.newBuilder().setBrokerTraits(now).build()));
     }
@@ -71,8 +75,11 @@ public record SetTraits(SetBrokerTraitsRequest request) implements AdminCommand<
     }
 
     private static MusterException refused(Broker broker, String why) {
-        return new MusterException(
-                ErrorCode.INVALID_ARGUMENT, "Broker " + broker.id() + " cannot be changed: " + why + ".");
+        return new MusterException(ErrorCode.INVALID_ARGUMENT, unchanged(broker, why));
+    }
+
+    private static String unchanged(Broker broker, String why) {
+        return "Broker " + broker.id() + " cannot be changed: " + why + ".";
     }
 
     private static String words(BrokerTraitsRecord traits) {

@@ -54,7 +54,7 @@ public record AdminChange<R extends Message>(AdminCommand<R> change, ChangeOptio
         if (!options.getRequestId().isEmpty()) {
             Optional<KeptAnswer> done = image.request(options.getRequestId());
             if (done.isPresent()) {
-                R answer = answer(done.get());
+                R answer = answer(done.get(), image);
                 change.checkCarriedOut(image);
                 return Decision.nothing(answer);
             }
@@ -112,14 +112,15 @@ public record AdminChange<R extends Message>(AdminCommand<R> change, ChangeOptio
         records.add(Record.newBuilder()
                 .setRequest(RequestRecord.newBuilder()
                         .setRequestId(options.getRequestId())
-                        .setReply(Any.pack(decision.reply().apply(offset)).toByteString())
+                        .setReply(
+                                StoredReply.pack(decision.reply().apply(offset)).toByteString())
                         .setDigest(RequestDigest.of(change.request())))
                 .build());
         return records;
     }
 
     /** The answer that the request got when it was done. */
-    private R answer(KeptAnswer done) {
+    private R answer(KeptAnswer done, MetadataImage image) {
         String id = options.getRequestId();
         if (!done.digest().isEmpty() && !done.digest().equals(RequestDigest.of(change.request()))) {
             throw usedForAnother(done);
@@ -133,7 +134,7 @@ public record AdminChange<R extends Message>(AdminCommand<R> change, ChangeOptio
         try {
             Any reply = Any.parseFrom(bytes);
             if (reply.is(replyType)) {
-                return reply.unpack(replyType);
+                return StoredReply.unpack(reply, replyType, change.request(), image);
             }
         } catch (InvalidProtocolBufferException e) {
             throw new MusterException(ErrorCode.CORRUPT, "The stored reply to request " + id + " cannot be read.", e);

@@ -12,6 +12,7 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceSizeRecord;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.MetadataSize;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.image.resource.SlotRuns;
 import io.muster.rpc.v1.AlterResourceRequest;
@@ -69,6 +70,7 @@ public record AlterResource(AlterResourceRequest request) implements AdminComman
                 .ifPresent(problem -> {
                     throw new MusterException(ErrorCode.FAILED_PRECONDITION, refused(problem));
                 });
+        context.quota().check(image, MetadataSize.of(old.withPartitions(wanted)) - MetadataSize.of(old), this::refused);
         return grow(image, context, old, wanted);
     }
 

@@ -18,6 +18,7 @@ import io.muster.log.v1.ResourceSizeRecord;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.ImageWriter;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.MetadataSize;
 import io.muster.metadata.image.resource.Affinity;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.image.resource.ResourcePolicy;
@@ -75,6 +76,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                 .ifPresent(problem -> {
                     throw new MusterException(ErrorCode.FAILED_PRECONDITION, refused(problem));
                 });
+        context.quota().check(image, MetadataSize.of(resource), this::refused);
         BrokerIndex brokers = new BrokerIndex(image, context.rules());
         ResourceSizeRecord plan = NewPartitions.plan(image, resource, 0, brokers)
                 .orElseThrow(() -> new MusterException(

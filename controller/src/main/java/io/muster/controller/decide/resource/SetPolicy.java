@@ -14,6 +14,7 @@ import io.muster.log.v1.PinRecord;
 import io.muster.log.v1.ProofOfDeath;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.MetadataSize;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Affinity;
 import io.muster.metadata.image.resource.Resource;
@@ -105,6 +106,11 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
             return Decision.nothing(reply(image, altered, -1, "Nothing changes for resource " + old.name()));
         }
         check(old, altered, image, context);
+        context.quota()
+                .check(
+                        image,
+                        MetadataSize.of(altered) - MetadataSize.of(old),
+                        why -> ResourceChecks.unchanged(old.name(), why));
         String sentence = Sentences.join(
                 "Resource " + old.name() + " " + words(image, old.policy(), altered.policy()),
                 effectOnWrites(image, old, altered));
@@ -283,8 +289,8 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
     private static String words(Map<String, String> labels) {
         return labels.isEmpty()
                 ? "none"
-                : new TreeMap<>(labels)
-                        .entrySet().stream().map(Object::toString).collect(Collectors.joining(","));
+                : Sentences.labels(new TreeMap<>(labels)
+                        .entrySet().stream().map(Object::toString).collect(Collectors.joining(",")));
     }
 
     private MusterException refused(ErrorCode code, String why) {

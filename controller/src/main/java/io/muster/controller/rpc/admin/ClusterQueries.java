@@ -120,6 +120,7 @@ final class ClusterQueries {
                                         voters,
                                         AdminReads.clockMs(image),
                                         controller.settings().node(),
+                                        controller.quota(),
                                         request,
                                         isLate))));
     }

@@ -71,7 +71,7 @@ final class HistoryQueries {
             Hindsight replay =
                     new Hindsight(request, image, controller.settings().node(), isLate);
             enqueue(reply, () -> {
-                controller.log().readHistory(replay);
+                history.replay(replay);
                 replies.answer(reply, replay.end(AdminReads.clockMs(replay.newest())));
             });
         });

@@ -9,6 +9,8 @@ import io.muster.controller.observed.Observation;
 import io.muster.controller.rpc.RpcLimits;
 import io.muster.controller.rpc.View;
 import io.muster.controller.runtime.ControllerRuntime;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
@@ -20,6 +22,8 @@ import io.muster.rpc.v1.ListPartitionsReply;
 import io.muster.rpc.v1.ListPartitionsRequest;
 import io.muster.rpc.v1.ListResourcesReply;
 import io.muster.rpc.v1.ListResourcesRequest;
+import io.muster.rpc.v1.ResourceInfo;
+import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.StreamSupport;
 
@@ -42,11 +46,27 @@ final class ResourceQueries {
             Iterable<Resource> wanted = request.getName().isEmpty()
                     ? image.resources()
                     : image.resource(request.getName()).stream().toList();
-            StreamSupport.stream(wanted.spliterator(), false)
+            Iterator<Resource> matching = StreamSupport.stream(wanted.spliterator(), false)
                     .filter(resource -> resource.name().contains(request.getNameContains()))
+                    .filter(resource -> resource.name().compareTo(request.getAfter()) > 0)
                     .skip(Integer.toUnsignedLong(request.getSkip()))
                     .limit(request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE)
-                    .forEach(resource -> list.addResources(View.resource(observation, resource)));
+                    .iterator();
+            long bytes = 0;
+            while (matching.hasNext()) {
+                ResourceInfo info = View.resource(observation, matching.next());
+                list.addResources(info);
+                bytes += info.getSerializedSize();
+                if (request.hasAfter() && bytes >= RpcLimits.RESOURCE_PAGE_BYTES && matching.hasNext()) {
+                    return list.setNextAfter(info.getName()).build();
+                }
+                if (bytes > RpcLimits.ANSWER_BYTES_MAX) {
+                    throw new MusterException(
+                            ErrorCode.FAILED_PRECONDITION,
+                            "The resources are too many for one message (the limit is " + RpcLimits.ANSWER_BYTES_MAX
+                                    + " bytes); request fewer, or use a newer client, which reads them in pages.");
+                }
+            }
             return list.build();
         });
     }

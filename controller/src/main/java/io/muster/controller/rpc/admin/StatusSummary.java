@@ -93,6 +93,7 @@ public final class StatusSummary implements LogListener {
                 .putAllWeights(weights.of(image, nanoClock.getAsLong()))
                 .setLeaseMs(liveness.leaseMs())
                 .setSessionTimeoutMs(TimeUnit.NANOSECONDS.toMillis(liveness.sessionTimeoutNs()));
+        controller.quota().warning(image).ifPresent(status::setMetadataQuotaWarning);
         addNodes(observation, status);
         addResources(observation, status);
         addMoves(image, status);

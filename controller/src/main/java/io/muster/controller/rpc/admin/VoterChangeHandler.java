@@ -106,10 +106,13 @@ final class VoterChangeHandler {
     }
 
     private Optional<DescribeNodeReply> newcomer(ChangeVotersRequest request, MetadataImage image) {
-        return Optional.of(request.getListener())
+        Optional<DescribeNodeReply> node = Optional.of(request.getListener())
                 .filter(listener -> !listener.isEmpty())
                 .or(() -> image.broker(request.getAdd()).map(Broker::endpoint))
                 .flatMap(others::ask);
+        node.map(reply -> reply.getVoterHeapsMap().get(request.getAdd()))
+                .ifPresent(heap -> controller.quota().checkNewVoter(image, request.getAdd(), heap.getMaxBytes()));
+        return node;
     }
 
     void cancel(CancelVoterChangeRequest request, StreamObserver<ChangeReply> reply) {

@@ -3,6 +3,7 @@ package io.muster.controller.rpc.feed;
 import io.muster.log.v1.Batch;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.MetadataSize;
 import io.muster.metadata.image.excerpt.ExcerptTracker;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.MetadataLog;
@@ -104,7 +105,18 @@ public final class FeedRing implements LogListener {
     }
 
     private static long cost(Batch batch) {
-        return OVERHEAD_BYTES + (long) batch.getSerializedSize();
+        long labels = 0;
+        for (var record : batch.getRecordsList()) {
+            labels += record.getResource().getPropertiesCount()
+                    + record.getResource().getRequiredTagsCount()
+                    + record.getResourcePolicy().getPropertiesCount()
+                    + record.getResourcePolicy().getRequiredTagsCount()
+                    + record.getBroker().getTagsCount()
+                    + record.getBroker().getEndpointsCount()
+                    + record.getBrokerEndpoints().getEndpointsCount()
+                    + record.getBrokerTraits().getTags().getTagsCount();
+        }
+        return OVERHEAD_BYTES + labels * MetadataSize.LABEL_BYTES + batch.getSerializedSize();
     }
 
     private int slot(long offset) {

@@ -2,6 +2,7 @@ package io.muster.controller.rpc.history;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.rpc.RpcLimits;
 import io.muster.controller.rpc.SerialExecutor;
 import io.muster.controller.rpc.View;
@@ -9,6 +10,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.log.HistoryReader;
 import io.muster.metadata.log.MetadataLog;
 import io.muster.rpc.v1.DescribePartitionReply;
 import io.muster.rpc.v1.ReadHistoryReply;
@@ -67,7 +69,7 @@ public final class HistoryHandler {
     public void send(ReadHistoryRequest request, MetadataImage image, StreamObserver<ReadHistoryReply> reply) {
         Pace pace = new Pace(reply, thread::hasMore);
         HistoryListing listing = new HistoryListing(request, image.nextOffset(), pace::send);
-        log.readHistory(listing);
+        replay(listing);
         if (listing.matches() == 0) {
             refuseUnknown(request, image, listing.firstOffset());
         }
@@ -81,9 +83,15 @@ public final class HistoryHandler {
             described.addAllChanges(piece.getChangesList());
             return true;
         });
-        log.readHistory(listing);
+        replay(listing);
         listing.finish();
         described.setFirstOffset(listing.firstOffset());
+    }
+
+    /** Replays the log from the disk, if this voter has the memory for it. */
+    public void replay(HistoryReader reader) {
+        MetadataQuota.checkReplay(log.image(), Runtime.getRuntime().maxMemory());
+        log.readHistory(reader);
     }
 
     /** Nothing matched: a name that nobody knows is likely a slip of the pen, and an empty answer would hide it. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.client.status.Findings;
 import io.muster.controller.Rig;
+import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ObservedStatus;
@@ -334,5 +335,12 @@ class ObservedStatusTest {
                 List.of(dueNs, dueNs + 500_000_000L).iterator()::next,
                 0);
         assertThat(status.nextSampleNs() - dueNs).isEqualTo(5_000_000_000L);
+    }
+
+    @Test
+    void anExhaustedMetadataQuotaIsReported() {
+        assertThat(runbooks()).doesNotContain("MusterMetadataQuota");
+        rig.controller.setQuota(new MetadataQuota(rig.controller.image().sizeBytes(), 1));
+        assertThat(runbooks()).contains("MusterMetadataQuota");
     }
 }

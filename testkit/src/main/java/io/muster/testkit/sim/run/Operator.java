@@ -210,6 +210,7 @@ final class Operator {
             case ALTER -> resources.alter(image);
             case SET_REPLICAS -> resources.setReplicas(image);
             case PAUSE_RESOURCE -> resources.pause(image);
+            case EXCEED_QUOTA -> resources.exceedQuota();
             case MISTAKE -> resources.mistake();
             case MOVE -> move(image);
             case REASSIGN -> reassign(image);

@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.run;
 
+import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
@@ -33,6 +34,7 @@ final class ResourceOrders {
     private static final int REPLICATED_PARTITIONS_MAX = 4;
 
     private static final long PAUSE_MAX_NS = 20_000_000_000L;
+    private static final long OVER_QUOTA_MAX_NS = 5_000_000_000L;
 
     private final SimCluster cluster;
     private final SplittableRandom random;
@@ -303,6 +305,27 @@ final class ResourceOrders {
                 request.getOptions(),
                 CreateResourceReply.class,
                 CreateResourceReply::getOffset);
+    }
+
+    /** As if a voter had restarted with a tiny heap. Growth must be rejected, while faults and other requests continue. */
+    void exceedQuota() {
+        SimVoter controller = cluster.controller();
+        if (controller == null
+                || controller.image().resourceCount() == 0
+                || !controller.unit().quota().equals(MetadataQuota.UNLIMITED)) {
+            return;
+        }
+        controller.unit().setQuota(new MetadataQuota(0, controller.id()));
+        long durationNs = random.nextLong(OVER_QUOTA_MAX_NS);
+        controller
+                .unit()
+                .submit(new CreateResource(request("over-quota", 1, 1, StateKind.STATE_NONE, OwnershipMode.LEASED)
+                        .build()))
+                .whenComplete((reply, error) -> cluster.checks().guarded(() -> {
+                    cluster.invariants().judge(11, error != null, "a resource was created beyond the metadata quota");
+                    requests.used().add(OperatorCommand.EXCEED_QUOTA);
+                    cluster.queue().after(durationNs, () -> controller.unit().setQuota(MetadataQuota.UNLIMITED));
+                }));
     }
 
     /** Invariant 11: each of these must be refused. */

@@ -81,8 +81,13 @@ final class TruthOracle {
         require(
                 !controller.heartbeats().hasRejected(REJECTION_NS) || has(report, "MusterBrokersRefused"),
                 () -> "health omits a rejected broker");
+        boolean isOverQuota =
+                controller.image().sizeBytes() >= controller.unit().quota().bytes();
+        require(!isOverQuota || has(report, "MusterMetadataQuota"), () -> "health omits the exhausted metadata quota");
         for (Finding finding : report.getFindingsList()) {
-            require(hasCause(finding, world), () -> "health raises a false alarm: " + finding.getSentence());
+            require(
+                    hasCause(finding, world, isOverQuota),
+                    () -> "health raises a false alarm: " + finding.getSentence());
         }
         if (!world.brokers().isEmpty()) {
             checkCanStop(
@@ -190,7 +195,7 @@ final class TruthOracle {
         }
     }
 
-    private boolean hasCause(Finding finding, GroundTruth world) {
+    private boolean hasCause(Finding finding, GroundTruth world, boolean isOverQuota) {
         Stream<PartitionFacts> partitions = world.partitions().stream();
         Stream<BrokerFacts> brokers = world.brokers().stream();
         return switch (finding.getRunbook()) {
@@ -208,6 +213,7 @@ final class TruthOracle {
             case "MusterVotersDown", "MusterQuorumAtRisk" ->
                 cluster.voterIds().stream().anyMatch(id -> cluster.node(id).voter() == null);
             case "MusterBrokersRefused" -> Objects.requireNonNull(term).hasRefused();
+            case "MusterMetadataQuota" -> isOverQuota;
             case "MusterOwnershipOverlap", "MusterDiskFull" -> false;
             default -> partitions.anyMatch(facts -> !facts.isHealthy() || facts.state.isMoving());
         };

@@ -1,0 +1,63 @@
+package io.muster.metadata.image;
+
+import io.muster.log.v1.BrokerTraitsRecord;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
+import java.util.Map;
+
+/**
+ * Estimates the heap that metadata takes on a voter, in bytes. Text counts twice, because a snapshot for a client holds a full copy of it.
+ * Only what operators ask for counts, so a failover or a move never changes the size. Stateless.
+ */
+public final class MetadataSize {
+    /** The objects around one tag, property or endpoint. */
+    public static final int LABEL_BYTES = 128;
+
+    private static final int RESOURCE_BYTES = 768;
+    private static final int PARTITION_BYTES = 92;
+    private static final int REPLICA_BYTES = 6;
+    private static final int BROKER_BYTES = 2_048;
+
+    private MetadataSize() {}
+
+    /** Includes the partitions that are still to be created or deleted. */
+    public static long of(Resource resource) {
+        long partitions = Math.max(resource.partitions(), resource.planned());
+        return RESOURCE_BYTES
+                + of(resource.name())
+                + of(resource.requiredTags())
+                + of(resource.policy().properties())
+                + partitions * (PARTITION_BYTES + (long) REPLICA_BYTES * resource.replicationFactor());
+    }
+
+    public static long of(Broker broker) {
+        return ofRegistration(broker.host(), broker.configuredRack(), broker.configuredTags(), broker.endpoints())
+                + of(broker.orderedTraits());
+    }
+
+    public static long of(BrokerTraitsRecord traits) {
+        return of(traits.getRack()) + of(traits.getTags().getTagsMap());
+    }
+
+    private static long of(Map<String, String> labels) {
+        long bytes = 0;
+        for (Map.Entry<String, String> label : labels.entrySet()) {
+            bytes += LABEL_BYTES + of(label.getKey()) + of(label.getValue());
+        }
+        return bytes;
+    }
+
+    private static long of(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0x7f) {
+                return 5L * text.length(); // at most two bytes in a string, and three in UTF-8
+            }
+        }
+        return 2L * text.length();
+    }
+
+    public static long ofRegistration(
+            String host, String rack, Map<String, String> tags, Map<String, String> endpoints) {
+        return BROKER_BYTES + of(host) + of(rack) + of(tags) + of(endpoints);
+    }
+}

@@ -1,0 +1,96 @@
+package io.muster.voter;
+
+import io.muster.controller.decide.MetadataQuota;
+import io.muster.logging.SafeLogger;
+import io.muster.metadata.storage.DurableFiles;
+import io.muster.rpc.v1.VoterHeap;
+import io.muster.text.SavedText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The heap sizes of the voters, which set the metadata quota. Voters pass them on to each other and store them, so a voter that is down
+ * still counts, also after a failover or a restart. Thread-safe; only {@link #save} blocks.
+ */
+final class VoterHeaps {
+    private static final SafeLogger LOG = SafeLogger.of(VoterHeaps.class);
+    private static final Pattern LINE = Pattern.compile("(?m)^(\\d{1,9}) (\\d{1,19}) (\\d{1,19})$");
+
+    private final int self;
+    private final Map<Integer, VoterHeap> heaps = new ConcurrentSkipListMap<>();
+    private final Path file;
+    private String saved = "";
+
+    VoterHeaps(int self, long heapBytes, long startNumber, Path file) {
+        this.self = self;
+        this.file = file;
+        try {
+            saved = Files.exists(file) ? SavedText.decode(SavedText.bytes(file)) : "";
+            LINE.matcher(saved)
+                    .results()
+                    .forEach(line -> heaps.put(
+                            Integer.parseInt(line.group(1)),
+                            heap(Long.parseLong(line.group(2)), Long.parseLong(line.group(3)))));
+        } catch (IOException | NumberFormatException e) {
+            LOG.warn("Could not read {}; the other voters will report their heaps again: {}", file, e.toString());
+        }
+        heaps.put(self, heap(heapBytes, startNumber));
+    }
+
+    private static VoterHeap heap(long bytes, long startNumber) {
+        return VoterHeap.newBuilder()
+                .setMaxBytes(bytes)
+                .setStartNumber(startNumber)
+                .build();
+    }
+
+    Map<Integer, VoterHeap> all() {
+        return Map.copyOf(heaps);
+    }
+
+    /** A voter's report about itself always counts; its report about another voter only if that is from a later start. */
+    void learn(int reporter, Map<Integer, VoterHeap> reported) {
+        reported.forEach((id, heap) -> {
+            if (id != self && heap.getMaxBytes() > 0) {
+                heaps.merge(
+                        id,
+                        heap,
+                        (old, next) -> id == reporter || next.getStartNumber() > old.getStartNumber() ? next : old);
+            }
+        });
+    }
+
+    /** A voter that has never reported its heap, because its version is older, does not count. */
+    MetadataQuota quota(Collection<Integer> voters) {
+        return heaps.entrySet().stream()
+                .filter(entry -> entry.getKey() == self || voters.contains(entry.getKey()))
+                .map(entry -> MetadataQuota.ofHeap(entry.getValue().getMaxBytes(), entry.getKey()))
+                .min(Comparator.comparingLong(MetadataQuota::bytes))
+                .orElseThrow();
+    }
+
+    /** Writes the file if it is out of date. */
+    synchronized void save() {
+        String text = heaps.entrySet().stream()
+                .filter(entry -> entry.getKey() != self)
+                .map(entry -> entry.getKey() + " " + entry.getValue().getMaxBytes() + " "
+                        + entry.getValue().getStartNumber() + "\n")
+                .collect(Collectors.joining());
+        if (!text.equals(saved)) {
+            try {
+                DurableFiles.write(file, text.getBytes(StandardCharsets.UTF_8));
+                saved = text;
+            } catch (IOException e) {
+                LOG.warn("Could not write {}, will retry: {}", file, e.toString());
+            }
+        }
+    }
+}
