@@ -117,6 +117,8 @@ class RecoveryIT {
                 assertThat(cluster.node(id).awaitExit(40)).isNotZero();
                 assertThat(cluster.node(id).output()).contains("The quorum was recovered without voter " + id);
             }
+            // Both may have exited before the survivor listens. An empty voter must reach it at startup.
+            cluster.awaitUnfenced(3);
 
             // One returns with its old disk, the other one with an empty one.
             FileTree.delete(cluster.node(1).dir());

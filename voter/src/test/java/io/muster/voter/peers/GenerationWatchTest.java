@@ -145,6 +145,31 @@ class GenerationWatchTest {
     }
 
     @Test
+    void anotherNodeAtTheAddressOfAFencedBrokerIsNoEvidence() {
+        running.put(BROKER, node(9, 7).setAdvertisedListener("host:3").build());
+        watch.poll(image);
+        assertThat(asked).contains(BROKER);
+        assertThat(found).isEmpty();
+    }
+
+    @Test
+    void aRegistrationCountsOnlyWhenTheLogIsLoaded() {
+        image = MetadataImage.EMPTY;
+        watch.onRegister(register("d3", "host").setLogId(0).build());
+        assertThat(found).isEmpty();
+        addBroker(3);
+        watch.onRegister(register("d3", "host").setLogId(image.logId()).build());
+        assertThat(found).hasSize(1);
+    }
+
+    @Test
+    void aReplyAfterTheCloseIsIgnored() {
+        watch.close();
+        watch.onReply(SERVER, node(2, 7).build());
+        assertThat(found).isEmpty();
+    }
+
+    @Test
     void aHealthyClusterCostsNoRequest() {
         apply(Record.newBuilder()
                 .setBrokerState(BrokerStateRecord.newBuilder().setBrokerId(3).setState(BrokerState.UNFENCED)));
