@@ -37,6 +37,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Wherever a fault interrupts a voter change, a running majority elects a leader and no acknowledged write is lost. {@code
@@ -199,6 +201,62 @@ class InterruptedChangeTest {
             quorum.commit("the old majority commits");
             quorum.firewall.cutOff = Set.of();
             quorum.verifyConvergence(Change.REPLACE.after(3));
+        }
+    }
+
+    /** Ratis elects a sole voter that adds a second one without any vote. That is safe because every majority includes it. */
+    @Test
+    void soleVoterCommitsNothingAloneInAJointConfiguration() throws IOException {
+        try (var quorum = new ChangingQuorum(dir, 1, TIMEOUTS)) {
+            var scenario = new VoterChangeCase(Change.ADD, 1, Entry.JOINT, List.of(1), false, Fault.CUT, 1);
+            assertThat(advance(quorum, scenario)).isTrue();
+            quorum.firewall.cutOff = Set.of(1);
+            long term = quorum.division(LEADER).getInfo().getCurrentTerm();
+            quorum.until(
+                    "two more terms begin",
+                    () -> quorum.division(LEADER).getInfo().getCurrentTerm() > term + 1);
+            assertThat(quorum.configuration(LEADER).getPreviousPeers()).hasSize(1);
+            assertThat(quorum.write(LEADER)).isFalse();
+
+            quorum.firewall.open();
+            quorum.verifyConvergence(Change.ADD.after(1));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ADD, 2, JOINT", "REMOVE_LEADER, 2, FINAL", "REPLACE, 3, FINAL"})
+    void allPartiesRestartDuringAChange(Change change, int voters, Entry entry) throws IOException {
+        try (var quorum = new ChangingQuorum(dir, voters, QuorumHarness.PATIENT)) {
+            var scenario = new VoterChangeCase(change, voters, entry, List.of(), true, Fault.CRASH, LEADER);
+            assertThat(advance(quorum, scenario)).isTrue();
+            int parties = change.after(voters).contains(voters) ? voters + 1 : voters;
+            for (int party = 0; party < parties; party++) {
+                quorum.stop(party);
+            }
+            quorum.firewall.open();
+            for (int party = 0; party < parties; party++) {
+                quorum.restart(party);
+            }
+            quorum.verifyConvergence(change.after(voters));
+        }
+    }
+
+    @Test
+    void discardedAdditionCanBeRepeated() throws IOException {
+        try (var quorum = new ChangingQuorum(dir, 3, QuorumHarness.PATIENT)) {
+            var scenario = new VoterChangeCase(Change.ADD, 3, Entry.JOINT, List.of(3), false, Fault.CUT, LEADER);
+            assertThat(advance(quorum, scenario)).isTrue();
+            List<VoterSeat> next = quorum.node(3).log.seats();
+            quorum.firewall.cutOff = Set.of(LEADER, 3);
+            quorum.firewall.appends = (to, append) -> true;
+            quorum.firewall.candidates = party -> party == 1;
+            quorum.commit("the old majority discards the change");
+            quorum.firewall.cutOff = Set.of();
+
+            RatisMetadataLog leader = quorum.node(1).log;
+            assertThat(leader.changeVoters(leader.seats(), next)).succeedsWithin(QuorumHarness.PATIENCE);
+            quorum.verifyConvergence(Change.ADD.after(3));
+            assertThat(leader.seats()).hasSize(4);
         }
     }
 

@@ -45,6 +45,13 @@ final class RaftFirewall implements AutoCloseable {
         OPEN.put(firstId / IDS, this);
     }
 
+    /** Lets every request pass. */
+    void open() {
+        appends = (to, append) -> true;
+        candidates = party -> true;
+        cutOff = Set.of();
+    }
+
     private static boolean check(Object receiver, Object sender, Object... args) {
         int to = RatisIds.nodeId(receiver.toString());
         RaftFirewall firewall = OPEN.get(to / IDS);
