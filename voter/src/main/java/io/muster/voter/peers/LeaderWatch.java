@@ -5,6 +5,7 @@ import io.muster.controller.liveness.DeathRule;
 import io.muster.controller.liveness.Dialled;
 import io.muster.controller.rpc.session.TcpDialer;
 import io.muster.logging.SafeLogger;
+import io.muster.net.HostLookup;
 import io.muster.net.HostPort;
 import io.muster.task.Threads;
 import java.util.List;
@@ -130,7 +131,14 @@ public final class LeaderWatch implements AutoCloseable {
             now = quorum.listenerOf(leader)
                     .map(address -> new Watched(
                             leader,
-                            new VerifiedListener(channels, leader, clusterId, address, TIMEOUT_MS, news::release)))
+                            new VerifiedListener(
+                                    channels,
+                                    leader,
+                                    clusterId,
+                                    address,
+                                    HostLookup::addressesOf,
+                                    TIMEOUT_MS,
+                                    news::release)))
                     .orElse(null);
             watched = now;
         }

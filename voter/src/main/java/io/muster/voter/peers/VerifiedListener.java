@@ -8,7 +8,6 @@ import io.muster.client.transport.SocketPair;
 import io.muster.controller.liveness.Dialled;
 import io.muster.controller.rpc.session.TcpDialer;
 import io.muster.logging.SafeLogger;
-import io.muster.net.HostLookup;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.DescribeNodeReply;
@@ -19,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +32,7 @@ final class VerifiedListener implements AutoCloseable {
     private final int nodeId;
     private final String clusterId;
     private final HostPort listener;
+    private final Function<String, Set<InetAddress>> names;
     private final int timeoutMs;
     private final Runnable news;
     /** Where the process {@link #incarnation} has answered. */
@@ -47,14 +48,23 @@ final class VerifiedListener implements AutoCloseable {
 
     /**
      * @param channels connects to it
+     * @param names the last known addresses of a host; used to connect, never to probe
      * @param timeoutMs how long an answer, and a connection, may take
      * @param news called when the connection may have changed
      */
-    VerifiedListener(Channels channels, int nodeId, String clusterId, HostPort listener, int timeoutMs, Runnable news) {
+    VerifiedListener(
+            Channels channels,
+            int nodeId,
+            String clusterId,
+            HostPort listener,
+            Function<String, Set<InetAddress>> names,
+            int timeoutMs,
+            Runnable news) {
         this.channels = channels;
         this.nodeId = nodeId;
         this.clusterId = clusterId;
         this.listener = listener;
+        this.names = names;
         this.timeoutMs = timeoutMs;
         this.news = news;
     }
@@ -66,6 +76,11 @@ final class VerifiedListener implements AutoCloseable {
 
     /** Opens the connection if needed. True while it is open and leads to the voter. May wait for an answer. */
     boolean isConnected() {
+        if (channel != null
+                && incarnation.isEmpty()
+                && !names.apply(listener.host()).contains(address)) {
+            closeChannel(); // an outdated address may be silent, or belong to another node
+        }
         ManagedChannel now = channel == null ? open() : channel;
         if (now == null) {
             return false;
@@ -84,7 +99,7 @@ final class VerifiedListener implements AutoCloseable {
     }
 
     private @Nullable ManagedChannel open() {
-        List<InetAddress> meanings = List.copyOf(HostLookup.addressesOf(listener.host()));
+        List<InetAddress> meanings = List.copyOf(names.apply(listener.host()));
         if (meanings.isEmpty()) {
             return null;
         }

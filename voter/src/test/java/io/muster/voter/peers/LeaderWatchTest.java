@@ -20,12 +20,16 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** A leader's process is gone when all signs agree, and not before. */
 class LeaderWatchTest {
@@ -170,6 +174,37 @@ class LeaderWatchTest {
 
         assertThat(quorum.told).hasValue(0);
         assertThat(watch.isGone(LEADER, "start-1")).isFalse();
+    }
+
+    @Test
+    @Tag("leases")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the loopback address 127.0.0.2")
+    void anOutdatedAddressOfAnotherNodeIsReplaced() throws Exception {
+        var known = new AtomicReference<>(InetAddress.getByName("127.0.0.2"));
+        AtomicInteger strayCalls = new AtomicInteger();
+        NodeService anotherNode = new NodeService(request -> {
+            strayCalls.incrementAndGet();
+            return DescribeNodeReply.getDefaultInstance();
+        });
+        try (RpcServer stranger = RpcServer.open(
+                        new InetSocketAddress(known.get(), listener.port()),
+                        List.of(anotherNode),
+                        ConnectionEnds::watch);
+                var leader = new VerifiedListener(
+                        Channels.plain(),
+                        LEADER,
+                        CLUSTER,
+                        new HostPort("leader.test", stranger.port()),
+                        host -> Set.of(known.get()),
+                        10_000,
+                        () -> {})) {
+            await().pollInSameThread().until(() -> !leader.isConnected() && strayCalls.get() > 0);
+
+            known.set(InetAddress.getByName("127.0.0.1"));
+
+            await().pollInSameThread().until(leader::isConnected);
+            assertThat(leader.verified()).containsExactly("127.0.0.1");
+        }
     }
 
     @Test
