@@ -473,6 +473,61 @@ class DeathProofTest {
     }
 
     @Test
+    void aConfirmationDoesNotApplyToALaterTerm() {
+        addresses.otherVoters.add(3);
+        client.die();
+        rig.pass(50);
+        anotherController();
+
+        reply(3, true);
+        assertThat(isFencedSoon()).isFalse();
+    }
+
+    @Test
+    void aConfirmationDoesNotReplaceACurrentLookup() {
+        addresses.otherVoters.add(3);
+        addresses.names.put("host2", List.of());
+        client.die();
+        rig.pass(50);
+        reply(3, true);
+        assertThat(isFencedSoon()).isFalse();
+
+        addresses.names.remove("host2");
+        rig.pass(150);
+        reply(3, true);
+        rig.pass(20);
+        assertThat(rig.batches(CauseKind.PROOF_OF_DEATH)).hasSize(1);
+    }
+
+    @Test
+    void aFormerControllerThatReturnsBeforeTheConfirmationIsNotFenced() {
+        addresses.otherVoters.add(3);
+        addresses.voters.add(2);
+        addresses.gone.add("i2");
+        rig.watchEnds(2, SessionEnd.BY_PEER);
+        anotherController();
+        rig.pass(50);
+        rig.client(2).session.onClosed(SessionEnd.RESET, rig.nowNs);
+
+        reply(3, true);
+        assertThat(isFencedSoon()).isFalse();
+    }
+
+    @Test
+    void withoutAConfirmationTheSessionTimeoutFencesAndEndsTheRequests() {
+        addresses.otherVoters.add(3);
+        client.die();
+        rig.pass(3500);
+        assertThat(rig.batches(CauseKind.SESSION_TIMEOUT)).hasSize(1);
+
+        reply(3, true);
+        addresses.confirmations.clear();
+        rig.pass(500);
+        assertThat(addresses.confirmations).isEmpty();
+        assertThat(rig.batches(CauseKind.PROOF_OF_DEATH)).isEmpty();
+    }
+
+    @Test
     void aVoterConfirmsOnlyARecentFinOfAProcessWithoutAnotherWatch() {
         rig.watchEnds(2, SessionEnd.RESET);
         assertThat(confirms("i2")).isFalse();
