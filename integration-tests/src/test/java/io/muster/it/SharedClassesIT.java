@@ -2,6 +2,8 @@ package io.muster.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.log.v1.BrokerState;
+import io.muster.rpc.v1.AddressState;
 import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,7 +75,14 @@ class SharedClassesIT {
             controller.stop();
             controller.startWith(recorded("restarted"));
             cluster.awaitUnfenced(1, 2, 3);
-            cluster.nodes().forEach(NodeProcess::stop);
+            // a proof of death, and a failover
+            int victim = cluster.controllerId() % 3 + 1;
+            cluster.awaitThat(
+                    "its address is verified",
+                    () -> cluster.broker(victim).getAddress() == AddressState.ADDRESS_VERIFIED);
+            cluster.node(victim).kill();
+            cluster.awaitState(BrokerState.FENCED, victim);
+            cluster.nodes().stream().filter(NodeProcess::isAlive).forEach(NodeProcess::stop);
         }
         try (var files = Files.newDirectoryStream(dir, "*.classes")) {
             for (Path file : files) {

@@ -80,9 +80,10 @@ public final class ControllerWatchers {
 
     /** This voter's evidence for the controller: the process's watch has ended with a FIN, and it has no other. */
     public synchronized ConfirmDeathReply confirmDeath(int broker, String incarnation, long nowNs) {
-        boolean confirmed = fins.has(broker, incarnation, nowNs)
-                && open.stream()
-                        .noneMatch(watcher -> watcher.request.getIncarnation().equals(incarnation));
+        // In this order the periodic requests run both checks, so a failover does not have to link them.
+        boolean confirmed = open.stream()
+                        .noneMatch(watcher -> watcher.request.getIncarnation().equals(incarnation))
+                && fins.has(broker, incarnation, nowNs);
         return ConfirmDeathReply.newBuilder()
                 .setVoterId(current.get().getVoterId())
                 .setConfirmed(confirmed)

@@ -49,9 +49,9 @@ public final class SecondVoterClient implements SecondVoter, AutoCloseable {
         return otherVoters.get();
     }
 
-    /** Opens missing connections and replaces silent ones, so that a failover waits for no handshake. Call it periodically. */
+    /** Opens missing connections and replaces silent ones, so that a failover waits for no handshake or class loading. Call it periodically. */
     public void keepConnected() {
-        askAll(-1, "", reply -> {});
+        var unused = confirmation(-1, "");
     }
 
     @Override
