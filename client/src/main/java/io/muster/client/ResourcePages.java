@@ -20,8 +20,12 @@ final class ResourcePages {
         ListResourcesReply page = ask.apply(request.toBuilder().setAfter("").build());
         ListResourcesReply.Builder all = page.toBuilder().clearNextAfter();
         while (page.hasNextAfter()) {
-            page = ask.apply(request.toBuilder().setAfter(page.getNextAfter()).build());
-            all.addAllResources(page.getResourcesList());
+            String after = page.getNextAfter();
+            page = ask.apply(request.toBuilder().setAfter(after).build());
+            // After a failover, an older controller may reply with all resources.
+            page.getResourcesList().stream()
+                    .filter(resource -> resource.getName().compareTo(after) > 0)
+                    .forEach(all::addResources);
         }
         return all.build();
     }
