@@ -219,4 +219,9 @@ class PlanCommandTest extends ControllerCommandTest {
     void aMalformedPlanIsRefusedWithCauseAndPosition(String text, String expected) throws IOException {
         assertRefused(muster("plan apply " + file("\n" + text)), ExitCodes.USAGE, "line 2, " + expected);
     }
+
+    @Test
+    void theDryRunOfACreationIsRefusedWithTheCommandsThatMakePlans() throws IOException {
+        assertRefused(muster("plan apply " + file("{\"resource\": {}}")), ExitCodes.USAGE, "'resources alter'");
+    }
 }

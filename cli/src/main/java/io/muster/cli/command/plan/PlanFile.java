@@ -58,6 +58,6 @@ final class PlanFile {
     private static MusterException refused(String what) {
         return new MusterException(
                 ErrorCode.INVALID_ARGUMENT,
-                what + "; save the output of a change run with '--dry-run -o json', and pass that file.");
+                what + "; run a broker change or 'resources alter' with '--dry-run -o json', and pass its output.");
     }
 }
