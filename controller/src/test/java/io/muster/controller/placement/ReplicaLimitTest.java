@@ -10,6 +10,7 @@ import io.muster.controller.decide.handover.ReassignPartition;
 import io.muster.controller.decide.membership.StopBroker;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.operation.StopCheck;
+import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.DeleteResource;
 import io.muster.controller.decide.resource.GrowResource;
@@ -19,15 +20,18 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
+import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.ReassignPartitionRequest;
 import io.muster.rpc.v1.StartOperationRequest;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every batch of these tests is checked against the limits. */
 class ReplicaLimitTest {
@@ -256,5 +260,91 @@ class ReplicaLimitTest {
         decider.run(new GrowResource(decider.partition("b", 0).resource().id()));
         decider.settle();
         assertThat(decider.leaders(1) + decider.leaders(4)).isEqualTo(30);
+    }
+
+    private void start(OperationKind kind, int id) {
+        decider.run(new StartOperation(
+                StartOperationRequest.newBuilder().setKind(kind).addBrokers(id).build()));
+    }
+
+    @Test
+    void aDrainDoesNotCountOnTheRoomOfACordonedBroker() {
+        largeAndSmall();
+        join(3, UNLIMITED);
+        start(OperationKind.DRAIN, 3);
+        decider.settle();
+        join(4, 2);
+        assertThatThrownBy(() -> start(OperationKind.DRAIN, 1)).hasMessageContaining("room for 2");
+    }
+
+    @Test
+    void aLeaderDrainKeepsServingWhatDoesNotFit() {
+        largeAndSmall();
+        decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN_LEADERS)
+                .addBrokers(1)
+                .setAsFarAsPossible(true)
+                .build()));
+        decider.settle();
+        assertThat(decider.leaders(1)).isEqualTo(15);
+        assertThat(decider.leaders(2)).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 45})
+    void randomChangesKeepTheLimitsAndHealWhenThereIsRoom(int seed) {
+        Random random = new Random(seed);
+        for (int id = 1; id <= 6; id++) {
+            join(id, id <= 3 ? UNLIMITED : 8 + random.nextInt(20), "rack" + id % 3);
+        }
+        for (int step = 0; step < 40; step++) {
+            try {
+                changeAtRandom(random);
+            } catch (MusterException e) {
+                assertThat(e.code().isRefusal()).as(e.getMessage()).isTrue();
+            }
+        }
+        decider.settle();
+        decider.advance(Decider.DELAY_MS); // a broker that has flapped must wait before it is unfenced
+        for (int id = 1; id <= 9; id++) {
+            if (id > 6 || decider.broker(id).isFenced()) {
+                join(id, UNLIMITED, "rack" + id % 3);
+            }
+        }
+        decider.advance(Decider.DELAY_MS);
+        decider.settle();
+        assertThat(leaderless()).isZero();
+        assertThat(decider.partitions()).noneMatch(state -> state.isUnderReplicated() || state.isMoving());
+    }
+
+    private void changeAtRandom(Random random) {
+        int id = 1 + random.nextInt(6);
+        String name = "r" + random.nextInt(4);
+        var alter = AlterResourceRequest.newBuilder().setName(name);
+        switch (random.nextInt(12)) {
+            case 0, 1, 2 ->
+                decider.run(new CreateResource(resource(name, 8, 1 + random.nextInt(3))
+                        .setStateKind(random.nextInt(3) == 0 ? StateKind.STATE_DURABLE : StateKind.STATE_NONE)
+                        .setColocateWith(name.equals("r1") ? "r0" : "")
+                        .setApartFrom(name.equals("r2") ? "r0" : "")
+                        .build()));
+            case 3 ->
+                decider.run(AlterResource.of(
+                        alter.setReplicas(1 + random.nextInt(3)).build()));
+            case 4 ->
+                decider.run(AlterResource.of(
+                        alter.setPartitions(8 + random.nextInt(8)).build()));
+            case 5, 6, 7 -> {
+                if (decider.broker(id).isFenced()) {
+                    join(id, Math.max(1, decider.replicas(id) + random.nextInt(-2, 8)), "rack" + id % 3);
+                } else {
+                    decider.fence(id, CauseKind.PROOF_OF_DEATH);
+                }
+            }
+            case 8 -> start(random.nextBoolean() ? OperationKind.DRAIN : OperationKind.DRAIN_LEADERS, id);
+            case 9 -> kill();
+            case 10 -> decider.balance();
+            default -> decider.agentsWork();
+        }
     }
 }

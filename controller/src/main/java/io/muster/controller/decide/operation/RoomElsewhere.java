@@ -72,7 +72,12 @@ final class RoomElsewhere {
                     .filter(slot -> image.partitionAt(slot).keeps(broker.id()))
                     .count();
         }
-        long room = brokers.roomFor(needed, stays.and(brokers::isLive));
+        List<Map<String, String>> requirements = resourcesOf(image, leaving).stream()
+                .map(Resource::requiredTags)
+                .distinct()
+                .toList();
+        long room = brokers.roomFor(
+                needed, stays.and(b -> requirements.stream().anyMatch(tags -> brokers.mayGetReplica(b, tags))));
         return room >= needed
                 ? Optional.empty()
                 : Optional.of(Sentences.count(needed, "replica")
