@@ -89,8 +89,7 @@ final class TruthOracle {
         for (Finding finding : report.getFindingsList()) {
             require(
                     hasCause(finding, world, isOverQuota)
-                            || (finding.getRunbook().isEmpty()
-                                    && !status.getReplicaShortage().isEmpty()
+                            || (finding.getSentence().equals(status.getReplicaShortage())
                                     && isAnyFull(controller.image())),
                     () -> "health raises a false alarm: " + finding.getSentence());
         }

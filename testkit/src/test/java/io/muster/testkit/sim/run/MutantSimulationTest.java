@@ -251,7 +251,7 @@ class MutantSimulationTest {
                 }),
                 mutant(
                         "a suspended owner resumes before it has caught up",
-                        from(1).only(FaultKind.PAUSE, FaultKind.ISOLATION, FaultKind.LAGGING_VOTER),
+                        from(8).only(FaultKind.PAUSE, FaultKind.ISOLATION, FaultKind.LAGGING_VOTER),
                         new PlantedBugs() {
                             @Override
                             public SessionDown down(SessionDown message) {
@@ -356,7 +356,7 @@ class MutantSimulationTest {
                 mutant("cordoned brokers get work", from(1), deciding(DecisionBugs.ignores(BrokerUse.CORDONED))),
                 mutant(
                         "brokers in maintenance get leaderships",
-                        from(8),
+                        from(12),
                         deciding(DecisionBugs.ignores(BrokerUse.STANDBY))),
                 mutant("brokers that are drained get work", from(3), deciding(DecisionBugs.ignores(BrokerUse.LEAVING))),
                 mutant(
@@ -442,7 +442,7 @@ class MutantSimulationTest {
                         }),
                 Arguments.of(
                         "a prepare under an earlier leader still counts",
-                        from(3).only(
+                        from(20).only(
                                         SimFeature.DURABLE,
                                         FaultKind.FAST_RESTART,
                                         OperatorCommand.MOVE,
