@@ -69,6 +69,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     private volatile Supplier<ControllerNotice.Builder> voters = ControllerNotice::newBuilder;
     private volatile MetadataQuota quota = MetadataQuota.UNLIMITED;
     private volatile long epoch;
+    private volatile boolean isSuperseded;
     private volatile ObservedStatus observed;
 
     /**
@@ -330,8 +331,23 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                         loop.onImageReplaced(image, environment.nanoClock().getAsLong()));
     }
 
+    /** Deactivates the controller permanently, even if Raft elects this voter again before it is closed. */
+    public void supersede() {
+        isSuperseded = true;
+        onNotLeading("the quorum has a newer generation");
+    }
+
     @Override
     public void onLeading(long newEpoch, MetadataImage image) {
+        if (!isSuperseded) {
+            activate(newEpoch, image);
+        }
+        if (isSuperseded) { // another thread may have set it during the activation
+            supersede();
+        }
+    }
+
+    private void activate(long newEpoch, MetadataImage image) {
         long nowNs = environment.nanoClock().getAsLong();
         liveness.deactivate("This node was re-elected in epoch " + newEpoch + ".");
         liveness.activate(newEpoch, image, nowNs);

@@ -37,6 +37,17 @@ class ControllerChangeTest {
     }
 
     @Test
+    void aSupersededControllerIgnoresItsReelection() {
+        long epoch = rig.controller.epoch();
+        rig.controller.supersede();
+
+        rig.controller.onLeading(epoch + 1, rig.log.image());
+        rig.settle();
+
+        assertThat(rig.controller.epoch()).isZero();
+    }
+
+    @Test
     void neitherABusyDecisionLoopNorAStalledFeedNorOtherBrokersDelayTheFirstRenewal() {
         rig.client(2);
         long stalledAt = rig.log.image().nextOffset();
