@@ -3,6 +3,7 @@ package io.muster.net;
 import io.muster.logging.SafeLogger;
 import io.muster.net.Lookup.Resolver;
 import io.muster.task.SharedThreads;
+import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,8 @@ final class AddressCache {
     static final long PREFETCH_MS = 30_000;
     /** A name that has not been looked up for this long is no longer reported as slow. */
     static final long REPORT_MS = 60_000;
+    /** A call that began with outdated addresses may still be in progress for this long. */
+    static final long STALE_MS = 3_000;
 
     private static final SafeLogger LOG = SafeLogger.of(AddressCache.class);
 
@@ -54,6 +57,7 @@ final class AddressCache {
     private static final class Name {
         final AtomicBoolean isSlow = new AtomicBoolean();
         final AtomicBoolean isFailing = new AtomicBoolean();
+        volatile long staleUntilMs = Long.MIN_VALUE;
         Lookup latest;
 
         Name(Lookup first) {
@@ -80,6 +84,9 @@ final class AddressCache {
         Lookup lookup = new Lookup(host, known == null ? List.of() : known.latest.known(), clockMs);
         if (running.get() >= purpose.runningMax) {
             lookup.fail("too many DNS lookups are in progress");
+            if (known != null) {
+                markStale(known);
+            }
             return lookup;
         }
         Name name = names.computeIfAbsent(host, added -> new Name(lookup));
@@ -102,7 +109,13 @@ final class AddressCache {
     private void run(String host, Name name, Lookup lookup) {
         try {
             Future<?> warning = SharedThreads.after(Lookup.SLOW_MS, () -> noteSpeed(host, name, lookup));
-            lookup.run(resolver);
+            lookup.run(queried -> {
+                InetAddress[] answer = resolver.resolve(queried);
+                if (!List.of(answer).containsAll(lookup.known())) {
+                    markStale(name);
+                }
+                return answer;
+            });
             warning.cancel(false);
         } finally {
             running.decrementAndGet();
@@ -112,6 +125,10 @@ final class AddressCache {
         }
         noteSpeed(host, name, lookup);
         noteOutcome(host, name, lookup);
+    }
+
+    private void markStale(Name name) {
+        name.staleUntilMs = clockMs.getAsLong() + STALE_MS;
     }
 
     private static void noteSpeed(String host, Name name, Lookup lookup) {
@@ -145,10 +162,12 @@ final class AddressCache {
         }
     }
 
-    /** Whether a new connection may use addresses that the name no longer has. */
+    /** Whether a new or recent connection may use addresses that the name no longer has. */
     synchronized boolean isStale(String host) {
         Name name = names.get(host);
-        return name != null && !name.latest.hasAnswer() && !name.latest.known().isEmpty();
+        return name != null
+                && !name.latest.known().isEmpty()
+                && (!name.latest.hasAnswer() || clockMs.getAsLong() < name.staleUntilMs);
     }
 
     /** The names in use whose lookups are slow, sorted. */

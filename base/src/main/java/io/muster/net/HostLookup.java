@@ -55,7 +55,7 @@ public final class HostLookup {
         }
     }
 
-    /** Whether a new connection may use addresses that the name no longer has. Does not block. */
+    /** Whether a new or recent connection may use addresses that the name no longer has. Does not block. */
     public static boolean isStale(String host) {
         return CACHE.isStale(host);
     }

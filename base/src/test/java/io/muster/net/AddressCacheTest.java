@@ -72,6 +72,16 @@ class AddressCacheTest {
     }
 
     @Test
+    void aChangedNameIsStaleUntilCallsToItsOldAddressHaveEnded() throws Exception {
+        cache.lookUp(HOST, Purpose.CONNECT);
+        answer(2);
+
+        assertThat(cache.isStale(HOST)).isTrue();
+        nowMs.addAndGet(AddressCache.STALE_MS);
+        assertThat(cache.isStale(HOST)).isFalse();
+    }
+
+    @Test
     void aSlowNameIsReportedUntilALookupIsFast() throws Exception {
         cache.lookUp(HOST, Purpose.CONNECT);
         nowMs.addAndGet(AddressCache.RETRY_MS);
@@ -101,6 +111,7 @@ class AddressCacheTest {
         }
         assertThat(pending).hasSize(Purpose.PROBE.runningMax);
         assertThat(cache.lookUp(HOST, Purpose.PROBE).awaitKnown()).containsExactly(address(1));
+        assertThat(cache.isStale(HOST)).isTrue();
 
         Lookup lookup = cache.lookUp(HOST, Purpose.CONNECT);
         answer(2);
