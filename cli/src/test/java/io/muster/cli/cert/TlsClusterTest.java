@@ -19,7 +19,9 @@ import io.muster.client.ResourceSpec;
 import io.muster.client.transport.Channels;
 import io.muster.config.ports.FreePorts;
 import io.muster.log.v1.OperationKind;
+import io.muster.metadata.image.Generation;
 import io.muster.net.HostPort;
+import io.muster.quorum.wire.RatisIds;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.ChangeOperationRequest;
 import io.muster.rpc.v1.ChangeOptions;
@@ -55,6 +57,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
@@ -374,26 +377,31 @@ class TlsClusterTest {
                         dir.resolve("node-3.key"), dir.resolve("node-3.pem"), dir.resolve("ca.pem")));
                 Identity broker = certificates.user(Principal.Kind.NODE, "18")) {
             HostPort voter = raftListenerOf(lost);
+            String clusterId = Answers.await(
+                            lost.member(1).admin().describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
+                    .getClusterId();
+            ByteString group = RatisIds.groupId(clusterId, Generation.FIRST).toByteString();
             lost.kill(2);
             lost.kill(3);
 
-            // Ratis rejects the missing group id, so the request has passed the guard.
             await().atMost(Duration.ofSeconds(60))
-                    .untilAsserted(() -> assertThatThrownBy(() -> askForPreVote(voter, three, "3-abc"))
-                            .hasMessageContaining("INTERNAL: bytes.size()"));
-            assertThatThrownBy(() -> askForPreVote(voter, broker, "18-abc"))
+                    .ignoreExceptions() // it refuses while it still has a leader
+                    .until(() -> askForPreVote(voter, group, three, "3-abc"));
+            assertThatThrownBy(() -> askForPreVote(voter, group, broker, "18-abc"))
                     .hasMessageContaining("as far as this voter and its bootstrap servers know");
         }
     }
 
-    private static void askForPreVote(HostPort node, Identity identity, String sender) throws Exception {
-        ask(
+    private static boolean askForPreVote(HostPort node, ByteString group, Identity identity, String sender)
+            throws Exception {
+        return ask(
                 node,
                 identity,
                 RequestVoteRequestProto.newBuilder()
                         .setPreVote(true)
                         .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(FORGED_TERM))
-                        .setServerRequest(header(sender, "1")));
+                        .setServerRequest(header(sender, "1")
+                                .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group))));
     }
 
     private static void askForVote(@Nullable Identity identity, String sender, String receiver) throws Exception {
@@ -403,13 +411,16 @@ class TlsClusterTest {
                 RequestVoteRequestProto.newBuilder().setServerRequest(header(sender, receiver)));
     }
 
-    private static void ask(HostPort node, @Nullable Identity identity, RequestVoteRequestProto.Builder vote)
+    /** Returns whether the vote was granted. */
+    private static boolean ask(HostPort node, @Nullable Identity identity, RequestVoteRequestProto.Builder vote)
             throws Exception {
         var channel = toRaftPort(node, identity);
         try {
-            var unused = RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+            return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(10, TimeUnit.SECONDS)
-                    .requestVote(vote.setCandidateTerm(FORGED_TERM).build());
+                    .requestVote(vote.setCandidateTerm(FORGED_TERM).build())
+                    .getServerReply()
+                    .getSuccess();
         } finally {
             channel.shutdownNow();
         }
