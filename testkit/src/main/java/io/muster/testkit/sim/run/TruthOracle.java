@@ -74,7 +74,7 @@ final class TruthOracle {
     private void check(SimVoter controller, GroundTruth world) {
         world.sample();
         ClusterStatus status = cluster.bugs().status(controller.status());
-        StatusReport report = Findings.judge(StatusReport.newBuilder().setCluster(status), null, status.getNowMs());
+        StatusReport report = judge(status);
         Observation observation = controller.unit().observe(controller.image());
         cluster.features().useIf(!status.getFencingHold().isEmpty(), SimFeature.FENCING_HOLD);
         world.partitions().forEach(partition -> checkPartition(partition, observation, report));
@@ -86,11 +86,13 @@ final class TruthOracle {
         boolean isOverQuota =
                 controller.image().sizeBytes() >= controller.unit().quota().bytes();
         require(!isOverQuota || has(report, "MusterMetadataQuota"), () -> "health omits the exhausted metadata quota");
-        for (Finding finding : report.getFindingsList()) {
+        // A full broker justifies the shortage; every other finding needs its own cause.
+        StatusReport others = status.getReplicaShortage().isEmpty() || !isAnyFull(controller.image())
+                ? report
+                : judge(status.toBuilder().clearReplicaShortage().build());
+        for (Finding finding : others.getFindingsList()) {
             require(
-                    hasCause(finding, world, isOverQuota)
-                            || (finding.getSentence().equals(status.getReplicaShortage())
-                                    && isAnyFull(controller.image())),
+                    hasCause(finding, world, isOverQuota),
                     () -> "health raises a false alarm: " + finding.getSentence());
         }
         if (!world.brokers().isEmpty()) {
@@ -102,6 +104,10 @@ final class TruthOracle {
                             .registered()
                             .id());
         }
+    }
+
+    private static StatusReport judge(ClusterStatus status) {
+        return Findings.judge(StatusReport.newBuilder().setCluster(status), null, status.getNowMs());
     }
 
     private void checkPartition(PartitionFacts facts, Observation observation, StatusReport report) {
