@@ -116,7 +116,8 @@ final class OperationInvariants {
                 if (!waits
                         && broker.isUnfenced()
                         && !state.hasReplica(broker.id())
-                        && Convergence.mayHost(image, broker.id(), state)) {
+                        && Convergence.mayHost(image, broker.id(), state)
+                        && !ReplicaLimits.wasFull(applied, broker.id())) {
                     throw tally.broken(
                             13,
                             state + " was not replaced at offset " + applied.offset() + ", and broker " + broker.id()
