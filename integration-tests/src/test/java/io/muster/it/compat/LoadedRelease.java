@@ -13,12 +13,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** The jars of a release in a class loader of their own, with {@code programs/RoutesReader.java}. It stays open for their shared threads. */
 record LoadedRelease(ClassLoader loader) {
+    /** Unloading a release's copy of Netty would also unregister the native methods of the test's own copy. */
+    private static final List<ClassLoader> RETAINED = new CopyOnWriteArrayList<>();
+
     private static final Path READER = Baseline.HOME.resolve("programs/RoutesReader.java");
     private static final String LOGGING = """
             <configuration>
@@ -52,7 +56,9 @@ record LoadedRelease(ClassLoader loader) {
         for (Path jar : jars) {
             urls.add(jar.toUri().toURL());
         }
-        return new LoadedRelease(new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()));
+        var loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        RETAINED.add(loader);
+        return new LoadedRelease(loader);
     }
 
     /** The code under test. */
