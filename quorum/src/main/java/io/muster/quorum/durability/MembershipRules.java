@@ -25,6 +25,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,12 +181,14 @@ public final class MembershipRules implements ServerInterceptor {
 
     /** The reply, or null if the decision is left to Ratis. */
     private @Nullable RequestVoteReplyProto answer(RequestVoteRequestProto vote) {
+        RaftRpcRequestProto header = vote.getServerRequest();
+        RaftPeerId candidate = RaftPeerId.valueOf(header.getRequestorId());
+        // Ratis's handler has the same hook, so that a test's network faults apply to all votes.
+        CodeInjectionForTesting.execute("RaftServerImpl.requestVote", members.self(), candidate, vote);
         synchronized (division()) {
             if (!decides(vote)) {
                 return null;
             }
-            RaftRpcRequestProto header = vote.getServerRequest();
-            RaftPeerId candidate = RaftPeerId.valueOf(header.getRequestorId());
             boolean isGranted = vote.getPreVote() || castVote(candidate, vote.getCandidateTerm());
             return RequestVoteReplyProto.newBuilder()
                     .setServerReply(RaftRpcReplyProto.newBuilder()
