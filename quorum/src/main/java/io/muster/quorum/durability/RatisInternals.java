@@ -1,14 +1,19 @@
 package io.muster.quorum.durability;
 
+import static io.muster.quorum.wire.RatisReflection.call;
+import static io.muster.quorum.wire.RatisReflection.field;
+import static io.muster.quorum.wire.RatisReflection.forward;
+import static io.muster.quorum.wire.RatisReflection.method;
+import static io.muster.quorum.wire.RatisReflection.part;
+import static io.muster.quorum.wire.RatisReflection.proxy;
+import static io.muster.quorum.wire.RatisReflection.read;
+import static io.muster.quorum.wire.RatisReflection.type;
+import static io.muster.quorum.wire.RatisReflection.write;
 import static java.util.Objects.requireNonNull;
 
-import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import java.lang.reflect.Field;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,7 +26,6 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.ServerImplUtils;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -192,85 +196,5 @@ final class RatisInternals {
             }
         }
         call(setRaftConf, state, LogProtoUtils.toRaftConfiguration(entry));
-    }
-
-    private static Object proxy(Class<?> type, InvocationHandler handler) {
-        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
-    }
-
-    private static @Nullable Object forward(Method method, Object target, Object[] args) throws Throwable {
-        try {
-            method.setAccessible(true);
-            return method.invoke(target, args);
-        } catch (InvocationTargetException e) {
-            throw e.getTargetException();
-        }
-    }
-
-    private static @Nullable Object call(Method method, @Nullable Object target, @Nullable Object... args) {
-        try {
-            return method.invoke(target, args);
-        } catch (InvocationTargetException e) {
-            throw new IllegalStateException("Ratis failed in " + method.getName() + ": " + e.getCause(), e);
-        } catch (IllegalAccessException e) {
-            throw unsupported(method.getName(), e);
-        }
-    }
-
-    private static Object part(Object owner, String name) {
-        return requireNonNull(read(field(owner.getClass(), name), owner));
-    }
-
-    private static @Nullable Object read(Field field, Object owner) {
-        try {
-            return field.get(owner);
-        } catch (IllegalAccessException e) {
-            throw unsupported(field.getName(), e);
-        }
-    }
-
-    private static void write(Field field, Object owner, Object value) {
-        try {
-            field.set(owner, value);
-        } catch (IllegalAccessException e) {
-            throw unsupported(field.getName(), e);
-        }
-    }
-
-    private static Class<?> type(String name) {
-        Class<?> neighbour = ServerImplUtils.class;
-        try {
-            return Class.forName(neighbour.getPackageName() + "." + name, false, neighbour.getClassLoader());
-        } catch (ClassNotFoundException e) {
-            throw unsupported(name, e);
-        }
-    }
-
-    private static Method method(Class<?> owner, String name, Class<?>... parameters) {
-        try {
-            Method method =
-                    owner.isInterface() ? owner.getMethod(name, parameters) : owner.getDeclaredMethod(name, parameters);
-            method.setAccessible(true);
-            return method;
-        } catch (NoSuchMethodException e) {
-            throw unsupported(owner.getSimpleName() + "." + name, e);
-        }
-    }
-
-    private static Field field(Class<?> owner, String name) {
-        try {
-            Field field = owner.getDeclaredField(name);
-            field.setAccessible(true);
-            return field;
-        } catch (NoSuchFieldException e) {
-            throw unsupported(owner.getSimpleName() + "." + name, e);
-        }
-    }
-
-    private static MusterException unsupported(String member, Exception cause) {
-        return new MusterException(
-                ErrorCode.FAILED_PRECONDITION,
-                "Cannot access " + member + " in Apache Ratis. Use the version of Ratis that Muster depends on.",
-                cause);
     }
 }
