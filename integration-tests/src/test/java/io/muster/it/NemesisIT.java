@@ -20,6 +20,7 @@ import io.muster.rpc.v1.SetBrokerFenceRequest;
 import io.muster.security.Identity;
 import io.muster.testkit.history.CommittedLog;
 import io.muster.testkit.history.DataChecker;
+import io.muster.testkit.history.DataEvent;
 import io.muster.testkit.history.DataSize;
 import io.muster.testkit.history.History;
 import io.muster.testkit.history.HistoryChecker;
@@ -37,6 +38,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -47,6 +49,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -216,8 +219,13 @@ class NemesisIT {
         double converged = secondsSince(began) - harmed;
 
         sink.close();
+        // Read before the kills: the first one can cause a failover, and writes under a ready set beyond the checked
+        // log.
+        List<DataEvent> events = store().events();
+        Map<String, Map<Integer, BitSet>> copies = store().copies();
         cluster.nodes().forEach(NodeProcess::kill);
-        List<Violation> violations = judge(nemesis, operator, end);
+        List<Violation> violations =
+                judge(nemesis, end, log -> DataChecker.check(events, copies, log, operator.uncleanRequests()));
         violations.addAll(probe.check(nemesis.periods()));
         String summary = summary(nemesis, harmed)
                 + " longest without a leader beside a healthy, connected majority %.1f s,"
@@ -396,7 +404,7 @@ class NemesisIT {
                         || partition.getReadyCount() == partition.getReplicasCount());
     }
 
-    private List<Violation> judge(Nemesis nemesis, CarelessOperator operator, long end) {
+    private List<Violation> judge(Nemesis nemesis, long end, Function<CommittedLog, List<Violation>> checkData) {
         History history = recorder.history();
         List<Violation> violations = new ArrayList<>();
         look(nemesis);
@@ -409,7 +417,7 @@ class NemesisIT {
         }
         violations.addAll(HistoryChecker.check(history, first));
         if (violations.stream().noneMatch(violation -> violation.rule() == Rule.LOG_INVARIANTS)) {
-            violations.addAll(DataChecker.check(store().events(), store().copies(), first, operator.uncleanRequests()));
+            violations.addAll(checkData.apply(first));
         }
         violations.addAll(checkSize(nemesis));
         return violations;
