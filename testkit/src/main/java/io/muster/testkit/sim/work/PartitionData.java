@@ -23,6 +23,9 @@ final class PartitionData {
     /** Brokers whose copy a fault has deleted, until they have a complete one again. */
     private final Set<Integer> missing = new HashSet<>();
 
+    /** Brokers that have lost the last acknowledged write in an unclean stop. */
+    private final Set<Integer> unflushed = new HashSet<>();
+
     private long joinedEpoch;
     private long writes;
     /** The last acknowledged write; 0 if there is none, or an operator has given the data up. */
@@ -86,8 +89,15 @@ final class PartitionData {
 
     /** A fault takes the last write from the broker's copy. */
     void loseTail(int broker) {
+        if (isWritten() && isComplete(broker)) {
+            unflushed.add(broker);
+        }
         losing(broker);
         disk(broker).computeIfPresent(file, (name, last) -> Math.max(0, last - 1));
+    }
+
+    boolean hasLostTail(int broker) {
+        return unflushed.contains(broker);
     }
 
     String describe(int broker) {
@@ -121,6 +131,7 @@ final class PartitionData {
     void write(Set<Integer> replicas) {
         acknowledged = ++writes;
         damaged = false;
+        unflushed.clear();
         brokers.addAll(replicas);
         missing.removeAll(replicas);
         replicas.forEach(id -> disk(id).put(file, acknowledged));

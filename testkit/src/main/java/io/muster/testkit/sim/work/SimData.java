@@ -294,13 +294,17 @@ public final class SimData {
         if (circumstances.acceptsLoss(applied, before, after) && !(isUnconfirmed && isReadySetComplete(after))) {
             data.giveUp();
         } else if (isUnconfirmed || Circumstances.isUncleanElection(applied, before, after)) {
+            // An application that buffers its writes accepts the loss of those that only a dropped replica has flushed.
+            boolean isRestart = !isUnconfirmed && data.hasLostTail(after.leader());
+            List<Integer> complete = data.completeCopies().stream()
+                    .filter(id -> !isRestart || before.hasReplica(id))
+                    .toList();
             if (after.leader() != NONE
                     && !data.isComplete(after.leader())
                     && !hasLostCopy(applied, data, after.leader())) {
-                invariants.judge(
-                        22, data.completeCopies().isEmpty(), () -> staleElection(after, data.completeCopies()));
+                invariants.judge(22, complete.isEmpty(), () -> staleElection(after, complete));
             }
-            if (after.leader() != NONE && data.completeCopies().isEmpty()) {
+            if (after.leader() != NONE && complete.isEmpty()) {
                 data.giveUp();
             }
         } else if (data.isWritten()) {
