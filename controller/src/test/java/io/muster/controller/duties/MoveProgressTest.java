@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.FencingHold;
+import io.muster.controller.decide.handover.ReassignPartition;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.DeleteResource;
 import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.DeleteResourceRequest;
+import io.muster.rpc.v1.FollowerLag;
+import io.muster.rpc.v1.ReassignPartitionRequest;
 import io.muster.rpc.v1.StartOperationRequest;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -308,5 +312,33 @@ class MoveProgressTest {
         c.run(1);
         assertThat(c.setbacks().stalls()).isEmpty();
         assertThat(c.setbacks().leads()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lags", "lags with the source", "dies"})
+    void aTargetThatFailsAfterItsCopyIsReplaced(String fault) {
+        HealingCluster store = HealingCluster.replicated(7, 1, 3);
+        PartitionState placed = store.first();
+        int source = placed.replica(2);
+        int target = IntStream.rangeClosed(1, 7)
+                .filter(id -> !placed.hasReplica(id))
+                .findFirst()
+                .orElseThrow();
+        store.decider.run(new ReassignPartition(ReassignPartitionRequest.newBuilder()
+                .setResource("orders")
+                .addAllReplicas(List.of(placed.replica(0), placed.replica(1), target))
+                .build()));
+        store.kill(placed.replica(1));
+        store.run(3);
+        Set<Integer> faulty = fault.endsWith("source") ? Set.of(source, target) : Set.of(target);
+        store.lag =
+                (id, seconds) -> faulty.contains(id) ? FollowerLag.newBuilder().setStalledSeconds(seconds) : null;
+        faulty.forEach(fault.equals("dies") ? store::kill : store::evict);
+        assertThat(store.first()).matches(state -> state.isAdding(target) && state.isComplete(target));
+
+        store.run(120);
+
+        assertThat(store.first().readyBrokers()).hasSize(3).doesNotContain(target);
+        assertThat(store.first().replicas()).doesNotContain(placed.replica(1));
     }
 }

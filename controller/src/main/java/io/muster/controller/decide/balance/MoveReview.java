@@ -48,11 +48,23 @@ final class MoveReview {
         repairInstead(state);
         for (int target : state.brokersIn(state.addingMask())) {
             PartitionState now = transitions.now(slot);
-            if (now.isAdding(target) && !now.isComplete(target) && now.replicaCount() > 1) {
+            if (now.isAdding(target) && now.isComplete(target)) {
+                reviewCopied(now, target);
+            } else if (now.isAdding(target) && now.replicaCount() > 1) {
                 review(now, target);
             }
         }
         extendIfShort(transitions.now(slot));
+    }
+
+    /**
+     * An eligible target has all acknowledged writes, so it is not redirected. If it stalls, it becomes an ordinary replica,
+     * and is replaced like one.
+     */
+    private void reviewCopied(PartitionState state, int target) {
+        if (!state.isReady(target) && brokers.setbacks().stall(state, target) == Stall.REDIRECT) {
+            transitions.put(state.edit().adding(target, false).build());
+        }
     }
 
     /** A move cannot end below the minimum of ready replicas. If its copies are done, it must replace the next lost replica too. */
