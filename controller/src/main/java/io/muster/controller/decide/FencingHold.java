@@ -1,6 +1,5 @@
 package io.muster.controller.decide;
 
-import io.muster.controller.placement.BrokerIndex;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import java.util.ArrayList;
@@ -26,8 +25,8 @@ import java.util.TreeSet;
 public record FencingHold(String extent, Set<Integer> failing, Set<Integer> silent, boolean hasSurvivor) {
     public static final FencingHold NONE = new FencingHold("", Set.of(), Set.of(), true);
 
-    /** Ends the history entry of a fence that has passed over other silent brokers. */
-    public static final String PASSED_OVER = "other silent brokers were passed over";
+    /** In the history entry of a decision that has chosen leaders without the {@link #excluded} brokers. */
+    public static final String PASSED_OVER = "silent brokers were passed over";
 
     /** The smallest result of {@link #takeOversAtOnce}. */
     public static final int FEWEST_AT_ONCE = 1000;
@@ -106,11 +105,9 @@ public record FencingHold(String extent, Set<Integer> failing, Set<Integer> sile
         return !extent.isEmpty();
     }
 
-    /** Keeps a decision from granting partitions to silent brokers that wait for their turn to be fenced. */
-    public void excludeSilent(BrokerIndex brokers) {
-        if (hasSurvivor) {
-            silent.forEach(id -> brokers.setLive(id, false));
-        }
+    /** The silent brokers that wait for their turn to be fenced. No decision grants them partitions. */
+    public Set<Integer> excluded() {
+        return hasSurvivor ? silent : Set.of();
     }
 
     /** For operators; empty without a hold. */

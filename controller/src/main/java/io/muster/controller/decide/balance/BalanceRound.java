@@ -361,7 +361,7 @@ final class BalanceRound {
         add(parts, cleared.size(), "partition", "no longer suspected");
         return Sentences.join(
                 parts.isEmpty() ? "moves continued" : String.join(", ", parts),
-                transitions.tally().uncleanElections());
+                Sentences.join(transitions.tally().uncleanElections(), transitions.passedOver()));
     }
 
     private static void add(List<String> parts, int count, String noun, String what) {

@@ -26,7 +26,7 @@ public final class Departure {
         this.transitions = transitions;
         this.grants = transitions.grants();
         this.broker = broker;
-        transitions.brokers().setLive(broker, false);
+        transitions.exclude(broker);
     }
 
     /**

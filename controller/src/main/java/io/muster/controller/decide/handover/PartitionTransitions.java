@@ -4,6 +4,8 @@ import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.Attribution;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.FencingHold;
+import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.LeaderChoice;
@@ -11,7 +13,9 @@ import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionChanges;
 import io.muster.metadata.image.PartitionState;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,10 @@ public final class PartitionTransitions {
     private final Neighbourhood neighbours;
     private final LostCopies lostCopies;
     private final ChangeTally tally = new ChangeTally();
+
+    /** The brokers that get no partitions only because of a fencing hold. */
+    private final Set<Integer> silent;
+
     private @Nullable NewestCopy newestCopy;
 
     public PartitionTransitions(MetadataImage image, DecisionContext context) {
@@ -35,7 +43,8 @@ public final class PartitionTransitions {
         this.context = context;
         this.brokers = new BrokerIndex(image, context.rules());
         brokers.setSetbacks(context.evidence().setbacks());
-        context.hold().excludeSilent(brokers);
+        this.silent = new HashSet<>(context.hold().excluded());
+        silent.forEach(id -> brokers.setLive(id, false));
         this.changes = new PartitionChanges(image);
         Adoption adoption = new Adoption(brokers, context.clockMs());
         this.neighbours = new Neighbourhood(image, changes);
@@ -77,6 +86,12 @@ public final class PartitionTransitions {
     /** The brokers, with what this decision changes about them. */
     public BrokerIndex brokers() {
         return brokers;
+    }
+
+    /** From now on, this decision gives the broker nothing. */
+    void exclude(int broker) {
+        brokers.setLive(broker, false);
+        silent.remove(broker);
     }
 
     /** The partition at a slot, as it is after all changes so far. */
@@ -154,7 +169,12 @@ public final class PartitionTransitions {
 
     /** What happened to leaderships, for a sentence: "100 partitions moved to 2 brokers"; empty if nothing did. */
     public String summary() {
-        return tally.summary();
+        return Sentences.join(tally.summary(), passedOver());
+    }
+
+    /** The clause that explains why brokers that the log shows as unfenced were not chosen to lead; empty if there are none. */
+    public String passedOver() {
+        return silent.isEmpty() || tally.summary().isEmpty() ? "" : FencingHold.PASSED_OVER;
     }
 
     public ChangeTally tally() {

@@ -3,7 +3,6 @@ package io.muster.controller.decide.membership;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
-import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.ExpiredLease;
@@ -72,13 +71,7 @@ public record FenceBroker(int id, long epoch, CauseKind kind, String reason, Fla
             stateReason = wait.isEmpty() ? reason : Sentences.clause(reason) + wait;
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context);
-        Decision<Boolean> fenced = fence(transitions, broker, owner, stateReason, broker.duty(), losses);
-        if (!context.hold().hasSurvivor() || context.hold().silent().stream().allMatch(other -> other == id)) {
-            return fenced;
-        }
-        String sentence = Sentences.join(fenced.cause().getSentence(), FencingHold.PASSED_OVER);
-        return new Decision<>(
-                Decision.cause(kind, Decision.CONTROLLER, sentence), fenced.records(), fenced.reply(), fenced.rest());
+        return fence(transitions, broker, owner, stateReason, broker.duty(), losses);
     }
 
     /** Fences a broker that is not fenced; if {@code transitions} get full, that is a piece and the broker is FENCING. */
