@@ -129,6 +129,25 @@ class MoveProgressTest {
     }
 
     @Test
+    void aReplacementIsCancelledOnlyOnce() {
+        c.copySeconds = (broker, partition) -> broker == 1 ? 1 : 100;
+        c.delayMs = 0;
+        c.kill(1);
+        c.start(5);
+        c.run(3);
+        long offset = c.decider.image().nextOffset();
+
+        c.start(1);
+        c.run(30);
+
+        assertThat(c.decider.sentencesSince(offset))
+                .filteredOn(sentence -> sentence.contains("cancelled"))
+                .hasSize(1);
+        c.run(300);
+        assertThat(c.decider.replicas(5)).isEqualTo(16);
+    }
+
+    @Test
     void evennessWaitsWhileTheDataOfADeadBrokerIsCopied() {
         c.copySeconds = (broker, partition) -> 8;
         c.kill(1);

@@ -101,6 +101,7 @@ final class BalanceRound {
                 returnLeaders(plan, leader -> true);
                 keepPinned(plan);
                 if (!isRepairing && !isWorkSearchingForABroker()) {
+                    leaveCancelled(plan);
                     plan.even();
                 }
             });
@@ -147,6 +148,15 @@ final class BalanceRound {
             }
             plan.freeze(state);
         }
+    }
+
+    /** The verdict on a cancelled replacement lasts until a sample finds its target gone. It would cancel a new move to that target too. */
+    private void leaveCancelled(ClusterPlan plan) {
+        transitions.brokers().setbacks().stalls().forEach((id, stall) -> {
+            if (stall == Setbacks.Stall.CANCEL && image.isUsed(id.slot())) {
+                plan.freeze(transitions.now(id.slot()));
+            }
+        });
     }
 
     private boolean isAway(int broker, Resource resource) {
