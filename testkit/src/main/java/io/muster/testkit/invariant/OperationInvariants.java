@@ -17,7 +17,10 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -33,6 +36,9 @@ final class OperationInvariants {
 
     /** The brokers that have lost a partition because they could not serve it. Any broker that has not been tried comes before them. */
     private final Set<ReplicaId> failed = new HashSet<>();
+
+    /** By broker, the slots of the partitions that it has led. */
+    private final Map<Integer, BitSet> formerlyLed = new HashMap<>();
 
     OperationInvariants(Tally tally, BiPredicate<Applied, Integer> wasPassedOver) {
         this.wasPassedOver = wasPassedOver;
@@ -59,14 +65,20 @@ final class OperationInvariants {
     private void noteFailure(ImageDelta.PartitionChange change, CauseKind cause) {
         PartitionState before = change.before();
         PartitionState after = change.after();
-        if (before != null
-                && after != null
-                && before.leader() != NONE
-                && after.leader() != before.leader()
-                && (cause == CauseKind.LEAD_FAILED
-                        || (cause == CauseKind.READY_CHANGE && !after.isReady(before.leader())))) {
+        if (before == null || after == null || before.leader() == NONE || after.leader() == before.leader()) {
+            return;
+        }
+        formerlyLed.computeIfAbsent(before.leader(), id -> new BitSet()).set(after.slot());
+        if (cause == CauseKind.LEAD_FAILED || (cause == CauseKind.READY_CHANGE && !after.isReady(before.leader()))) {
             failed.add(new ReplicaId(after.slot(), before.leader()));
         }
+    }
+
+    /** A failure is logged only if it moves the partition. So when a failed leader hands over, its predecessors may have failed too. */
+    private boolean mayHaveFailed(PartitionState state, int broker) {
+        return failed.contains(new ReplicaId(state.slot(), broker))
+                || (failed.contains(new ReplicaId(state.slot(), state.releasing()))
+                        && formerlyLed.getOrDefault(broker, new BitSet()).get(state.slot()));
     }
 
     private static boolean anyCordoned(MetadataImage image) {
@@ -167,7 +179,7 @@ final class OperationInvariants {
                     && ready != before.releasing()
                     && after.isReady(ready)
                     && !wasPassedOver.test(applied, ready)
-                    && !failed.contains(new ReplicaId(after.slot(), ready))
+                    && !mayHaveFailed(before, ready)
                     && use(applied.before(), ready) == BrokerUse.OPEN
                     && applied.after().broker(ready).map(Broker::isUnfenced).orElse(false)) {
                 throw tally.broken(
