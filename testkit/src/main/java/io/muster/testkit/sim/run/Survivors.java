@@ -189,7 +189,13 @@ final class Survivors {
     /** After an unclean stop, any of the last complete copies may have the most writes, so all must report. */
     private boolean canElectByPosition(PartitionState state) {
         return (state.resource().isReplicated() || state.replicaCount() == 1)
-                && lastComplete(state).allMatch(copy -> isBack(state, copy));
+                && lastComplete(state).allMatch(copy -> isBack(state, copy))
+                && Arrays.stream(state.replicas()).noneMatch(id -> cannotOpen(state, id));
+    }
+
+    /** Such a replica reports no position. Its broker runs, so the data oracle forbids discarding its writes. */
+    private boolean cannotOpen(PartitionState state, int id) {
+        return cluster.node(id).runs() && !isHealthy(state, id) && !isPrepared(state, id);
     }
 
     /** True if the election after an unclean stop may wait for a while, because a replica that was not ready cannot report its position. */
