@@ -129,6 +129,29 @@ class MoveProgressTest {
     }
 
     @Test
+    void aStalledEligibleTargetCostsNoRecoveredSource() {
+        HealingCluster store = HealingCluster.replicated(7, 1, 2);
+        store.delayMs = 300_000;
+        PartitionState placed = store.first();
+        int[] targets =
+                IntStream.rangeClosed(1, 7).filter(id -> !placed.hasReplica(id)).toArray();
+        store.copySeconds = (id, partition) -> id == targets[1] ? 70 : 1;
+        store.decider.run(new ReassignPartition(ReassignPartitionRequest.newBuilder()
+                .setResource("orders")
+                .addAllReplicas(List.of(placed.leader(), targets[0], targets[1]))
+                .build()));
+        store.run(3);
+        store.lag = (id, seconds) -> id == targets[0] || (placed.hasReplica(id) && seconds < 50)
+                ? FollowerLag.newBuilder().setStalledSeconds(seconds)
+                : null;
+        List.of(placed.replica(1), placed.replica(2), targets[0]).forEach(store::evict);
+
+        store.run(80);
+
+        assertThat(store.first().readyBrokers()).hasSize(3).contains(targets[1]);
+    }
+
+    @Test
     void aReplacementIsCancelledOnlyOnce() {
         c.copySeconds = (broker, partition) -> broker == 1 ? 1 : 100;
         c.delayMs = 0;

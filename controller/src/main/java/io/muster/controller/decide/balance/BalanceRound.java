@@ -99,9 +99,9 @@ final class BalanceRound {
         if (clockMs >= image.balancePausedUntilMs() && throttle.changesMax() > 0) {
             budget.within(throttle.changesMax(), throttle::of, () -> {
                 returnLeaders(plan, leader -> true);
+                leaveCancelled(plan);
                 keepPinned(plan);
                 if (!isRepairing && !isWorkSearchingForABroker()) {
-                    leaveCancelled(plan);
                     plan.even();
                 }
             });

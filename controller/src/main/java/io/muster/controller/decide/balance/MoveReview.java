@@ -59,11 +59,17 @@ final class MoveReview {
 
     /**
      * An eligible target has all acknowledged writes, so it is not redirected. If it stalls, it becomes an ordinary replica,
-     * and is replaced like one.
+     * and leaves in place of a source once enough other copies are ready.
      */
     private void reviewCopied(PartitionState state, int target) {
         if (!state.isReady(target) && brokers.setbacks().stall(state, target) == Stall.REDIRECT) {
-            transitions.put(state.edit().adding(target, false).build());
+            PartitionEdit edit = state.edit().adding(target, false);
+            Arrays.stream(state.brokersIn(state.removingMask()))
+                    .filter(id -> !brokers.isLost(state, id))
+                    .boxed()
+                    .max(Comparator.comparing(state::isReady).thenComparing(brokers::isLiveId))
+                    .ifPresent(source -> edit.removing(source, false).removing(target, true));
+            transitions.put(edit.build());
         }
     }
 
