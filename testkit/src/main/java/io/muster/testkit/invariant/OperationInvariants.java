@@ -40,6 +40,8 @@ final class OperationInvariants {
     /** By broker, the slots of the partitions that it has led. */
     private final Map<Integer, BitSet> formerlyLed = new HashMap<>();
 
+    private final BitSet lastLeaderFailed = new BitSet();
+
     OperationInvariants(Tally tally, BiPredicate<Applied, Integer> wasPassedOver) {
         this.wasPassedOver = wasPassedOver;
         this.tally = tally;
@@ -69,7 +71,10 @@ final class OperationInvariants {
             return;
         }
         formerlyLed.computeIfAbsent(before.leader(), id -> new BitSet()).set(after.slot());
-        if (cause == CauseKind.LEAD_FAILED || (cause == CauseKind.READY_CHANGE && !after.isReady(before.leader()))) {
+        boolean hasFailed =
+                cause == CauseKind.LEAD_FAILED || (cause == CauseKind.READY_CHANGE && !after.isReady(before.leader()));
+        lastLeaderFailed.set(after.slot(), hasFailed);
+        if (hasFailed) {
             failed.add(new ReplicaId(after.slot(), before.leader()));
         }
     }
@@ -77,7 +82,7 @@ final class OperationInvariants {
     /** A failure is logged only if it moves the partition. So when a failed leader hands over, its predecessors may have failed too. */
     private boolean mayHaveFailed(PartitionState state, int broker) {
         return failed.contains(new ReplicaId(state.slot(), broker))
-                || (failed.contains(new ReplicaId(state.slot(), state.releasing()))
+                || (lastLeaderFailed.get(state.slot())
                         && formerlyLed.getOrDefault(broker, new BitSet()).get(state.slot()));
     }
 

@@ -195,7 +195,10 @@ final class Survivors {
 
     /** Such a replica reports no position. Its broker runs, so the data oracle forbids discarding its writes. */
     private boolean cannotOpen(PartitionState state, int id) {
-        return cluster.node(id).runs() && !isHealthy(state, id) && !isPrepared(state, id);
+        return cluster.node(id).runs()
+                && !isPrepared(state, id)
+                && (cluster.calls().affects(id, SimData.name(state))
+                        || cluster.data().faults().has(id, Defect.FULL_DISK));
     }
 
     /** True if the election after an unclean stop may wait for a while, because a replica that was not ready cannot report its position. */

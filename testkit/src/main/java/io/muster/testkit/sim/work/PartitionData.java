@@ -114,6 +114,7 @@ final class PartitionData {
     void join(int follower, long leaderEpoch) {
         brokers.add(follower);
         missing.remove(follower);
+        unflushed.remove(follower);
         disk(follower).put(file, acknowledged);
         joined(leaderEpoch).add(follower);
     }
