@@ -61,7 +61,7 @@ class CrashIT {
         cluster.awaitAllLedBy(without(victim));
         cluster.awaitState(BrokerState.FENCED, victim);
         assertThat(cluster.broker(victim).getReason()).isNotEmpty();
-        assertEpochsRose(before, cluster.partitions());
+        assertEpochsRose(before, cluster.partitions(), victim);
         long oldEpoch = cluster.broker(victim).getBrokerEpoch();
 
         cluster.node(victim).start();
@@ -158,6 +158,10 @@ class CrashIT {
         cluster.awaitLeads(victim);
     }
 
+    private static int owner(PartitionInfo partition) {
+        return partition.getLeader() >= 0 ? partition.getLeader() : partition.getReleasing();
+    }
+
     private static int otherThan(int id) {
         return id == 1 ? 2 : 1;
     }
@@ -166,12 +170,12 @@ class CrashIT {
         return IntStream.of(1, 2, 3).filter(i -> i != id).toArray();
     }
 
-    /** A partition with a new leader has a higher epoch, and no partition has a lower one. */
-    private static void assertEpochsRose(List<PartitionInfo> before, List<PartitionInfo> after) {
+    /** A partition with a new leader has a higher epoch, and no partition has a lower one. A hand-over in progress keeps the epoch. */
+    private static void assertEpochsRose(List<PartitionInfo> before, List<PartitionInfo> after, int victim) {
         assertThat(after).zipSatisfy(before, (now, old) -> {
             assertThat(now.getPartition()).isEqualTo(old.getPartition());
-            assertThat(now.getLeaderEpoch())
-                    .isGreaterThanOrEqualTo(old.getLeaderEpoch() + (now.getLeader() == old.getLeader() ? 0 : 1));
+            boolean moved = old.getLeader() == victim || owner(now) != owner(old);
+            assertThat(now.getLeaderEpoch()).isGreaterThanOrEqualTo(old.getLeaderEpoch() + (moved ? 1 : 0));
         });
     }
 }
