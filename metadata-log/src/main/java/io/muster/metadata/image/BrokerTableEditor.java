@@ -107,7 +107,7 @@ final class BrokerTableEditor {
         asked = new IntTable<>();
     }
 
-    private Broker current(int id, long epoch) {
+    Broker current(int id, long epoch) {
         Broker broker = brokers.get(id);
         if (broker == null || broker.epoch() != epoch) {
             throw new InvariantViolation(

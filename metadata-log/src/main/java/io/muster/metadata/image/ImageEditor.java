@@ -4,6 +4,8 @@ import static io.muster.metadata.image.InvariantViolation.check;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.log.v1.Batch;
+import io.muster.log.v1.LeaseSnapshot;
+import io.muster.log.v1.LeaseWithdrawalRecord;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.PartitionChangesRecord;
 import io.muster.log.v1.Record;
@@ -48,6 +50,7 @@ final class ImageEditor {
     private PersistentTreeMap<Integer, Suspect> suspects;
     private Switches switches;
     private long longestSessionTimeoutMs;
+    private Leases leases;
     private int formatLevel;
     private Operations operations;
     private ClusterSettings settings;
@@ -74,6 +77,7 @@ final class ImageEditor {
         this.suspects = before.suspects;
         this.switches = before.switches;
         this.longestSessionTimeoutMs = before.longestSessionTimeoutMs;
+        this.leases = before.leases;
         this.formatLevel = before.formatLevel;
         this.operations = before.operations;
         this.settings = before.settings;
@@ -98,6 +102,9 @@ final class ImageEditor {
         }
         if (offset == 0 && Feature.LOG_ID.isIn(formatLevel)) {
             logId = batch.getTimestampMs();
+        }
+        for (ImageDelta.BrokerChange change : brokers.changes()) {
+            leases = leases.follow(change, offset);
         }
         brokers.checkFencedLeadNothing(partitions);
         checkParkedAreUnled();
@@ -137,6 +144,7 @@ final class ImageEditor {
                 switches,
                 clockMs,
                 longestSessionTimeoutMs,
+                leases,
                 formatLevel,
                 operations,
                 settings,
@@ -187,6 +195,8 @@ final class ImageEditor {
             case PIN -> partitions.pin(record.getPin());
             case PARTITION_LOAD -> partitions.load(record.getPartitionLoad());
             case TIMING -> longestSessionTimeout(record.getTiming().getSessionTimeoutMs());
+            case LEASE_TERMS -> leases = leases.withTerms(record.getLeaseTerms(), offset);
+            case LEASE_WITHDRAWAL -> withdrawal(record.getLeaseWithdrawal(), offset);
             case FORMAT_LEVEL -> formatLevel(record.getFormatLevel().getLevel());
             case FACT_NOT_SET ->
                 throw new InvariantViolation(
@@ -425,6 +435,15 @@ final class ImageEditor {
 
     void longestSessionTimeout(long ms) {
         longestSessionTimeoutMs = ms;
+    }
+
+    private void withdrawal(LeaseWithdrawalRecord record, long offset) {
+        Broker broker = brokers.current(record.getBrokerId(), record.getBrokerEpoch());
+        leases = leases.withWithdrawal(broker, record.getWithdrawn(), offset);
+    }
+
+    void restore(LeaseSnapshot saved) {
+        leases = Leases.restored(saved);
     }
 
     void formatLevel(int level) {

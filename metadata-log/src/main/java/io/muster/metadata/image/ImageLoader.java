@@ -46,6 +46,7 @@ public final class ImageLoader {
             case OPERATION -> editor.restore(chunk.getOperation());
             case SETTING -> editor.restore(chunk.getSetting());
             case REVOCATION -> editor.restore(chunk.getRevocation());
+            case LEASES -> editor.restore(chunk.getLeases());
             case REMOVED_BROKER -> editor.brokers.restore(RemovedBroker.of(chunk.getRemovedBroker()));
             case CONTENT_NOT_SET ->
                 throw new InvariantViolation(

@@ -79,6 +79,11 @@ public final class ImageWriter {
                     .setRemovedBroker(broker.toRecord())
                     .build());
         }
+        if (image.leases.areRenewedByMajority()) {
+            out.accept(SnapshotChunk.newBuilder()
+                    .setLeases(image.leases.toSnapshot())
+                    .build());
+        }
         for (RequestRecord request : image.requests.records()) {
             out.accept(SnapshotChunk.newBuilder().setRequest(request).build());
         }

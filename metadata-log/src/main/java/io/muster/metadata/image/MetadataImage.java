@@ -57,6 +57,7 @@ public final class MetadataImage {
     final Switches switches;
     final long clockMs;
     final long longestSessionTimeoutMs;
+    final Leases leases;
     final int formatLevel;
     final Operations operations;
     final ClusterSettings settings;
@@ -86,6 +87,7 @@ public final class MetadataImage {
             Switches switches,
             long clockMs,
             long longestSessionTimeoutMs,
+            Leases leases,
             int formatLevel,
             Operations operations,
             ClusterSettings settings,
@@ -113,6 +115,7 @@ public final class MetadataImage {
         this.switches = switches;
         this.clockMs = clockMs;
         this.longestSessionTimeoutMs = longestSessionTimeoutMs;
+        this.leases = leases;
         this.formatLevel = formatLevel;
         this.operations = operations;
         this.settings = settings;
@@ -144,6 +147,7 @@ public final class MetadataImage {
                 Switches.NONE,
                 0,
                 0,
+                Leases.NONE,
                 LogCodec.FIRST_LEVEL,
                 Operations.NONE,
                 ClusterSettings.NONE,
@@ -218,6 +222,11 @@ public final class MetadataImage {
     /** The longest session timeout of which leases may still run, milliseconds; 0 if no controller has recorded one. */
     public long longestSessionTimeoutMs() {
         return longestSessionTimeoutMs;
+    }
+
+    /** The lease terms and withdrawals. An excerpt holds none. */
+    public Leases leases() {
+        return leases;
     }
 
     /** The format level that the log is written at. */

@@ -5,6 +5,7 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.LogEntry;
 import io.muster.metadata.image.MetadataImage;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -38,6 +39,15 @@ public interface MetadataLog extends AutoCloseable {
 
     /** The image after every entry applied so far on this voter. */
     MetadataImage image();
+
+    /**
+     * The state that lease promises rest on; as new as the last batch that the listener has received. Empty until this voter has a voter
+     * set and has applied every entry that its log held at the start, except those that a leader truncates, and after a failure or
+     * {@link #close}. It never waits for a disk or a lock, so I/O threads may call it.
+     */
+    default Optional<VoterView> voterView() {
+        return Optional.empty();
+    }
 
     /** The leader, as far as this voter knows. */
     Leadership leadership();
@@ -97,6 +107,11 @@ public interface MetadataLog extends AutoCloseable {
      * now.
      */
     CompletionStage<Boolean> resign();
+
+    /** Like {@link #resign}, but only in favour of the voter with this node id. Never blocks. */
+    default CompletionStage<Boolean> transferTo(int nodeId) {
+        return resign();
+    }
 
     /**
      * Asks this voter to start an election at once instead of waiting for the election timeout, because {@code

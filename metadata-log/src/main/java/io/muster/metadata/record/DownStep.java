@@ -85,6 +85,19 @@ enum DownStep {
         void header(SnapshotHeader.Builder header) {
             header.clearLogId().clearLastAssignedNodeId();
         }
+    },
+
+    /** Only voters act on lease terms and withdrawals. */
+    FROM_6 {
+        @Override
+        void record(Record.Builder record) {
+            record.clearLeaseTerms().clearLeaseWithdrawal();
+        }
+
+        @Override
+        void chunk(SnapshotChunk.Builder chunk) {
+            chunk.clearLeases();
+        }
     };
 
     static DownStep from(int level) {
@@ -92,6 +105,7 @@ enum DownStep {
             case 3 -> FROM_3;
             case 4 -> FROM_4;
             case 5 -> FROM_5;
+            case 6 -> FROM_6;
             default -> throw new IllegalArgumentException("format level " + level + " has no DownStep");
         };
     }

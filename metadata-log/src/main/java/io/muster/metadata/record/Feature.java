@@ -23,7 +23,8 @@ public enum Feature {
             5,
             "a broker's own drain lasts until its process exits, and it cannot undo an operator's drain (Muster.drain)"),
     AUTO_ID(5, "the controller can assign node ids (node.id=auto)"),
-    FORGET(5, "stopped, empty brokers can be forgotten (broker.forget.after.ms)");
+    FORGET(5, "stopped, empty brokers can be forgotten (broker.forget.after.ms)"),
+    MAJORITY_LEASES(6, "a majority of the voters renews leases, without the controller or a disk");
 
     private final int level;
     private final String meaning;
