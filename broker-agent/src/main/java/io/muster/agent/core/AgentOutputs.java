@@ -1,10 +1,11 @@
 package io.muster.agent.core;
 
+import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.SessionUp;
 
 /**
  * What the core asks its shell to do. Every method returns at once; the result is a later input of the core. All but {@link
- * #ownershipChanged} are called from inside the core's inputs; {@link #send} also from {@link AgentCore#keepAlive}.
+ * #ownershipChanged} are called from inside the core's inputs; {@link #send} and {@link #requestLease} also from {@link AgentCore#keepAlive}.
  */
 public interface AgentOutputs {
     /**
@@ -18,6 +19,9 @@ public interface AgentOutputs {
 
     /** Send a message up the stream. A message that cannot be sent ends in {@link AgentCore#disconnected}. */
     void send(long stream, SessionUp message);
+
+    /** Send this request to every voter, and pass each answer to {@link AgentCore#promised}. Requests may be lost. */
+    default void requestLease(LeaseRequest request) {}
 
     /** Make this call into the application and answer with {@link AgentCore#callbackReturned}. */
     void run(Callback callback);

@@ -391,6 +391,11 @@ final class ControllerLink {
         return session.phase() == SessionPhase.OPEN;
     }
 
+    /** The newest generation of the quorum that this broker knows. Takes no lock, so I/O threads may call it. */
+    long generation() {
+        return session.generation();
+    }
+
     /** The newest broker epoch, or -1 before the first registration. */
     synchronized long brokerEpoch() {
         return brokerEpoch;
@@ -416,12 +421,8 @@ final class ControllerLink {
         return addressProblem;
     }
 
-    /** How long the controller has taken lately to confirm a heartbeat. */
-    synchronized long confirmationNs() {
-        return session.confirmationNs();
-    }
-
-    synchronized long heartbeatIntervalNs() {
+    /** Takes no lock, like {@link #generation}. */
+    long heartbeatIntervalNs() {
         return session.intervalNs();
     }
 }

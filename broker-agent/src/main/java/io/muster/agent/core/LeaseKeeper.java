@@ -1,12 +1,11 @@
 package io.muster.agent.core;
 
-import io.muster.rpc.v1.LeaseRenewal;
 import java.util.OptionalLong;
 
 /**
  * This broker's leases and its {@link Tenure}. A renewal extends the newest lease or begins another. A lease that follows a gap is used
- * only once the image has reached the offset that the controller had committed when it granted it, because partitions may have gone to
- * other brokers during the gap. Used by the agent's thread, except for {@link #extend}, {@link #refuseRenewals} and {@link #newest}.
+ * only once the image has reached the offset that its grantors had applied, because partitions may have gone to
+ * other brokers during the gap. Used by the agent's thread, except for {@link #renew}, {@link #extend}, {@link #refuseRenewals} and {@link #newest}.
  */
 final class LeaseKeeper {
     private final LeaseClock clock;
@@ -17,7 +16,7 @@ final class LeaseKeeper {
     private Tenure tenure;
     private Phase phase = Phase.NONE;
     /** The length of the newest lease when it was granted. */
-    private long lengthNs;
+    private volatile long lengthNs;
 
     /** Guarded by this. */
     private boolean acceptsRenewals = true;
@@ -52,20 +51,23 @@ final class LeaseKeeper {
         this.tenure = new Tenure(clock, newest, 0);
     }
 
-    /** Takes a renewal for the heartbeat that was sent at {@code sentAtNs}. */
-    synchronized void renew(LeaseRenewal renewal, long sentAtNs, long nowNs) {
-        long grantedNs = Nanos.ofMillis(renewal.getLeaseMs());
+    /**
+     * Takes a renewal for the request or heartbeat that was sent at {@code sentAtNs}. Any thread.
+     *
+     * @param offset what the image must reach if this begins another lease
+     */
+    synchronized void renew(long sentAtNs, long grantedNs, long offset, long nowNs) {
         if (grantedNs > 0 && sentAtNs + grantedNs > nowNs && acceptsRenewals) {
             lengthNs = grantedNs;
-            if (!extend(renewal, sentAtNs)) {
-                newest = new Lease(clock, sentAtNs + grantedNs, renewal.getCommittedOffset());
+            if (!extend(sentAtNs + grantedNs)) {
+                newest = new Lease(clock, sentAtNs + grantedNs, offset);
             }
         }
     }
 
     /** Extends the newest lease if it is still valid. Any thread. */
-    synchronized boolean extend(LeaseRenewal renewal, long sentAtNs) {
-        return acceptsRenewals && newest.extend(sentAtNs + Nanos.ofMillis(renewal.getLeaseMs()));
+    synchronized boolean extend(long untilNs) {
+        return acceptsRenewals && newest.extend(untilNs);
     }
 
     /** The newest lease is the last. Any thread. */
@@ -90,8 +92,9 @@ final class LeaseKeeper {
             events.lost(nowNs);
             events.suspended();
         }
-        boolean isUsable = newest.holds() && imageOffset >= newest.usableFromOffset();
-        if (phase == Phase.SUSPENDED && isUsable && tenure.resume(newest)) {
+        Lease candidate = newest;
+        boolean isUsable = candidate.holds() && imageOffset >= candidate.usableFromOffset();
+        if (phase == Phase.SUSPENDED && isUsable && tenure.resume(candidate)) {
             phase = Phase.HELD;
             events.resumed(true, nowNs);
         }
@@ -105,7 +108,7 @@ final class LeaseKeeper {
         }
         if (phase == Phase.NONE && isUsable) {
             phase = Phase.HELD;
-            tenure = new Tenure(clock, newest, graceNs);
+            tenure = new Tenure(clock, candidate, graceNs);
             events.resumed(false, nowNs);
         }
     }

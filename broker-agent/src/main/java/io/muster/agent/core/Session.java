@@ -40,7 +40,7 @@ final class Session {
     private String endpoint = "";
     private long deadlineNs = Nanos.NEVER;
     private long extendedToNs = Nanos.NEVER;
-    private long intervalNs;
+    private volatile long intervalNs;
     private long sequence;
     /** A heartbeat of this stream was confirmed. */
     private boolean isConfirmed;
@@ -48,7 +48,7 @@ final class Session {
     private long lastHeartbeatNs;
     private long nextHeartbeatNs = Nanos.NEVER;
     /** The newest generation of the quorum that this broker knows of. */
-    private long generation;
+    private volatile long generation;
 
     private final Patience patience;
     /** When the current phase began. */
@@ -266,11 +266,6 @@ final class Session {
 
     long deadlineNs() {
         return deadlineNs;
-    }
-
-    /** How long the controller has taken lately to confirm a heartbeat. */
-    long confirmationNs() {
-        return patience.usualNs();
     }
 
     long intervalNs() {

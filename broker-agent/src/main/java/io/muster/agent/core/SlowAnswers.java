@@ -2,7 +2,7 @@ package io.muster.agent.core;
 
 import java.util.Optional;
 
-/** Notices when heartbeats are confirmed so late that a single lost one lets the lease expire. Not thread-safe. */
+/** Notices when renewals take so long that a single lost one lets the lease expire. Thread-safe. */
 final class SlowAnswers {
     private static final long SAY_SO_AGAIN_NS = 600_000_000_000L;
 
@@ -11,20 +11,20 @@ final class SlowAnswers {
     /**
      * A warning for the log, at most once in ten minutes.
      *
-     * @param usualNs how long the controller has taken lately to confirm a heartbeat
+     * @param tookNs how long the last renewal took
      * @param intervalNs between two heartbeats
      * @param leaseNs the lease that a confirmed heartbeat gives, counted from when it was sent
      */
-    Optional<String> check(long usualNs, long intervalNs, long leaseNs, long nowNs) {
-        boolean survivesOneLoss = usualNs + 2 * intervalNs < leaseNs;
+    synchronized Optional<String> check(long tookNs, long intervalNs, long leaseNs, long nowNs) {
+        boolean survivesOneLoss = tookNs + 2 * intervalNs < leaseNs;
         if (survivesOneLoss || leaseNs <= 0 || (saidNs != Nanos.NEVER && nowNs - saidNs < SAY_SO_AGAIN_NS)) {
             return Optional.empty();
         }
         saidNs = nowNs;
-        return Optional.of("heartbeats are confirmed after " + usualNs / 1_000_000 + " ms. With a heartbeat every "
+        return Optional.of("heartbeats are confirmed after " + tookNs / 1_000_000 + " ms. With a heartbeat every "
                 + intervalNs / 1_000_000 + " ms and a lease of " + leaseNs / 1_000_000
                 + " ms, a single lost heartbeat lets the lease expire, and this broker loses everything it owns. Check"
-                + " the network to the controller and the controller's disk, or raise broker.session.timeout.ms"
+                + " the network to the voters, or raise broker.session.timeout.ms"
                 + " with 'muster settings set' ('muster config check' shows which round trips the settings allow).");
     }
 }

@@ -7,6 +7,8 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.duties.Duties;
+import io.muster.controller.lease.Promises;
+import io.muster.controller.lease.ReportSource;
 import io.muster.controller.liveness.DeathSigns;
 import io.muster.controller.liveness.Liveness;
 import io.muster.controller.loop.DecisionLoop;
@@ -55,6 +57,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     private final Environment environment;
     private final BiConsumer<String, Throwable> onFailure;
     private final Appends appends;
+    private final Promises promises;
     private final Liveness liveness;
     private final StrictReads strictReads;
     private final DecisionLoop loop;
@@ -67,6 +70,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     private volatile IntFunction<Optional<String>> endpointOf =
             id -> image().broker(id).map(Broker::endpoint);
     private volatile Supplier<ControllerNotice.Builder> voters = ControllerNotice::newBuilder;
+    private volatile ReportSource otherVoters = ReportSource.NONE;
     private volatile MetadataQuota quota = MetadataQuota.UNLIMITED;
     private volatile long epoch;
     private volatile boolean isSuperseded;
@@ -89,6 +93,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         this.environment = environment;
         this.onFailure = onFailure;
         this.appends = new Appends(log);
+        this.promises = new Promises(() -> isSuperseded ? Optional.empty() : log.voterView(), environment.nanoClock());
         this.liveness = new Liveness(
                 () -> inForce.now().liveness(),
                 () -> inForce.now().lossLimits(),
@@ -221,6 +226,16 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         return liveness;
     }
 
+    /** This voter's part in renewing leases. */
+    public Promises promises() {
+        return promises;
+    }
+
+    /** Says how the controller reaches the other voters for their reports. */
+    public void collectReportsFrom(ReportSource source) {
+        otherVoters = source;
+    }
+
     /** A stream was opened; the session speaks through {@code peer}. */
     public BrokerSession newSession(SessionPeer peer) {
         return new BrokerSession(sessions, peer);
@@ -308,6 +323,9 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     @Override
     public void onApplied(Applied applied, long term) {
         liveness.onApplied(applied, term, environment.nanoClock().getAsLong());
+        if (applied.before().leases() != applied.after().leases()) {
+            promises.onLeasesChanged();
+        }
         observed.onApplied(applied);
         strictReads.onApplied();
         environment

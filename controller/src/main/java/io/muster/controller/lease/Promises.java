@@ -1,0 +1,247 @@
+package io.muster.controller.lease;
+
+import io.muster.metadata.image.Leases;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.log.VoterView;
+import io.muster.rpc.v1.BrokerPromise;
+import io.muster.rpc.v1.LeasePromise;
+import io.muster.rpc.v1.LeaseRequest;
+import io.muster.rpc.v1.PromiseReport;
+import io.muster.rpc.v1.VoterSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One voter's promises, whether or not it leads (ADR 12, rules 1 to 4). They exist only in memory. Thread-safe; never blocks. */
+public final class Promises {
+    private static final long MS = 1_000_000;
+
+    private final Supplier<Optional<VoterView>> views;
+    private final LongSupplier nanoClock;
+
+    /** Only brokers of the image have an entry. */
+    private final Map<Integer, Holder> holders = new HashMap<>();
+
+    /** The last request of each stream, if it was refused. */
+    private final Map<Stream, LeaseRequest> refused = new LinkedHashMap<>();
+
+    /** The view of the last call, and the answer that it gives. */
+    private @Nullable VoterView seen;
+
+    private LeasePromise template = LeasePromise.getDefaultInstance();
+
+    /** The end of the promise to every broker that covers the leases which this process may not know of. */
+    private long assumedEndNs;
+
+    private long listeningSinceNs;
+    private long lastReportNs;
+    private long granted;
+
+    /** One broker epoch. */
+    private static final class Holder {
+        final long epoch;
+        long heardNs;
+        long promiseEndNs;
+        OptionalLong renewedNs = OptionalLong.empty();
+
+        Holder(long epoch, long nowNs) {
+            this.epoch = epoch;
+            this.heardNs = nowNs;
+            this.promiseEndNs = nowNs;
+        }
+    }
+
+    /** @param views empty while this voter must neither promise nor report */
+    public Promises(Supplier<Optional<VoterView>> views, LongSupplier nanoClock) {
+        this.views = views;
+        this.nanoClock = nanoClock;
+        this.assumedEndNs = nanoClock.getAsLong();
+        this.listeningSinceNs = assumedEndNs;
+        this.lastReportNs = assumedEndNs;
+    }
+
+    /** One broker's stream of requests. */
+    public final class Stream {
+        private final Consumer<LeasePromise> sink;
+
+        private Stream(Consumer<LeasePromise> sink) {
+            this.sink = sink;
+        }
+
+        public void onRequest(LeaseRequest request) {
+            sink.accept(answer(this, request));
+        }
+
+        public void close() {
+            synchronized (Promises.this) {
+                refused.remove(this);
+            }
+        }
+    }
+
+    /** @param sink gets the answers, possibly from two threads at once; must not block */
+    public Stream open(Consumer<LeasePromise> sink) {
+        return new Stream(sink);
+    }
+
+    private synchronized LeasePromise answer(Stream stream, LeaseRequest request) {
+        VoterView view = currentView();
+        long nowNs = nanoClock.getAsLong();
+        Holder holder = view == null ? null : holder(view.image(), request, nowNs);
+        if (holder != null) {
+            holder.heardNs = nowNs;
+            if (request.hasLeaseAgeMs() && request.getLeaseAgeMs() >= 0) {
+                holder.renewedNs = OptionalLong.of(nowNs - request.getLeaseAgeMs() * MS);
+            }
+        }
+        LeasePromise promise = view == null ? null : promise(view.image(), request, nowNs);
+        if (promise != null) {
+            refused.remove(stream);
+            return promise;
+        }
+        refused.put(stream, request);
+        return LeasePromise.newBuilder().setSequence(request.getSequence()).build();
+    }
+
+    private @Nullable Holder holder(MetadataImage image, LeaseRequest request, long nowNs) {
+        Broker broker = image.broker(request.getBrokerId()).orElse(null);
+        if (broker == null
+                || broker.epoch() != request.getBrokerEpoch()
+                || !broker.incarnation().equals(request.getIncarnation())) {
+            return null;
+        }
+        Holder holder = holders.get(broker.id());
+        if (holder == null || holder.epoch != broker.epoch()) {
+            holder = new Holder(broker.epoch(), nowNs);
+            holders.put(broker.id(), holder);
+        }
+        return holder;
+    }
+
+    private @Nullable LeasePromise promise(MetadataImage image, LeaseRequest request, long nowNs) {
+        Leases leases = image.leases();
+        Holder holder = holder(image, request, nowNs);
+        if (holder == null
+                || !leases.areRenewedByMajority()
+                || leases.withdrawal(image.broker(request.getBrokerId()).orElseThrow())
+                        .isPresent()) {
+            return null;
+        }
+        holder.promiseEndNs =
+                nowNs + Math.max(holder.promiseEndNs - nowNs, leases.terms().getPromiseMs() * MS);
+        granted++;
+        return template.toBuilder().setSequence(request.getSequence()).build();
+    }
+
+    /** Answers the refused requests that the image now allows, so that an unfenced broker need not wait for its next request. */
+    public void onLeasesChanged() {
+        grantRefused().forEach((stream, promise) -> stream.sink.accept(promise));
+    }
+
+    private synchronized Map<Stream, LeasePromise> grantRefused() {
+        Map<Stream, LeasePromise> answers = new LinkedHashMap<>();
+        VoterView view = currentView();
+        if (view != null) {
+            MetadataImage image = view.image();
+            long nowNs = nanoClock.getAsLong();
+            refused.forEach((stream, request) -> {
+                LeasePromise promise = promise(image, request, nowNs);
+                if (promise != null) {
+                    answers.put(stream, promise);
+                }
+            });
+            answers.keySet().forEach(refused::remove);
+        }
+        return answers;
+    }
+
+    /** Which brokers this voter hears, and when its promises end. */
+    public synchronized PromiseReport report() {
+        VoterView view = currentView();
+        if (view == null) {
+            return PromiseReport.getDefaultInstance();
+        }
+        long nowNs = nanoClock.getAsLong();
+        MetadataImage image = view.image();
+        if (nowNs - lastReportNs > image.longestSessionTimeoutMs() * MS) {
+            listeningSinceNs = nowNs; // this voter may have been paused or isolated
+        }
+        lastReportNs = nowNs;
+        holders.keySet().removeIf(id -> image.broker(id).isEmpty());
+        PromiseReport.Builder report = PromiseReport.newBuilder()
+                .setRaftId(view.raftId())
+                .setVoterId(view.nodeId())
+                .setLogId(image.logId())
+                .setAppliedOffset(image.nextOffset())
+                .setVoters(template.getVoterSets(0))
+                .setVotersVersion(view.votersVersion())
+                .setDurable(view.isDurable())
+                .setListeningMs((nowNs - listeningSinceNs) / MS);
+        long longestMs = leftMs(assumedEndNs, nowNs);
+        for (Holder holder : holders.values()) {
+            longestMs = Math.max(longestMs, leftMs(holder.promiseEndNs, nowNs));
+        }
+        image.brokers().forEach(broker -> report.addBrokers(describe(broker, image.leases(), nowNs)));
+        return report.setLongestPromiseMs(longestMs).build();
+    }
+
+    private BrokerPromise.Builder describe(Broker broker, Leases leases, long nowNs) {
+        BrokerPromise.Builder row =
+                BrokerPromise.newBuilder().setBrokerId(broker.id()).setBrokerEpoch(broker.epoch());
+        long leftMs = leftMs(assumedEndNs, nowNs);
+        Holder holder = holders.get(broker.id());
+        if (holder != null && holder.epoch == broker.epoch()) {
+            leftMs = Math.max(leftMs, leftMs(holder.promiseEndNs, nowNs));
+            row.setSilenceMs((nowNs - holder.heardNs) / MS);
+            holder.renewedNs.ifPresent(atNs -> row.setLeaseAgeMs((nowNs - atNs) / MS));
+        }
+        OptionalLong withdrawal = leases.withdrawal(broker);
+        return withdrawal.isEmpty()
+                ? row
+                : row.setWithdrawalOffset(withdrawal.getAsLong()).setPromiseLeftMs(leftMs);
+    }
+
+    /** Rounds up. */
+    private static long leftMs(long endNs, long nowNs) {
+        return Math.max(0, endNs - nowNs + MS - 1) / MS;
+    }
+
+    /** Read under the lock, so that no promise rests on an older view than a report that preceded it. */
+    private @Nullable VoterView currentView() {
+        VoterView view = views.get().orElse(null);
+        VoterView last = seen;
+        if (view == null || view.equals(last)) {
+            return view;
+        }
+        long nowNs = nanoClock.getAsLong();
+        MetadataImage image = view.image();
+        if (last == null || !last.image().leases().areRenewedByMajority()) {
+            listeningSinceNs = nowNs;
+        }
+        if (last == null || !last.image().leases().areRenewedByMajority() || last.transitions() != view.transitions()) {
+            assumedEndNs = nowNs + Math.max(assumedEndNs - nowNs, image.longestSessionTimeoutMs() * MS);
+        }
+        LeasePromise.Builder answer = LeasePromise.newBuilder()
+                .setLeaseMs(image.leases().terms().getLeaseMs())
+                .setRaftId(view.raftId())
+                .setLogId(image.logId())
+                .setAppliedOffset(image.nextOffset());
+        view.voterSets()
+                .forEach(ids -> answer.addVoterSets(VoterSet.newBuilder().addAllRaftIds(ids)));
+        template = answer.build();
+        seen = view;
+        return view;
+    }
+
+    /** The number of promises since the start of the process. */
+    public synchronized long granted() {
+        return granted;
+    }
+}
