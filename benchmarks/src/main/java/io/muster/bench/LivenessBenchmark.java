@@ -2,6 +2,9 @@ package io.muster.bench;
 
 import io.muster.controller.confirm.Appends;
 import io.muster.controller.decide.FencingLimits;
+import io.muster.controller.lease.LeaseQuorum;
+import io.muster.controller.lease.Promises;
+import io.muster.controller.lease.ReportSource;
 import io.muster.controller.liveness.DeathSigns;
 import io.muster.controller.liveness.FencingDecision;
 import io.muster.controller.liveness.Liveness;
@@ -16,6 +19,7 @@ import io.muster.metadata.log.MetadataLog;
 import io.muster.metadata.log.memory.InMemoryQuorum;
 import io.muster.rpc.v1.RefusalCode;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -74,6 +78,11 @@ public class LivenessBenchmark {
                 () -> FencingLimits.DEFAULTS,
                 new Appends(log),
                 DeathSigns.NONE,
+                new LeaseQuorum(
+                        new Promises(Optional::empty, System::nanoTime),
+                        ReportSource.NONE,
+                        voter -> {},
+                        System::nanoTime),
                 () -> {},
                 () -> {});
         log.start(new BarriersTo(made));

@@ -5,6 +5,7 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
+import io.muster.controller.lease.Promises;
 import io.muster.controller.liveness.SessionEnd;
 import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.runtime.ControllerEvents;
@@ -23,9 +24,12 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.memory.InMemoryMetadataLog;
 import io.muster.metadata.log.memory.InMemoryQuorum;
+import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.LeasePromise;
+import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.Register;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SessionDown;
@@ -43,6 +47,10 @@ import org.jspecify.annotations.Nullable;
 /** One voter in memory with the whole controller on fake time; the test decides when the loop, liveness and the log move. */
 public final class Rig implements AutoCloseable {
     public static final String CLUSTER = "c0ffee";
+
+    /** The last format level at which the controller renews leases. */
+    public static final int CONTROLLER_LEASES_LEVEL = Feature.MAJORITY_LEASES.level() - 1;
+
     private static final long MS = 1_000_000;
 
     public final InMemoryQuorum quorum;
@@ -190,6 +198,10 @@ public final class Rig implements AutoCloseable {
                 .build();
     }
 
+    public static LeaseRequest.Builder leaseRequest(int id, long epoch) {
+        return LeaseRequest.newBuilder().setBrokerId(id).setBrokerEpoch(epoch).setIncarnation("i" + id);
+    }
+
     /** Registers and unfences a broker without a session. */
     public long join(int id) {
         long epoch = ask(new RegisterBroker(broker(id, "i" + id), false));
@@ -230,6 +242,8 @@ public final class Rig implements AutoCloseable {
         public final int id;
         public final List<SessionDown> heard = new ArrayList<>();
         public final BrokerSession session;
+        public final List<LeasePromise> promised = new ArrayList<>();
+        private final Promises.Stream leases = controller.promises().open(promised::add);
         public boolean ended;
         public ConnectionPath path = ConnectionPath.CONNECTION_DIRECT;
         public long epoch = -1;
@@ -266,6 +280,11 @@ public final class Rig implements AutoCloseable {
         }
 
         public void beat(Heartbeat.Builder heartbeat) {
+            leases.onRequest(leaseRequest(id, epoch).setSequence(sequence + 1).build());
+            beatWithoutLeaseRequest(heartbeat);
+        }
+
+        public void beatWithoutLeaseRequest(Heartbeat.Builder heartbeat) {
             long offset = applied >= 0 ? applied : log.image().nextOffset();
             session.onMessage(
                     SessionUp.newBuilder()
@@ -311,9 +330,10 @@ public final class Rig implements AutoCloseable {
         }
 
         public long renewals() {
-            return heard.stream()
-                    .filter(m -> m.hasRenewal() && m.getRenewal().getLeaseMs() > 0)
-                    .count();
+            return promised.stream().filter(promise -> promise.getLeaseMs() > 0).count()
+                    + heard.stream()
+                            .filter(m -> m.hasRenewal() && m.getRenewal().getLeaseMs() > 0)
+                            .count();
         }
     }
 

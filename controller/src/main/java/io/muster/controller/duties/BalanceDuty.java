@@ -101,7 +101,7 @@ final class BalanceDuty {
         }
         isAwaited = false;
         Setbacks recent = setbacks.get();
-        Balance command = unthrottled.throttled(pace.nextRound(committed.brokerCount(), nowNs));
+        Balance command = unthrottled.throttled(pace.nextRound(nowNs));
         if (offset == balancedOffset
                 && clockMs < balancedUntilMs
                 && recent.version() == balancedWithSetbacks

@@ -6,12 +6,13 @@ import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.broker.Broker;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.OptionalLong;
+import java.util.function.LongFunction;
 
 /**
  * Keeps balance from adding to an overload. A broker that shows strain (a late renewal of its lease, a missed release deadline) is left
- * alone for a while. Then it takes part in a few changes in each round, twice as many each second, like one that has just returned. If
- * several brokers show strain, the same holds for the whole cluster. Not thread-safe.
+ * alone for a while. Then it takes part in a few changes in each round, twice as many each second, like one that has just returned. In
+ * an overload, the same holds for the whole cluster. Not thread-safe.
  */
 final class BalancePace {
     private static final SafeLogger LOG = SafeLogger.of(BalancePace.class);
@@ -29,10 +30,9 @@ final class BalancePace {
     /** After this time a ramp no longer limits anything. */
     static final long RAMP_NS = 12 * SECOND_NS;
 
-    /** The cluster pauses if one in so many brokers is strained, and at least two are. */
-    private static final int SHARE = 10;
+    private final LongFunction<Map<Integer, Long>> strainNs;
+    private final LongFunction<OptionalLong> overloadNs;
 
-    private final Supplier<Map<Integer, Long>> lateRenewalsNs;
     /** By broker, when its ramp begins. */
     private final Map<Integer, Long> rampNs = new HashMap<>();
 
@@ -40,9 +40,10 @@ final class BalancePace {
     /** When a round last ran without anybody pausing. */
     private long unpausedNs;
 
-    /** @param lateRenewalsNs by broker, when its lease was last renewed late */
-    BalancePace(Supplier<Map<Integer, Long>> lateRenewalsNs, long nowNs) {
-        this.lateRenewalsNs = lateRenewalsNs;
+    /** Both functions take the current time; see {@link io.muster.controller.liveness.FailureDetector#overloadNs}. */
+    BalancePace(LongFunction<Map<Integer, Long>> strainNs, LongFunction<OptionalLong> overloadNs, long nowNs) {
+        this.strainNs = strainNs;
+        this.overloadNs = overloadNs;
         this.clusterRampNs = nowNs - RAMP_NS;
         this.unpausedNs = nowNs;
     }
@@ -62,25 +63,18 @@ final class BalancePace {
         }
     }
 
-    /** The limits for a round that begins now, in a cluster of so many brokers. */
-    Throttle nextRound(int brokers, long nowNs) {
-        lateRenewalsNs.get().forEach(this::strained);
+    /** The limits for a round that begins now. */
+    Throttle nextRound(long nowNs) {
+        strainNs.apply(nowNs).forEach(this::strained);
         rampNs.values().removeIf(beginsNs -> nowNs - beginsNs >= RAMP_NS);
-        long[] pausing = rampNs.values().stream()
-                .mapToLong(Long::longValue)
-                .filter(beginsNs -> beginsNs > nowNs)
-                .sorted()
-                .toArray();
-        int several = Math.max(2, brokers / SHARE);
-        if (pausing.length >= several) {
+        overloadNs.apply(nowNs).ifPresent(atNs -> {
             if (nowNs - clusterRampNs >= RAMP_NS) {
-                LOG.info(
-                        "Balance is backing off: {} brokers had a late lease renewal or a late release",
-                        pausing.length);
+                LOG.info("Balance is backing off, because the cluster is overloaded");
             }
-            clusterRampNs = Math.max(clusterRampNs, pausing[pausing.length - several]);
-        }
-        boolean mayPause = pausing.length > 0 && nowNs - unpausedNs < LONGEST_PAUSE_NS;
+            clusterRampNs = Math.max(clusterRampNs, atNs + PAUSE_NS);
+        });
+        boolean isAnyPausing = clusterRampNs > nowNs || rampNs.values().stream().anyMatch(beginsNs -> beginsNs > nowNs);
+        boolean mayPause = isAnyPausing && nowNs - unpausedNs < LONGEST_PAUSE_NS;
         unpausedNs = mayPause ? unpausedNs : nowNs;
         Map<Integer, Integer> byBroker = new HashMap<>();
         rampNs.forEach((broker, beginsNs) -> byBroker.put(broker, limit(nowNs - beginsNs, mayPause)));

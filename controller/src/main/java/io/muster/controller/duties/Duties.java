@@ -20,6 +20,7 @@ public final class Duties {
 
     private final Supplier<DutySettings> settings;
     private final String clusterId;
+    private final int formatLevel;
     private final DutyCommands commands;
     private final FailureDetector failures;
     private final FencingDuty fencing;
@@ -44,11 +45,13 @@ public final class Duties {
     /**
      * @param settings as of now: operators change them while this runs
      * @param clusterId written by the first controller of a new cluster
+     * @param formatLevel the level at which a new log starts
      * @param image the image with which the leadership begins
      */
     public Duties(
             Supplier<DutySettings> settings,
             String clusterId,
+            int formatLevel,
             FailureDetector failures,
             ObservedStatus observed,
             DutyQueue queue,
@@ -57,10 +60,11 @@ public final class Duties {
             long nowNs) {
         this.settings = settings;
         this.clusterId = clusterId;
+        this.formatLevel = formatLevel;
         this.commands = new DutyCommands(queue);
         this.failures = failures;
         this.fencing = new FencingDuty(commands, failures, settings, events);
-        this.pace = new BalancePace(failures::lateRenewalsNs, nowNs);
+        this.pace = new BalancePace(failures::strainNs, failures::overloadNs, nowNs);
         this.releases =
                 new ReleaseDeadlines(commands, failures, () -> settings.get().releaseTimeoutMs(), pace, events);
         this.leaderless = new LeaderlessDuty(commands, nowNs);
@@ -82,7 +86,7 @@ public final class Duties {
         initializationFailed = false;
         if (image.nextOffset() == 0) {
             submitFirst(
-                    new Bootstrap(clusterId, settings.get().sessionTimeoutMs()),
+                    new Bootstrap(clusterId, settings.get().sessionTimeoutMs(), formatLevel, failures.leaseTerms()),
                     nowNs,
                     "Could not write the identity of the new cluster");
         } else if (Generation.isUnwritten(image)) {
@@ -165,17 +169,21 @@ public final class Duties {
             settingsOffset = committed.settings().changedOffset();
             settledSinceNs = nowNs;
         }
-        RecordTiming command = new RecordTiming(
-                settings.get().sessionTimeoutMs(), (nowNs - settledSinceNs) / 1_000_000, settingsOffset);
+        long timeoutMs = settings.get().sessionTimeoutMs();
+        long boundMs = committed.longestSessionTimeoutMs();
+        boolean isSettled = timeoutMs < boundMs
+                && (committed.leases().areRenewedByMajority()
+                        ? failures.arePromisesWithin(
+                                timeoutMs, committed.leases().termsOffset())
+                        : (nowNs - settledSinceNs) / 1_000_000 > boundMs);
+        RecordTiming command = new RecordTiming(timeoutMs, failures.leaseTerms(), isSettled ? committed : null);
         if (recordingTiming || committed.nextOffset() == 0 || !command.isDue(committed)) {
             return;
         }
         recordingTiming = true;
         commands.urgent(command, nowNs, written -> recordingTiming = false, error -> {
             recordingTiming = false;
-            LOG.warn(
-                    "No leases are granted yet: could not record their session timeout in the log: {}",
-                    error.getMessage());
+            LOG.warn("Could not record the lease timings in the log, will retry: {}", error.getMessage());
         });
     }
 }

@@ -3,7 +3,9 @@ package io.muster.controller.duties;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.cluster.EndHold;
+import io.muster.controller.decide.handover.ExpiredLease;
 import io.muster.controller.decide.membership.FenceBroker;
+import io.muster.controller.decide.membership.WithdrawLeases;
 import io.muster.controller.liveness.FailureDetector;
 import io.muster.controller.liveness.FencingDecision;
 import io.muster.controller.submit.Errors;
@@ -14,7 +16,7 @@ import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import java.util.HashSet;
-import java.util.OptionalLong;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -35,6 +37,7 @@ final class FencingDuty {
     private final BackOff<Integer> backOff = new BackOff<>();
 
     private boolean wasHeld;
+    private boolean isWithdrawing;
 
     FencingDuty(DutyCommands commands, FailureDetector failures, Supplier<DutySettings> settings, DutyEvents events) {
         this.commands = commands;
@@ -68,12 +71,24 @@ final class FencingDuty {
         for (FencingDecision failed : failures.brokersToFence(nowNs, clockMs)) {
             fence(failed, nowNs);
         }
+        withdraw(nowNs);
         followHold(failures.hold(), nowNs);
         for (int id : halfFenced) {
             Broker broker = committed.broker(id).orElse(null);
             if (broker != null && !underWay.contains(id) && nowNs - backOff.untilNs(id, nowNs) >= 0) {
                 finish(broker, nowNs);
             }
+        }
+    }
+
+    private void withdraw(long nowNs) {
+        List<WithdrawLeases.Change> changes = isWithdrawing ? List.of() : failures.takeWithdrawals();
+        if (!changes.isEmpty()) {
+            isWithdrawing = true;
+            commands.urgent(new WithdrawLeases(changes), nowNs, done -> isWithdrawing = false, error -> {
+                isWithdrawing = false;
+                Errors.tell(LOG, error, "Could not stop or resume the renewal of leases");
+            });
         }
     }
 
@@ -98,14 +113,19 @@ final class FencingDuty {
                 failed.epoch(),
                 failed.kind(),
                 failed.reason(),
-                settings.get().flapping());
+                settings.get().flapping(),
+                failed.lease());
         commands.fencing(
                 command,
                 nowNs,
                 done -> {
                     underWay.remove(id);
                     backOff.succeeded(id);
-                    events.onFenced(failed.kind(), failed.sinceNs());
+                    if (!done && failed.lease() != null) {
+                        failures.fencingFailed(id, failed.epoch(), nowNs); // its lease may have been renewed
+                    } else {
+                        events.onFenced(failed.kind(), failed.sinceNs());
+                    }
                 },
                 error -> {
                     underWay.remove(id);
@@ -120,14 +140,14 @@ final class FencingDuty {
     private void finish(Broker broker, long nowNs) {
         int id = broker.id();
         // Whether its lease was known to be over when this began is not known here, so that is waited for again.
-        OptionalLong overNs = failures.leaseOverNs(id, nowNs);
-        boolean leaseOver = overNs.isPresent() && nowNs - overNs.getAsLong() >= 0;
+        ExpiredLease lease = failures.expiredLease(id, nowNs).orElse(null);
         FenceBroker command = new FenceBroker(
                 id,
                 broker.epoch(),
-                leaseOver ? CauseKind.SESSION_TIMEOUT : CauseKind.GRAY_FAILURE,
+                lease != null ? CauseKind.SESSION_TIMEOUT : CauseKind.GRAY_FAILURE,
                 "its fencing started earlier (" + Sentences.clause(broker.reason()) + ")",
-                settings.get().flapping());
+                settings.get().flapping(),
+                lease);
         underWay.add(id);
         commands.urgent(
                 command,

@@ -155,7 +155,7 @@ final class ScratchCluster {
                 continue;
             }
             if (broker.isFenced()) {
-                changed |= decide(new LeaseOver(new ExpiredLease(id, broker.epoch(), false), "it was not renewed"));
+                changed |= decide(new LeaseOver(ExpiredLease.of(broker, image), "it was not renewed"));
             } else {
                 changed |= decide(new ReportReleased(id, broker.epoch(), releasedBy(id)));
             }

@@ -22,10 +22,13 @@ final class BrokerTrack {
     /** True once this controller has heard the broker itself. */
     volatile boolean heard;
 
-    /** It was heard after a long silence, also for the first time in this term, or gave up its session; the last time at {@link #lateArrivalNs}. */
-    boolean wasLate;
+    /** When it was last heard or renewed after a long gap. */
+    OptionalLong lateNs = OptionalLong.empty();
 
-    long lateArrivalNs;
+    /** When this controller first knew of this broker epoch. */
+    final long knownSinceNs;
+
+    final MajorityLeases.State majority = new MajorityLeases.State();
 
     volatile BrokerState state;
     /** The end of the newest lease, on this controller's clock, without drift margin. Never moves back. */
@@ -40,15 +43,9 @@ final class BrokerTrack {
     /** This controller has renewed its lease since the broker was last unfenced. */
     boolean renewed;
 
-    /** When its lease was last renewed so late that it had nearly or entirely run out; empty if it never was. */
-    volatile OptionalLong lateRenewalNs = OptionalLong.empty();
-
-    /** Newest confirmed heartbeat. */
-    long confirmedSequence;
-
-    long confirmedArrivalNs;
-    long confirmedAppliedOffset;
-    boolean hasConfirmed;
+    /** The newest heartbeat of this session that a write has confirmed. */
+    @Nullable
+    PendingHeartbeat confirmed;
 
     long appliedOffset;
     /** When it last applied something, or had nothing to apply. */
@@ -64,6 +61,9 @@ final class BrokerTrack {
 
     /** It has missed the deadline of a release that it still owes. */
     boolean lateToRelease;
+
+    /** An image with this next offset shows every revoke whose deadline it has missed. */
+    long missedRevokeOffset;
 
     @Nullable
     RenewalSink sink;
@@ -100,6 +100,7 @@ final class BrokerTrack {
         this.rack = broker.rack();
         this.address = new ListenerAddress(broker.incarnation());
         this.state = broker.state();
+        this.knownSinceNs = clockStartNs;
         this.lastContactNs = clockStartNs;
         this.progressNs = clockStartNs;
         this.nextProbeNs = clockStartNs;
@@ -120,11 +121,9 @@ final class BrokerTrack {
         return appliedOffset;
     }
 
-    /** A lease is about to be granted for a heartbeat that arrived then. */
-    void grant(long arrivalNs, LivenessSettings settings) {
-        renewed = true;
-        leaseEndNs = BrokerTracks.later(leaseEndNs, arrivalNs + settings.leaseNs());
-        leaseOverNs = BrokerTracks.later(leaseOverNs, arrivalNs + settings.leaseNs() + settings.driftMarginNs());
+    /** A release is overdue, and only the end of its lease can close that guard. */
+    boolean blocksHandOver() {
+        return appliedOffset < missedRevokeOffset || mustLoseLease();
     }
 
     /** A broker of an earlier version acts for a late release until its whole lease has ended, so that is not renewed. */
@@ -139,16 +138,19 @@ final class BrokerTrack {
 
     /** A message has shown that it runs, but that heartbeats or their answers are late. */
     void late(long arrivalNs) {
-        wasLate = true;
-        lateArrivalNs = arrivalNs;
+        lateNs = OptionalLong.of(arrivalNs);
     }
 
-    /** Moves the last contact forward, never back. */
-    void contact(long arrivalNs, LivenessSettings settings) {
-        successorWaits = false;
+    /** Notes a long gap before this arrival. */
+    void checkGap(long arrivalNs, LivenessSettings settings) {
         if (isLive() && arrivalNs - lastContactNs > settings.lateRenewalNs()) {
             late(arrivalNs);
         }
+    }
+
+    /** Moves the last contact forward, never back. */
+    void contact(long arrivalNs) {
+        successorWaits = false;
         if (!heard || arrivalNs - lastContactNs > 0) {
             lastContactNs = arrivalNs;
             heard = true;

@@ -3,10 +3,12 @@ package io.muster.controller.liveness;
 import io.muster.controller.confirm.Appends;
 import io.muster.controller.confirm.ConfirmationQueue;
 import io.muster.controller.decide.FencingHold;
+import io.muster.controller.decide.membership.WithdrawLeases;
 import io.muster.metadata.image.ImageDelta.BrokerChange;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -29,8 +31,10 @@ final class BrokerTracks {
 
     /** Something must be looked at before the next scan is due. */
     final AtomicBoolean attention = new AtomicBoolean();
-    /** No clock counts from before this moment. */
+    /** The start of the term, or the last {@link #restartClocks}. */
     volatile long clockFloorNs;
+
+    private volatile boolean wereClocksRestarted;
 
     volatile long lastTickNs;
     /** If the next tick comes later than this after the last one, the process was paused. */
@@ -46,8 +50,21 @@ final class BrokerTracks {
     volatile FencingHold hold = FencingHold.NONE;
 
     final FencingPace pace;
+    final Overload overload = new Overload();
+    final MajorityLeases majority = new MajorityLeases(() -> image);
+    final ReportPoller poller;
 
-    BrokerTracks(long epoch, MetadataImage image, long nowNs, Supplier<LivenessSettings> settings, Appends appends) {
+    /** What the last scan wants changed; used by the decision loop only. */
+    List<WithdrawLeases.Change> withdrawals = List.of();
+
+    BrokerTracks(
+            long epoch,
+            MetadataImage image,
+            long nowNs,
+            Supplier<LivenessSettings> settings,
+            Appends appends,
+            ReportPoller poller) {
+        this.poller = poller;
         this.epoch = epoch;
         this.image = image;
         waiting = new ConfirmationQueue<>(appends, epoch, () -> settings.get().heartbeatIntervalNs() / 2, nowNs);
@@ -77,12 +94,37 @@ final class BrokerTracks {
     }
 
     /** What there is while this voter does not lead: no broker is known. */
-    static BrokerTracks none(Supplier<LivenessSettings> settings, Appends appends) {
-        return new BrokerTracks(0, MetadataImage.EMPTY, 0, settings, appends);
+    static BrokerTracks none(Supplier<LivenessSettings> settings, Appends appends, ReportPoller poller) {
+        return new BrokerTracks(0, MetadataImage.EMPTY, 0, settings, appends, poller);
     }
 
     boolean isLeading() {
         return epoch != 0;
+    }
+
+    boolean isRenewedByMajority() {
+        return image.leases().areRenewedByMajority();
+    }
+
+    LeaseProtocol leases() {
+        return isRenewedByMajority() ? majority : ControllerLeases.INSTANCE;
+    }
+
+    /** No silence or lag before this moment counts. */
+    void restartClocks(long nowNs) {
+        clockFloorNs = nowNs;
+        wereClocksRestarted = true;
+    }
+
+    /** When the broker's session timeout began; with the voters' reports, possibly before this term. The caller holds the track's lock. */
+    long silentSinceNs(BrokerTrack track) {
+        long heardNs = leases().heardNs(track);
+        return wereClocksRestarted ? later(heardNs, clockFloorNs) : heardNs;
+    }
+
+    /** For how long the broker has been renewing its lease without sending a heartbeat. The caller holds the track's lock. */
+    long withoutSessionNs(BrokerTrack track) {
+        return leases().heardNs(track) - later(track.lastContactNs, clockFloorNs);
     }
 
     /** The track of a broker's present incarnation, or null if {@code brokerEpoch} is not the present one. */
@@ -135,15 +177,11 @@ final class BrokerTracks {
             } else if (!wasLive && track.isLive()) {
                 track.lastContactNs = later(track.lastContactNs, nowNs);
                 track.progressNs = later(track.progressNs, nowNs);
-                if (track.hasConfirmed && track.sink != null && track.waiting == 0) {
+                track.majority.unfenced(nowNs);
+                if (!isRenewedByMajority() && track.confirmed != null && track.sink != null && track.waiting == 0) {
                     // Its last heartbeat is confirmed already: the lease need not wait for the next one.
                     track.waiting++;
-                    waiting.add(new PendingHeartbeat(
-                            track,
-                            track.sink,
-                            track.confirmedSequence,
-                            track.confirmedAppliedOffset,
-                            track.confirmedArrivalNs));
+                    waiting.add(track.confirmed);
                 }
                 if (track.sink == null) {
                     track.lacksSession = true;

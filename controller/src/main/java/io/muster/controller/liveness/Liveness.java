@@ -3,6 +3,9 @@ package io.muster.controller.liveness;
 import io.muster.controller.confirm.Appends;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.FencingLimits;
+import io.muster.controller.lease.BrokenLink;
+import io.muster.controller.lease.LeaseQuorum;
+import io.muster.controller.lease.VoterReports;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
@@ -12,6 +15,7 @@ import io.muster.rpc.v1.AddressState;
 import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.RefusalCode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -20,14 +24,11 @@ import java.util.function.Supplier;
  * Who is alive, and how long each may own. Soft state of one controller, never logged.
  *
  * <p>Four kinds of threads come here, and none waits for another: RPC threads store heartbeats at once ({@link #sessions}); the log's
- * thread reports what was applied; the liveness thread ({@link #tick}) sends renewals, asks for barriers and probes; the decision
+ * thread reports what was applied; the liveness thread ({@link #tick}) polls the voters, asks for barriers and probes; the decision
  * loop asks who must be fenced ({@link #failures}). Because the clocks are written on arrival and leases are confirmed without the
  * loop, a loop that stalls fences nobody and lets no lease lapse.
  *
- * <p>A lease is granted for a heartbeat when (1) an entry handed in after its arrival was applied in this controller's own
- * term, (2) the broker is live, is not to be fenced, and no lease is withheld from it, (3) its image holds every batch that took work
- * from it while it was fenced or late with a release, and (4) the log says that leases rest on a session timeout as long as this controller's. All
- * time is the caller's monotonic clock. Thread-safe.
+ * <p>The format level selects the {@link LeaseProtocol}. All time is the caller's monotonic clock. Thread-safe.
  */
 public final class Liveness {
     private static final SafeLogger LOG = SafeLogger.of(Liveness.class);
@@ -42,7 +43,9 @@ public final class Liveness {
     private final ReceivedFins fins;
     private final DeathProver prover;
     private final AddressChecks addresses;
-    private final LeaseGrants leases;
+    private final HeartbeatAnswers answers;
+    private final LeaseQuorum quorum;
+    private final Runnable wakeLoop;
 
     /**
      * @param settings as of now: operators change them while this runs
@@ -55,17 +58,20 @@ public final class Liveness {
             Supplier<FencingLimits> lossLimits,
             Appends appends,
             DeathSigns signs,
+            LeaseQuorum quorum,
             Runnable wake,
             Runnable wakeLoop) {
         this.settings = settings;
         this.lossLimits = lossLimits;
         this.appends = appends;
         this.wake = wake;
-        this.term = new CurrentTerm(BrokerTracks.none(settings, appends));
+        this.term = new CurrentTerm(BrokerTracks.none(settings, appends, new ReportPoller(quorum, wake, 0)));
         this.fins = new ReceivedFins(() -> settings.get().sessionTimeoutNs(), wake);
         this.prover = new DeathProver(settings, signs, fins, wake, wakeLoop);
         this.addresses = new AddressChecks(signs.dialer(), wake);
-        this.leases = new LeaseGrants(settings);
+        this.answers = new HeartbeatAnswers(settings);
+        this.quorum = quorum;
+        this.wakeLoop = wakeLoop;
         this.failures = new FailureDetector(term, settings, lossLimits);
         this.sessions = new SessionRegistry(term, settings, signs.voters(), appends, addresses, wake, wakeLoop);
     }
@@ -87,10 +93,11 @@ public final class Liveness {
 
     // ---- the log's thread
 
-    /** This voter leads: every clock starts now (invariant 7). */
+    /** This voter leads: every live broker gets a deadline (invariant 7). */
     public void activate(long epoch, MetadataImage image, long nowNs) {
         appends.start(epoch, nowNs);
-        BrokerTracks tracks = new BrokerTracks(epoch, image, nowNs, settings, appends);
+        BrokerTracks tracks =
+                new BrokerTracks(epoch, image, nowNs, settings, appends, new ReportPoller(quorum, wake, nowNs));
         tracks.hold = FencingHold.of(image, lossLimits.get(), image.clockMs());
         term.begin(tracks);
         wake.run();
@@ -118,6 +125,9 @@ public final class Liveness {
             }
         }
         appends.applied(applied.offset(), term);
+        if (applied.before().leases() != applied.after().leases()) {
+            tracks.poller.leasesChanged();
+        }
         boolean isTimedAnew = applied.before().settings() != applied.after().settings();
         if (isTimedAnew
                 || applied.before().fencingLiftedUntilMs() != applied.after().fencingLiftedUntilMs()) {
@@ -150,14 +160,18 @@ public final class Liveness {
                     "This controller was paused for {} ms. Resetting all session timeouts, because unread heartbeats may be "
                             + "queued.",
                     gapNs / 1_000_000);
-            tracks.clockFloorNs = nowNs;
+            tracks.restartClocks(nowNs);
         }
         tracks.longestGapNs = settings.get().sessionTimeoutNs() / 2;
         tracks.lastTickNs = nowNs;
-        leases.send(tracks, nowNs);
+        answers.sendConfirmed(tracks, nowNs);
         tracks.waiting.barrierIfNeeded(nowNs);
         prover.probe(tracks, nowNs);
         addresses.check(tracks, nowNs);
+        if (tracks.poller.tick(tracks, settings.get(), nowNs)) {
+            tracks.attention.set(true);
+            wakeLoop.run();
+        }
     }
 
     /** When {@link #tick} is due at the latest, if it is not woken. */
@@ -168,7 +182,7 @@ public final class Liveness {
             return pauseCheckNs;
         }
         long next = Math.min(pauseCheckNs, tracks.waiting.nextNs(nowNs));
-        next = Math.min(next, addresses.nextNs(tracks, nowNs));
+        next = Math.min(next, Math.min(addresses.nextNs(tracks, nowNs), tracks.poller.nextNs(settings.get(), nowNs)));
         return Math.max(nowNs, Math.min(next, prover.nextNs(tracks, pauseCheckNs, nowNs)));
     }
 
@@ -176,17 +190,42 @@ public final class Liveness {
 
     /** What is known of a broker's life. */
     public BrokerLiveness view(int broker, long nowNs) {
-        BrokerTrack track = term.tracks().byId.get(broker);
+        BrokerTracks tracks = term.tracks();
+        BrokerTrack track = tracks.byId.get(broker);
         if (track == null) {
             return BrokerLiveness.UNKNOWN;
         }
         synchronized (track) {
             long contact = track.heard ? Math.max(0, (nowNs - track.lastContactNs) / 1_000_000) : -1;
-            long lease = track.isLive() ? Math.max(0, (track.leaseEndNs - nowNs) / 1_000_000) : 0;
+            long lease = track.isLive() ? Math.max(0, (tracks.leases().endNs(track) - nowNs) / 1_000_000) : 0;
             AddressState address = track.sink == null ? AddressState.ADDRESS_STATE_UNSPECIFIED : track.address.told;
             String version = track.sink == null ? "" : track.sink.version();
             return new BrokerLiveness(contact, lease, track.sink != null, address, version);
         }
+    }
+
+    /** The links over which no lease request has arrived for a session timeout, in order of broker and voter. */
+    public List<BrokenLink> brokenLinks(long nowNs) {
+        BrokerTracks tracks = term.tracks();
+        VoterReports reports = tracks.poller.reports().orElse(null);
+        if (reports == null) {
+            return List.of();
+        }
+        long recentNs = settings.get().lateRenewalNs();
+        long timeoutNs = settings.get().sessionTimeoutNs();
+        return tracks.byId.values().stream()
+                .filter(track -> (track.heard && nowNs - track.lastContactNs < recentNs)
+                        || reports.isHeardByAny(track.id, track.epoch, recentNs))
+                .flatMap(
+                        track -> reports.votersNotHearing(track.id, track.epoch, track.knownSinceNs, timeoutNs).stream()
+                                .map(voter -> new BrokenLink(voter, track.id)))
+                .sorted(Comparator.comparingInt(BrokenLink::broker).thenComparingInt(BrokenLink::voter))
+                .toList();
+    }
+
+    /** The Raft ids of the voters from which this controller has had no report for a session timeout. */
+    public List<String> votersWithoutReport(long nowNs) {
+        return term.tracks().poller.missing(settings.get().sessionTimeoutNs(), nowNs);
     }
 
     /** Reports the id of each broker with a session, and the path of the connections in both directions. */
@@ -233,9 +272,9 @@ public final class Liveness {
         return sessions.heartbeats();
     }
 
-    /** Leases granted since the start of the process. */
+    /** Leases granted or promised since the start of the process. */
     public long leaseRenewals() {
-        return leases.granted();
+        return answers.granted() + quorum.own().granted();
     }
 
     /** Barriers handed to the log since the start of the process. */

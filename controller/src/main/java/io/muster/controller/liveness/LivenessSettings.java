@@ -3,6 +3,7 @@ package io.muster.controller.liveness;
 import io.muster.config.BrokerKeys;
 import io.muster.config.SessionTimeout;
 import io.muster.config.Settings;
+import io.muster.log.v1.LeaseTermsRecord;
 
 /**
  * How long things may last before somebody is taken for dead. {@code lease + drift margin < session timeout} holds ({@link
@@ -30,6 +31,14 @@ public record LivenessSettings(
     /** A renewal is late if it comes this long after the heartbeat of the previous one: half the lease is gone, and a heartbeat was missed. */
     long lateRenewalNs() {
         return Math.max(leaseNs() / 2, heartbeatIntervalNs * 5 / 2);
+    }
+
+    /** What the voters are to promise. */
+    LeaseTermsRecord terms() {
+        return LeaseTermsRecord.newBuilder()
+                .setLeaseMs(leaseMs)
+                .setPromiseMs(leaseMs + driftMarginNs / NS_PER_MS)
+                .build();
     }
 
     public long leaseNs() {

@@ -1,39 +1,56 @@
 package io.muster.controller.liveness;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+
 /**
- * Tells an overloaded cluster from one with failed brokers. In an overload, brokers fall silent and are then heard again, give up a
- * session that answers too late, or heartbeat while their feed waits behind other work; a dead broker does none of these. While that
- * happens to several brokers, silence and lag count later, because fencing a broker that is only slow gives its work to others that are
- * just as slow. Stateless.
+ * The controller's one estimate of load, read by failure detection and by the pacing of decisions and of balance. A broker shows
+ * <i>strain</i> if it is heard again after a long silence, or is heard but makes no progress; a dead broker does neither. The cluster is
+ * overloaded when several brokers show strain. Lives for one term; used by the decision loop.
  */
 final class Overload {
-    /** How many times longer a broker may be silent or lag during an overload. */
-    static final int PATIENCE_FACTOR = 3;
+    /** How many times longer a broker may be silent or lag after an overload. Fencing it would give its work to others just as slow. */
+    static final int TIMEOUT_FACTOR = 3;
 
-    /** One in so many brokers must have been late, and at least two. */
-    private static final int SHARE = 10;
+    /** One in so many brokers must show strain, and at least two. */
+    static final int SHARE = 10;
 
-    /** A late heartbeat counts for so many session timeouts. */
+    /** Strain counts for so many session timeouts. */
     private static final int MEMORY_TIMEOUTS = 2;
 
-    private Overload() {}
+    private boolean isPresent;
 
-    /** @param wasPresent if so, half the share is enough: brokers that join meanwhile must not end the overload */
-    static boolean isPresent(BrokerTracks tracks, LivenessSettings settings, boolean wasPresent, long nowNs) {
-        int live = 0;
-        int late = 0;
+    /** The latest time since which several brokers have shown strain; empty if that is long ago. */
+    OptionalLong lastNs(BrokerTracks tracks, LivenessSettings settings, long nowNs) {
+        long live = tracks.byId.values().stream().filter(BrokerTrack::isLive).count();
+        // Half the share sustains it: brokers that join meanwhile must not end the overload.
+        long several = Math.max(2, live / (isPresent ? 2 * SHARE : SHARE));
+        OptionalLong lastNs = strainNs(tracks, settings, nowNs).values().stream()
+                .mapToLong(atNs -> nowNs - atNs)
+                .sorted()
+                .skip(several - 1)
+                .map(ageNs -> nowNs - ageNs)
+                .findFirst();
+        isPresent = lastNs.isPresent();
+        return lastNs;
+    }
+
+    /** For each live broker that has shown strain recently, when it last did. */
+    static Map<Integer, Long> strainNs(BrokerTracks tracks, LivenessSettings settings, long nowNs) {
+        Map<Integer, Long> strained = new HashMap<>();
+        long timeoutNs = settings.sessionTimeoutNs();
         for (BrokerTrack track : tracks.byId.values()) {
             synchronized (track) {
-                if (track.isLive()) {
-                    live++;
-                    boolean isRecent = nowNs - track.lateArrivalNs < MEMORY_TIMEOUTS * settings.sessionTimeoutNs();
-                    // Only up to its last heartbeat: a dead broker applies nothing either.
-                    boolean isStalled =
-                            LogLag.stalledNs(tracks, track, track.lastContactNs) >= settings.sessionTimeoutNs();
-                    late += (track.wasLate && isRecent) || isStalled ? 1 : 0;
+                // Only up to its last heartbeat: a dead broker applies nothing either.
+                boolean isStalled = LogLag.stalledNs(tracks, track, track.lastContactNs) >= timeoutNs
+                        || tracks.withoutSessionNs(track) >= timeoutNs;
+                OptionalLong atNs = isStalled ? OptionalLong.of(nowNs) : track.lateNs;
+                if (track.isLive() && atNs.isPresent() && nowNs - atNs.getAsLong() < MEMORY_TIMEOUTS * timeoutNs) {
+                    strained.put(track.id, atNs.getAsLong());
                 }
             }
         }
-        return late >= Math.max(2, live / (wasPresent ? 2 * SHARE : SHARE));
+        return strained;
     }
 }

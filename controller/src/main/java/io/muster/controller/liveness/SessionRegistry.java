@@ -64,12 +64,15 @@ public final class SessionRegistry {
             old = track.sink;
             track.sink = sink;
             track.waiting = 0;
-            track.hasConfirmed = false;
+            track.confirmed = null;
             track.lacksSession = false;
             track.proof = null;
             track.sessionEnd = SessionEnd.UNKNOWN;
             addresses.opened(tracks, track, arrivalNs);
-            track.contact(arrivalNs, settings.get());
+            if (!tracks.isRenewedByMajority()) { // otherwise the time between two sessions endangers no lease
+                track.checkGap(arrivalNs, settings.get());
+            }
+            track.contact(arrivalNs);
             track.progressNs = BrokerTracks.later(track.progressNs, arrivalNs);
             tracks.withoutSession.remove(broker);
         }
@@ -96,7 +99,7 @@ public final class SessionRegistry {
             }
             track.sink = null;
             track.sessionEnd = how;
-            if (how == SessionEnd.ABANDONED) {
+            if (how == SessionEnd.ABANDONED && !tracks.isRenewedByMajority()) {
                 track.late(nowNs);
             }
             if (track.isLive()) {
@@ -126,7 +129,7 @@ public final class SessionRegistry {
     }
 
     /**
-     * A heartbeat arrived. Costs about a microsecond and never waits.
+     * A heartbeat arrived. Never waits.
      *
      * @param appliedOffset the broker's image holds every batch below this
      * @return false if the session is not the broker's present one: it must register again
@@ -139,25 +142,32 @@ public final class SessionRegistry {
             return false;
         }
         heartbeats.increment();
+        PendingHeartbeat heartbeat = new PendingHeartbeat(track, sink, sequence, appliedOffset, arrivalNs);
         boolean isUrgent;
         synchronized (track) {
             if (track.sink != sink) {
                 return false;
             }
-            track.contact(arrivalNs, settings.get());
+            track.checkGap(arrivalNs, settings.get());
+            track.contact(arrivalNs);
             track.address.heard();
             if (appliedOffset > track.appliedOffset || appliedOffset >= tracks.image.nextOffset()) {
                 track.progressNs = BrokerTracks.later(track.progressNs, arrivalNs);
             }
             track.appliedOffset = appliedOffset;
+            if (track.confirmed != null && tracks.isRenewedByMajority()) {
+                // One write has shown that this controller is not older than the broker's previous one.
+                HeartbeatAnswers.send(tracks, heartbeat, 0);
+                return true;
+            }
             if (track.waiting >= MAX_WAITING) {
                 return true;
             }
             // The first heartbeat of a live broker's session: it has lost its last one, and its lease is running out.
-            isUrgent = track.isLive() && !track.hasConfirmed && track.waiting == 0;
+            isUrgent = track.isLive() && track.confirmed == null && track.waiting == 0;
             track.waiting++;
         }
-        boolean isFirst = tracks.waiting.add(new PendingHeartbeat(track, sink, sequence, appliedOffset, arrivalNs));
+        boolean isFirst = tracks.waiting.add(heartbeat);
         if (isUrgent) {
             tracks.waiting.hurry();
         }
@@ -212,14 +222,16 @@ public final class SessionRegistry {
                 && (!old.directoryId().equals(next.getDirectoryId()) || old.startNumber() < next.getStartNumber());
     }
 
-    /** Whether the broker's image holds all that it must before it may be given a lease. */
-    public boolean isCaughtUp(int broker, long epoch, long appliedOffset) {
-        BrokerTrack track = term.tracks().track(broker, epoch);
+    /** Whether the broker would get a lease if it were unfenced: its image is new enough, and it reaches a majority of the voters. */
+    public boolean canGetLease(int broker, long epoch, long appliedOffset) {
+        BrokerTracks tracks = term.tracks();
+        BrokerTrack track = tracks.track(broker, epoch);
         if (track == null) {
             return false;
         }
         synchronized (track) {
-            return appliedOffset >= track.requiredOffset;
+            return appliedOffset >= track.requiredOffset
+                    && !tracks.majority.isUnheard(track, settings.get().leaseNs());
         }
     }
 

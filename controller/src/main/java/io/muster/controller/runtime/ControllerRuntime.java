@@ -7,6 +7,7 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.duties.Duties;
+import io.muster.controller.lease.LeaseQuorum;
 import io.muster.controller.lease.Promises;
 import io.muster.controller.lease.ReportSource;
 import io.muster.controller.liveness.DeathSigns;
@@ -99,6 +100,8 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 () -> inForce.now().lossLimits(),
                 appends,
                 signs,
+                new LeaseQuorum(
+                        promises, onReport -> otherVoters.askAll(onReport), log::transferTo, environment.nanoClock()),
                 environment.wakeLiveness(),
                 environment.wakeLoop());
         this.observed = ObservedStatus.none(liveness::view);
@@ -109,6 +112,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 (queue, image, nowNs) -> new Duties(
                         () -> inForce.now().duties(),
                         clusterId,
+                        settings.formatLevel(),
                         liveness.failures(),
                         observed(),
                         queue,

@@ -8,6 +8,7 @@ import io.muster.controller.duties.DutySettings;
 import io.muster.controller.liveness.LivenessSettings;
 import io.muster.controller.loop.LoopSettings;
 import io.muster.controller.session.SessionSettings;
+import io.muster.metadata.record.LogCodec;
 import java.util.Map;
 
 /**
@@ -20,6 +21,7 @@ import java.util.Map;
  * @param lossLimits the thresholds of the fencing hold
  * @param duties the part that concerns the controller's duties
  * @param loop the part that concerns the decision loop; nothing an operator configures
+ * @param formatLevel the level at which a new log starts; only tests lower it
  */
 public record ControllerSettings(
         Settings node,
@@ -27,7 +29,8 @@ public record ControllerSettings(
         LivenessSettings liveness,
         FencingLimits lossLimits,
         DutySettings duties,
-        LoopSettings loop) {
+        LoopSettings loop,
+        int formatLevel) {
     /** The documented defaults. */
     public static final ControllerSettings DEFAULTS =
             inForce(Settings.DEFAULTS, Settings.DEFAULTS, LoopSettings.DEFAULTS);
@@ -45,7 +48,8 @@ public record ControllerSettings(
                 LivenessSettings.of(settings),
                 FencingLimits.of(settings),
                 DutySettings.of(settings),
-                loop);
+                loop,
+                LogCodec.NEWEST_LEVEL);
     }
 
     /**
@@ -53,11 +57,17 @@ public record ControllerSettings(
      * set. If the configuration of this node contradicts them, they are used all the same: then every controller does the same.
      */
     ControllerSettings under(Map<String, String> cluster) {
-        return inForce(node, ClusterKeys.over(node, cluster), loop);
+        return inForce(node, ClusterKeys.over(node, cluster), loop).withFormatLevel(formatLevel);
     }
 
     /** These settings with decisions in pieces of this size; see {@link LoopSettings#bytesPerPieceMax}. */
     public ControllerSettings withBytesPerPieceMax(int bytes) {
-        return new ControllerSettings(node, sessions, liveness, lossLimits, duties, loop.withBytesPerPieceMax(bytes));
+        return new ControllerSettings(
+                node, sessions, liveness, lossLimits, duties, loop.withBytesPerPieceMax(bytes), formatLevel);
+    }
+
+    /** These settings for a new log of an earlier format level. */
+    public ControllerSettings withFormatLevel(int level) {
+        return new ControllerSettings(node, sessions, liveness, lossLimits, duties, loop, level);
     }
 }

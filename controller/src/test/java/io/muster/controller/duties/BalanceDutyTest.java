@@ -13,6 +13,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.CreateResourceRequest;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +24,11 @@ class BalanceDutyTest {
     private DutySettings settings = SETTINGS;
     private final CountingQueue queue = new CountingQueue(Balance.class);
     private final BalanceDuty duty = new BalanceDuty(
-            new DutyCommands(queue), () -> settings, () -> Setbacks.NONE, new BalancePace(Map::of, 0), 0);
+            new DutyCommands(queue),
+            () -> settings,
+            () -> Setbacks.NONE,
+            new BalancePace(nowNs -> Map.of(), nowNs -> OptionalLong.empty(), 0),
+            0);
 
     private int roundsWithin(MetadataImage image, long ms) {
         for (long now = 0; now <= ms; now += 5) {

@@ -8,23 +8,24 @@ import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.CauseKind;
 import io.muster.rpc.v1.CreateResourceRequest;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class BalancePaceTest {
     private static final long SECOND = 1_000_000_000;
-    private final BalancePace pace = new BalancePace(Map::of, 0);
+    private OptionalLong overloadNs = OptionalLong.empty();
+    private final BalancePace pace = new BalancePace(nowNs -> Map.of(), nowNs -> overloadNs, 0);
 
     private Throttle at(long second) {
-        return pace.nextRound(5, second * SECOND);
+        return pace.nextRound(second * SECOND);
     }
 
     @Test
-    void strainOnSeveralBrokersPausesBalanceAndThenItSpeedsUp() {
+    void anOverloadPausesBalanceAndThenItSpeedsUp() {
         assertThat(at(0)).isEqualTo(Throttle.NONE);
 
-        pace.strained(1, 0);
-        pace.strained(2, 0);
+        overloadNs = OptionalLong.of(0);
 
         assertThat(LongStream.range(0, 7).mapToInt(second -> at(second).changesMax()))
                 .containsExactly(0, 0, 0, 4, 8, 16, 32);
@@ -42,8 +43,7 @@ class BalancePaceTest {
     void strainWithoutEndAllowsAFewChanges() {
         int changes = 0;
         for (long second = 0; second <= 60; second++) {
-            pace.strained(1, second * SECOND);
-            pace.strained(2, second * SECOND);
+            overloadNs = OptionalLong.of(second * SECOND);
             changes += at(second).changesMax();
         }
 

@@ -7,19 +7,33 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.ClusterRecord;
+import io.muster.log.v1.LeaseTermsRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the cluster's identity and format level as the first batch of its log: a new cluster has all that this version can do. Empty if the log has one already; true if it was written.
  *
  * @param clusterId the id that the controller's own storage was formatted with
  * @param sessionTimeoutMs what the first leases rest on (see {@link RecordTiming}); 0 to say nothing of it
+ * @param formatLevel the level at which the log starts
+ * @param terms the first lease terms, if the level has them; null to leave them to {@link RecordTiming}
  */
-public record Bootstrap(String clusterId, long sessionTimeoutMs) implements Command<Boolean> {
+public record Bootstrap(
+        String clusterId,
+        long sessionTimeoutMs,
+        int formatLevel,
+        @Nullable LeaseTermsRecord terms) implements Command<Boolean> {
+    /** At the newest level, without lease terms. */
+    public Bootstrap(String clusterId, long sessionTimeoutMs) {
+        this(clusterId, sessionTimeoutMs, LogCodec.NEWEST_LEVEL, null);
+    }
+
     /** Without a word on what leases rest on. */
     public Bootstrap(String clusterId) {
         this(clusterId, 0);
@@ -37,9 +51,12 @@ public record Bootstrap(String clusterId, long sessionTimeoutMs) implements Comm
             records.add(Record.newBuilder()
                     .setCluster(ClusterRecord.newBuilder().setClusterId(clusterId))
                     .build());
-            records.add(FinalizeLevel.record(LogCodec.NEWEST_LEVEL));
+            records.add(FinalizeLevel.record(formatLevel));
             if (sessionTimeoutMs != 0) {
                 records.add(RecordTiming.fact(sessionTimeoutMs));
+            }
+            if (terms != null && Feature.MAJORITY_LEASES.isIn(formatLevel)) {
+                records.add(Record.newBuilder().setLeaseTerms(terms).build());
             }
             return new Decision<>(
                     Decision.cause(CauseKind.BOOTSTRAP, Decision.CONTROLLER, "Cluster " + clusterId + " was created"),

@@ -4,24 +4,28 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.LeaseTermsRecord;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.TimingRecord;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.Feature;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Notes in the log the longest session timeout of which leases may still run. A controller's configuration may differ from its
- * predecessor's, so it waits for what is noted and not only for what it was told itself.
+ * Records the controller's timings in the log: the lease terms, from format level 6 on, and the longest session timeout of which leases
+ * may still run. Whoever does not know those leases, such as a restarted voter, waits for that bound. It is raised with the first longer
+ * lease, and lowered only after the last one has ended. True if something was written.
  *
- * <p>It is raised before the first lease under a longer timeout is given. It is lowered only by a controller that has granted nothing
- * under a longer one for longer than what is noted: until then its own leases or its predecessor's may run, and a controller after it
- * would have to wait for them too. True if it was written.
- *
- * @param sessionTimeoutMs what this controller's leases rest on
- * @param settledForMs how long it has been active with the same settings, by its monotonic clock
- * @param settingsOffset where these settings were changed last; it is not lowered if a later change is under way
+ * @param sessionTimeoutMs the controller's session timeout
+ * @param terms the controller's lease terms
+ * @param settled the image for which no lease can outlast {@code sessionTimeoutMs}; null if one may
  */
-public record RecordTiming(long sessionTimeoutMs, long settledForMs, long settingsOffset) implements Command<Boolean> {
+public record RecordTiming(
+        long sessionTimeoutMs,
+        LeaseTermsRecord terms,
+        @Nullable MetadataImage settled) implements Command<Boolean> {
     @Override
     public String name() {
         return "record-timing";
@@ -29,23 +33,48 @@ public record RecordTiming(long sessionTimeoutMs, long settledForMs, long settin
 
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
-        if (!isDue(image)) {
+        List<Record> records = new ArrayList<>();
+        List<String> sentences = new ArrayList<>();
+        long before = image.longestSessionTimeoutMs();
+        if (changesBound(image)) {
+            records.add(fact(boundMs()));
+            sentences.add("Leases are now based on a session timeout of at most " + boundMs() + " ms"
+                    + (before == 0 ? "" : " (before: " + before + " ms)"));
+        }
+        if (changesTerms(image)) {
+            records.add(Record.newBuilder().setLeaseTerms(terms).build());
+            sentences.add("The voters renew leases for " + terms.getLeaseMs() + " ms");
+        }
+        if (records.isEmpty()) {
             return Decision.nothing(false);
         }
-        long before = image.longestSessionTimeoutMs();
-        String sentence = "Leases are now based on a session timeout of at most " + sessionTimeoutMs + " ms"
-                + (before == 0 ? "" : " (before: " + before + " ms)");
         return new Decision<>(
-                Decision.cause(CauseKind.TIMING, Decision.CONTROLLER, sentence),
-                List.of(fact(sessionTimeoutMs)),
+                Decision.cause(CauseKind.TIMING, Decision.CONTROLLER, String.join(". ", sentences)),
+                records,
                 offset -> true);
     }
 
     /** Whether the log must say something else. */
     public boolean isDue(MetadataImage image) {
-        long noted = image.longestSessionTimeoutMs();
-        boolean isSettled = settledForMs > noted && image.settings().changedOffset() == settingsOffset;
-        return sessionTimeoutMs > noted || (sessionTimeoutMs < noted && isSettled);
+        return changesBound(image) || changesTerms(image);
+    }
+
+    private long boundMs() {
+        return Math.max(sessionTimeoutMs, terms.getPromiseMs());
+    }
+
+    private boolean changesBound(MetadataImage image) {
+        boolean isSettled = settled != null
+                && settled.settings().changedOffset() == image.settings().changedOffset()
+                && settled.leases().termsOffset() == image.leases().termsOffset()
+                && !changesTerms(image);
+        return boundMs() > image.longestSessionTimeoutMs()
+                || (boundMs() < image.longestSessionTimeoutMs() && isSettled);
+    }
+
+    private boolean changesTerms(MetadataImage image) {
+        return Feature.MAJORITY_LEASES.isIn(image.formatLevel())
+                && !terms.equals(image.leases().terms());
     }
 
     static Record fact(long sessionTimeoutMs) {

@@ -2,6 +2,7 @@ package io.muster.controller.decide.handover;
 
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
+import java.util.OptionalLong;
 
 /**
  * The last lease of a broker's process is over, by the clocks of the failure detector. No image shows that, so a decision that
@@ -11,16 +12,33 @@ import io.muster.metadata.image.broker.Broker;
  * @param epoch broker epoch of the process; -1 if the failure detector knows no such broker
  * @param isWithheld the failure detector renews nothing, whatever state the broker is in, until it is told to; and it is not told
  *     to before this decision is made. Otherwise nothing is renewed because the broker is fenced
+ * @param withdrawal the offset of the withdrawal under which the voters' promises have ended; empty if the controller renews leases
  */
-public record ExpiredLease(int broker, long epoch, boolean isWithheld) {
+public record ExpiredLease(int broker, long epoch, boolean isWithheld, OptionalLong withdrawal) {
+    /** A lease that the controller has renewed. */
+    public ExpiredLease(int broker, long epoch, boolean isWithheld) {
+        this(broker, epoch, isWithheld, OptionalLong.empty());
+    }
+
+    /** For a broker that is fenced in {@code image}, and is known by other means to own nothing. */
+    public static ExpiredLease of(Broker fenced, MetadataImage image) {
+        return new ExpiredLease(
+                fenced.id(), fenced.epoch(), false, image.leases().withdrawal(fenced));
+    }
+
     /**
      * Whether the lease is over for certain when this image is the newest: not if the broker is unfenced meanwhile, be it by a batch
      * that is still under way, and not for another process than the one that was looked at.
      */
-    boolean holdsIn(MetadataImage image) {
+    public boolean holdsIn(MetadataImage image) {
         Broker now = image.broker(broker).orElse(null);
         if (now == null) {
             return true;
+        }
+        if (image.leases().areRenewedByMajority()) {
+            return now.epoch() == epoch
+                    && withdrawal.isPresent()
+                    && withdrawal.equals(image.leases().withdrawal(now));
         }
         return now.epoch() == epoch && (isWithheld || now.isFenced() || now.isFencing());
     }

@@ -18,6 +18,7 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.Losses;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fences a broker and moves its work: in one batch, or, if it leads more than a batch may change, batch by batch while it is
@@ -32,9 +33,20 @@ import java.util.List;
  * @param kind why
  * @param reason why, a clause for the log: "no heartbeat for 3000 ms"
  * @param flapping how long a broker waits that was lost again and again
+ * @param lease the expired lease that this rests on, if any; the fencing stops once that may have been renewed
  */
-public record FenceBroker(int id, long epoch, CauseKind kind, String reason, Flapping flapping)
-        implements Command<Boolean> {
+public record FenceBroker(
+        int id,
+        long epoch,
+        CauseKind kind,
+        String reason,
+        Flapping flapping,
+        @Nullable ExpiredLease lease) implements Command<Boolean> {
+    /** For a fence that does not depend on the expiry of a lease. */
+    public FenceBroker(int id, long epoch, CauseKind kind, String reason, Flapping flapping) {
+        this(id, epoch, kind, reason, flapping, null);
+    }
+
     /** With the default rules for flapping. */
     public FenceBroker(int id, long epoch, CauseKind kind, String reason) {
         this(id, epoch, kind, reason, Flapping.DEFAULTS);
@@ -48,7 +60,7 @@ public record FenceBroker(int id, long epoch, CauseKind kind, String reason, Fla
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         Broker broker = image.broker(id).orElse(null);
-        if (broker == null || broker.epoch() != epoch) {
+        if (broker == null || broker.epoch() != epoch || (lease != null && !lease.holdsIn(image))) {
             return Decision.nothing(false);
         }
         FormerOwner owner =
@@ -60,7 +72,7 @@ public record FenceBroker(int id, long epoch, CauseKind kind, String reason, Fla
         if (broker.isFenced()) {
             return owner == FormerOwner.MAY_STILL_ACT
                     ? Decision.nothing(false)
-                    : new LeaseOver(new ExpiredLease(id, epoch, false), reason, owner == FormerOwner.PROVED_DEAD)
+                    : new LeaseOver(ExpiredLease.of(broker, image), reason, owner == FormerOwner.PROVED_DEAD)
                             .decide(image, context);
         }
         String stateReason = broker.isFencing() ? broker.reason() : reason;

@@ -1,0 +1,117 @@
+package io.muster.controller.liveness;
+
+import io.muster.controller.decide.handover.ExpiredLease;
+import io.muster.controller.lease.VoterReports;
+import io.muster.controller.lease.VoterReports.Expiry;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The protocol from format level 6 on (ADR 12): the voters renew leases, and the controller relies on their reports. Lives for one term. */
+final class MajorityLeases implements LeaseProtocol {
+    private final Supplier<MetadataImage> image;
+
+    /** One broker's lease according to the reports. Guarded by its track. */
+    static final class State {
+        /** When a majority last heard the broker; empty until a majority has reported. */
+        private OptionalLong heardNs = OptionalLong.empty();
+
+        /** The reports cover the time up to here. */
+        private long asOfNs;
+
+        /** When it was unfenced in this term. It then gets a full session timeout. */
+        private OptionalLong unfencedNs = OptionalLong.empty();
+
+        private @Nullable Expiry expiry;
+
+        void unfenced(long nowNs) {
+            unfencedNs = OptionalLong.of(nowNs);
+        }
+    }
+
+    MajorityLeases(Supplier<MetadataImage> image) {
+        this.image = image;
+    }
+
+    /** Takes the reports of a majority. Returns true if the failure scan must look at the broker. The caller holds the track's lock. */
+    boolean update(BrokerTrack track, VoterReports reports, LivenessSettings settings) {
+        State state = track.majority;
+        boolean isFirst = state.heardNs.isEmpty();
+        long heardNs = reports.heardNs(track.id, track.epoch, track.knownSinceNs);
+        if (!isFirst
+                && track.isLive()
+                && heardNs - heardNs(track) > settings.lateRenewalNs()
+                && reports.isHeardByAny(track.id, track.epoch, settings.lateRenewalNs())) {
+            track.late(heardNs);
+        }
+        state.heardNs = OptionalLong.of(heardNs);
+        state.asOfNs = reports.asOfNs();
+        Expiry known = expiry(track);
+        Expiry reported = reports.expiry(track.id, track.epoch).orElse(null);
+        boolean isSooner = reported != null && (known == null || reported.overNs() - known.overNs() < 0);
+        if (isSooner) {
+            state.expiry = reported;
+        }
+        return isFirst
+                || isSooner
+                || (track.isLive()
+                        && (isWithdrawn(track) || track.blocksHandOver() || isUnheard(track, settings.leaseNs())));
+    }
+
+    /** True if the reports show that no majority has heard the broker for so long. */
+    boolean isUnheard(BrokerTrack track, long silenceNs) {
+        return isReported(track) && track.majority.asOfNs - heardNs(track) >= silenceNs;
+    }
+
+    boolean isReported(BrokerTrack track) {
+        return track.majority.heardNs.isPresent();
+    }
+
+    boolean isWithdrawn(BrokerTrack track) {
+        return withdrawal(track).isPresent();
+    }
+
+    private OptionalLong withdrawal(BrokerTrack track) {
+        MetadataImage now = image.get();
+        Broker broker = now.broker(track.id).orElse(null);
+        return broker == null || broker.epoch() != track.epoch
+                ? OptionalLong.empty()
+                : now.leases().withdrawal(broker);
+    }
+
+    /** Null unless it belongs to the current withdrawal. */
+    private @Nullable Expiry expiry(BrokerTrack track) {
+        Expiry expiry = track.majority.expiry;
+        return expiry != null && withdrawal(track).equals(OptionalLong.of(expiry.withdrawal())) ? expiry : null;
+    }
+
+    @Override
+    public long heardNs(BrokerTrack track) {
+        long heardNs = track.majority.heardNs.orElse(track.lastContactNs);
+        return BrokerTracks.later(heardNs, track.majority.unfencedNs.orElse(heardNs));
+    }
+
+    @Override
+    public long endNs(BrokerTrack track) {
+        long leaseNs = image.get().leases().terms().getLeaseMs() * 1_000_000;
+        // Reports lag behind; a heartbeat shows that the broker has sent another request since.
+        long endNs = BrokerTracks.later(heardNs(track), track.lastContactNs) + leaseNs;
+        return BrokerTracks.earlier(endNs, overNs(track).orElse(endNs));
+    }
+
+    @Override
+    public OptionalLong overNs(BrokerTrack track) {
+        Expiry expiry = expiry(track);
+        return expiry == null ? OptionalLong.empty() : OptionalLong.of(expiry.overNs());
+    }
+
+    @Override
+    public Optional<ExpiredLease> expired(BrokerTrack track, boolean isWithheld, long nowNs) {
+        return Optional.ofNullable(expiry(track))
+                .filter(expiry -> nowNs - expiry.overNs() >= 0)
+                .map(expiry -> new ExpiredLease(track.id, track.epoch, false, OptionalLong.of(expiry.withdrawal())));
+    }
+}

@@ -1,0 +1,138 @@
+package io.muster.controller.liveness;
+
+import io.muster.controller.lease.LeaseQuorum;
+import io.muster.controller.lease.ReceivedReport;
+import io.muster.controller.lease.VoterReports;
+import io.muster.logging.SafeLogger;
+import io.muster.rpc.v1.PromiseReport;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the voters' reports during one term, and passes them to {@link MajorityLeases}. Used by the liveness thread. */
+final class ReportPoller {
+    private static final SafeLogger LOG = SafeLogger.of(ReportPoller.class);
+
+    /** Polls per heartbeat interval while a failover waits for reports. */
+    private static final int URGENT_POLLS = 8;
+
+    /** Session timeouts between two attempts to transfer the leadership. */
+    private static final int TRANSFER_TIMEOUTS = 3;
+
+    private final LeaseQuorum quorum;
+    private final Runnable wake;
+    private final long startNs;
+    private final Map<String, ReceivedReport> others = new ConcurrentHashMap<>();
+    private final AtomicBoolean hasNews = new AtomicBoolean();
+    private volatile @Nullable VoterReports reports;
+    private OptionalLong polledNs = OptionalLong.empty();
+    private boolean isUrgent = true;
+
+    /** When a majority had last reported, or the protocol began. */
+    private long informedNs;
+
+    private long nextTransferNs;
+
+    /** @param wake wakes the liveness thread */
+    ReportPoller(LeaseQuorum quorum, Runnable wake, long nowNs) {
+        this.quorum = quorum;
+        this.wake = wake;
+        this.startNs = nowNs;
+        this.informedNs = nowNs;
+        this.nextTransferNs = nowNs;
+    }
+
+    /** The newest reports; empty while the controller renews leases. Any thread. */
+    Optional<VoterReports> reports() {
+        return Optional.ofNullable(reports);
+    }
+
+    /** The Raft ids of the voters without a report for {@code timeoutNs}. Any thread. */
+    List<String> missing(long timeoutNs, long nowNs) {
+        VoterReports current = reports;
+        return current == null || nowNs - startNs < timeoutNs ? List.of() : current.missing(timeoutNs);
+    }
+
+    /** A lease was withdrawn or restored. Any thread. */
+    void leasesChanged() {
+        hasNews.set(true);
+        wake.run();
+    }
+
+    long nextNs(LivenessSettings settings, long nowNs) {
+        return polledNs.isEmpty()
+                ? nowNs
+                : polledNs.getAsLong() + settings.heartbeatIntervalNs() / (isUrgent ? URGENT_POLLS : 1);
+    }
+
+    /** Returns true if the failure scan is due. */
+    boolean tick(BrokerTracks tracks, LivenessSettings settings, long nowNs) {
+        boolean isDue = nowNs - nextNs(settings, nowNs) >= 0;
+        if (isDue) {
+            // Also below the format level, so that the connections are ready.
+            polledNs = OptionalLong.of(nowNs);
+            quorum.others().askAll(this::receive);
+        }
+        if (!tracks.isRenewedByMajority()) {
+            informedNs = nowNs;
+            isUrgent = false;
+            return false;
+        }
+        if (nowNs - informedNs > settings.heartbeatIntervalNs() + settings.sessionTimeoutNs() / 2) {
+            tracks.restartClocks(nowNs); // the voters may have been paused, with unread requests
+        }
+        return (hasNews.getAndSet(false) || isDue) && evaluate(tracks, settings, nowNs);
+    }
+
+    private void receive(PromiseReport report) {
+        others.put(report.getRaftId(), stamp(report));
+        hasNews.set(true);
+        wake.run();
+    }
+
+    /** The clock must be read after the report was made. */
+    private ReceivedReport stamp(PromiseReport report) {
+        return ReceivedReport.of(report, quorum.nanoClock().getAsLong());
+    }
+
+    private boolean evaluate(BrokerTracks tracks, LivenessSettings settings, long nowNs) {
+        VoterReports current = new VoterReports(stamp(quorum.own().report()), others);
+        reports = current;
+        if (!current.hasMajority()) {
+            return false;
+        }
+        informedNs = BrokerTracks.later(informedNs, current.asOfNs());
+        boolean needsScan = false;
+        isUrgent = false;
+        for (BrokerTrack track : tracks.byId.values()) {
+            synchronized (track) {
+                needsScan |= tracks.majority.update(track, current, settings);
+                isUrgent |= awaitsReports(tracks, track, settings);
+            }
+        }
+        if (nowNs - nextTransferNs >= 0 && nowNs - tracks.clockFloorNs >= settings.sessionTimeoutNs()) {
+            current.betterConnectedVoter(settings.leaseNs()).ifPresent(voter -> transfer(voter, settings, nowNs));
+        }
+        return needsScan;
+    }
+
+    private static boolean awaitsReports(BrokerTracks tracks, BrokerTrack track, LivenessSettings settings) {
+        if (tracks.majority.isWithdrawn(track)) {
+            return tracks.majority.overNs(track).isEmpty() && (track.isLive() || !tracks.image.hasNothing(track.id));
+        }
+        long suspectNs = settings.sessionTimeoutNs() - 2 * settings.heartbeatIntervalNs();
+        return tracks.majority.isUnheard(track, Math.max(suspectNs, settings.lateRenewalNs()));
+    }
+
+    private void transfer(int voter, LivenessSettings settings, long nowNs) {
+        LOG.warn(
+                "Voter {} hears more than twice as many brokers as this controller; transferring the leadership to it.",
+                voter);
+        nextTransferNs = nowNs + TRANSFER_TIMEOUTS * settings.sessionTimeoutNs();
+        quorum.transferTo().accept(voter);
+    }
+}
