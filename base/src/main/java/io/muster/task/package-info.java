@@ -1,4 +1,4 @@
-/** Thread pools, periodic tasks and waits. Depends on {@code io.muster.logging}. */
+/** Thread pools, periodic tasks, waits and backoff. Depends on {@code io.muster.logging}. */
 @NullMarked
 package io.muster.task;
 
