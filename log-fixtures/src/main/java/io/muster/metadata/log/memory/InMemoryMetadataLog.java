@@ -11,12 +11,14 @@ import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.MetadataLog;
 import io.muster.metadata.log.Replica;
 import io.muster.metadata.log.ReplicationStatus;
+import io.muster.metadata.log.VoterView;
 import io.muster.metadata.record.LogCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -34,6 +36,12 @@ public final class InMemoryMetadataLog implements MetadataLog {
     private MetadataImage image;
     /** Entries of the committed log that this process has applied. */
     private int applied;
+    /** The length of its log at the start. */
+    private final int replayEnd;
+
+    private int installedSnapshots;
+    private boolean replayed;
+    private boolean failed;
     /** The term in which this process believes it leads; 0 when it does not. */
     private long leadingTerm;
 
@@ -42,11 +50,13 @@ public final class InMemoryMetadataLog implements MetadataLog {
     private final List<CompletableFuture<Boolean>> resigning = new ArrayList<>();
     private boolean closed;
 
-    InMemoryMetadataLog(InMemoryQuorum quorum, int voter, MetadataImage image, int applied) {
+    InMemoryMetadataLog(InMemoryQuorum quorum, int voter, MetadataImage image, int applied, int replayEnd) {
         this.quorum = quorum;
         this.voter = voter;
         this.image = image;
         this.applied = applied;
+        this.replayEnd = replayEnd;
+        this.replayed = applied >= replayEnd;
     }
 
     @Override
@@ -78,6 +88,13 @@ public final class InMemoryMetadataLog implements MetadataLog {
     }
 
     @Override
+    public Optional<VoterView> voterView() {
+        return isStarted() && !failed && replayed
+                ? Optional.of(quorum.view(this, installedSnapshots))
+                : Optional.empty();
+    }
+
+    @Override
     public Leadership leadership() {
         return leadership;
     }
@@ -106,12 +123,21 @@ public final class InMemoryMetadataLog implements MetadataLog {
 
     @Override
     public CompletionStage<Boolean> resign() {
+        return handOver(() -> quorum.driver().onResigning(voter));
+    }
+
+    @Override
+    public CompletionStage<Boolean> transferTo(int nodeId) {
+        return handOver(() -> quorum.driver().onTransferring(voter, nodeId));
+    }
+
+    private CompletionStage<Boolean> handOver(Runnable request) {
         if (closed || leadingTerm == 0) {
             return CompletableFuture.completedStage(false);
         }
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         resigning.add(done);
-        quorum.driver().onResigning(voter);
+        request.run();
         return done;
     }
 
@@ -173,9 +199,11 @@ public final class InMemoryMetadataLog implements MetadataLog {
         try {
             replica.apply(read.term(), read.entry());
         } catch (InvariantViolation e) {
+            failed = true;
             listener.onFailure("the log cannot be applied: " + e.getMessage(), e);
             throw e;
         }
+        replayed = applied >= replayEnd;
         Promise first = waiting.peek();
         if (first != null && first.slot == slot) {
             waiting.remove();
@@ -185,6 +213,8 @@ public final class InMemoryMetadataLog implements MetadataLog {
 
     void replace(MetadataImage newImage, int newApplied) {
         applied = newApplied;
+        replayed = applied >= replayEnd;
+        installedSnapshots++;
         if (replica != null) {
             replica.replace(newImage);
         }

@@ -1,5 +1,6 @@
 package io.muster.metadata.log.memory;
 
+import io.muster.log.v1.LogEntry;
 import io.muster.log.v1.SnapshotChunk;
 import io.muster.log.v1.SnapshotHeader;
 import io.muster.metadata.image.ImageLoader;
@@ -8,6 +9,8 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.Replica;
 import io.muster.metadata.log.ReplicationStatus;
+import io.muster.metadata.log.VoterSeat;
+import io.muster.metadata.log.VoterView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -46,6 +49,8 @@ public final class InMemoryQuorum {
         private @Nullable SnapshotHeader header;
         private List<SnapshotChunk> chunks = List.of();
         private int applied;
+        /** The number of committed entries in its log. A process has no view until it has applied that many. */
+        private int stored;
 
         private MetadataImage load(MetadataImage first) {
             if (header == null) {
@@ -64,6 +69,7 @@ public final class InMemoryQuorum {
     private final List<Slot> tail = new ArrayList<>();
     private final List<Slot> held = new ArrayList<>();
     private final Tampering tampering;
+    private final VoterSets voterSets;
     /** What an empty disk starts from. */
     private MetadataImage first = MetadataImage.EMPTY;
 
@@ -81,6 +87,7 @@ public final class InMemoryQuorum {
     public InMemoryQuorum(SortedSet<Integer> voters, QuorumDriver driver, Tampering tampering) {
         this.tampering = tampering;
         this.driver = driver;
+        this.voterSets = new VoterSets(voters);
         voters.forEach(v -> disks.put(v, new Disk()));
     }
 
@@ -122,7 +129,7 @@ public final class InMemoryQuorum {
             throw new IllegalStateException("voter " + voter + " runs already");
         }
         Disk disk = disk(voter);
-        InMemoryMetadataLog log = new InMemoryMetadataLog(this, voter, disk.load(first), disk.applied);
+        InMemoryMetadataLog log = new InMemoryMetadataLog(this, voter, disk.load(first), disk.applied, disk.stored);
         processes.put(voter, log);
         return log;
     }
@@ -142,13 +149,15 @@ public final class InMemoryQuorum {
         }
         disk(voter);
         disks.put(voter, new Disk());
+        // It keeps its Raft id here, so it must not promise from an older image than before.
+        store(voter);
     }
 
     /** Replaces the log of all voters, which must be stopped, by an empty one that follows {@code image}, as a restore does. */
     public void beginWith(MetadataImage image) {
         List.copyOf(disks.keySet()).forEach(this::wipe);
         first = image;
-        committed.clear();
+        lose(0);
         tail.clear();
         held.clear();
         committedAtElection = 0;
@@ -310,9 +319,28 @@ public final class InMemoryQuorum {
         return n;
     }
 
+    /** The voter's log now contains all committed entries, whether or not it has applied them. */
+    public void store(int voter) {
+        disk(voter).stored = committed.size();
+    }
+
+    /**
+     * Commits an entry that changes the voters, ahead of the tail. As in Raft, a majority of the old and of the new voters must {@link #store}
+     * it; the caller does that before anything else happens.
+     *
+     * @param seats each on a node that was given to the constructor
+     */
+    public void changeVoters(List<VoterSeat> seats) {
+        committed.add(
+                new Slot(term, LogEntry.newBuilder().setControllerEpoch(term).build()));
+        voterSets.add(committed.size(), seats);
+    }
+
     /** Drops committed entries, which Raft never does. For tests that plant bugs. */
     public void lose(int kept) {
         committed.subList(kept, committed.size()).clear();
+        voterSets.cut(kept);
+        disks.values().forEach(disk -> disk.stored = Math.min(disk.stored, kept));
     }
 
     /** Entries not committed yet. */
@@ -348,6 +376,8 @@ public final class InMemoryQuorum {
 
     private void apply(InMemoryMetadataLog log) {
         Slot slot = committed.get(log.applied());
+        Disk disk = disk(log.voter());
+        disk.stored = Math.max(disk.stored, log.applied() + 1);
         log.apply(slot, tampering.read(log.voter(), slot));
     }
 
@@ -391,6 +421,7 @@ public final class InMemoryQuorum {
         target.header = source.header;
         target.chunks = source.chunks;
         target.applied = source.applied;
+        target.stored = Math.max(target.stored, source.applied);
         log.replace(source.load(first), source.applied);
         return true;
     }
@@ -399,6 +430,19 @@ public final class InMemoryQuorum {
 
     MetadataImage first() {
         return first;
+    }
+
+    VoterView view(InMemoryMetadataLog log, int installedSnapshots) {
+        int voter = log.voter();
+        long version = voterSets.version(log.applied());
+        return new VoterView(
+                voter,
+                voterSets.raftId(voter),
+                log.image(),
+                voterSets.between(log.applied(), disk(voter).stored),
+                version,
+                version + installedSnapshots,
+                true);
     }
 
     QuorumDriver driver() {

@@ -16,6 +16,11 @@ public interface QuorumDriver {
      */
     default void onResigning(int voter) {}
 
+    /** Like {@link #onResigning}, but only {@code successor} may take over. */
+    default void onTransferring(int voter, int successor) {
+        onResigning(voter);
+    }
+
     /** A voter believes that {@code deadLeader} has died and wants to start an election at once. */
     default void onLeaderIsGone(int voter, int deadLeader) {}
 }

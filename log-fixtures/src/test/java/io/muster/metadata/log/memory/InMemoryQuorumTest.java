@@ -10,6 +10,8 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.log.AppendOutcome;
 import io.muster.metadata.log.HistoryReader;
 import io.muster.metadata.log.RecordingListener;
+import io.muster.metadata.log.VoterSeat;
+import io.muster.metadata.log.VoterView;
 import io.muster.metadata.record.LogCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,6 +164,46 @@ class InMemoryQuorumTest {
             }
         });
         assertThat(told).containsExactly("begins 0", "offset 0 brokers 1", "offset 1 brokers 2");
+    }
+
+    @Test
+    void aRestartedVoterHasNoViewUntilItHasReplayedItsLog() {
+        quorum.lead(1);
+        one.append(entry(1, 0));
+        one.append(entry(1, 1));
+        quorum.settle();
+        quorum.crash(2);
+        assertThat(two.voterView()).isEmpty();
+
+        InMemoryMetadataLog restarted = quorum.open(2);
+        restarted.start(new RecordingListener());
+        quorum.deliver(2, 1);
+        assertThat(restarted.voterView()).isEmpty();
+        quorum.deliver(2, 1);
+        assertThat(restarted.voterView().orElseThrow().image().nextOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void aViewNamesAStoredVoterSetBeforeItIsApplied() {
+        quorum.lead(1);
+        VoterView before = two.voterView().orElseThrow();
+        quorum.changeVoters(List.of(new VoterSeat("1", 1, ""), new VoterSeat("2", 2, "")));
+        assertThat(two.voterView()).contains(before);
+
+        quorum.store(2);
+        VoterView stored = two.voterView().orElseThrow();
+        assertThat(stored.voterSets()).containsExactly(List.of("1", "2", "3"), List.of("1", "2"));
+        assertThat(stored.transitions()).isEqualTo(before.transitions());
+
+        quorum.deliver(1, 1);
+        quorum.takeSnapshot(1);
+        quorum.installSnapshot(1, 2);
+        for (InMemoryMetadataLog log : List.of(one, two)) {
+            VoterView applied = log.voterView().orElseThrow();
+            assertThat(applied.voterSets()).containsExactly(List.of("1", "2"));
+            assertThat(applied.votersVersion()).isEqualTo(1);
+            assertThat(applied.transitions()).isNotEqualTo(before.transitions());
+        }
     }
 
     private static List<Object> chunks(MetadataImage image) {
