@@ -1,6 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.agent.RetryLater;
+import io.muster.task.ExponentialBackoff;
 
 /**
  * The tries of one replica's current step: how many failed, whether the application asked for time ({@link RetryLater}), and when
@@ -8,15 +9,12 @@ import io.muster.agent.RetryLater;
  */
 final class Attempts {
     private static final long MAX_WAITING_NS = RetryLater.PATIENCE.toNanos();
-    private static final long FIRST_PAUSE_NS = 1_000_000_000L;
-    private static final long MAX_PAUSE_NS = 60_000_000_000L;
+    private static final ExponentialBackoff BACKOFF_NS = new ExponentialBackoff(1_000_000_000L, 60_000_000_000L);
     /** After so many failures in a row the controller is told that this broker cannot do it. */
     private static final int FAILURES_BEFORE_REPORT = 3;
-    /** Enough for the longest pause; more would overflow it. */
-    private static final int MAX_COUNTED_FAILURES = 30;
 
     /** A declared failure that comes this long after the last one starts with the first pause again. */
-    private static final long STABLE_AFTER_NS = 2 * MAX_PAUSE_NS;
+    private static final long STABLE_AFTER_NS = 2 * BACKOFF_NS.max();
 
     /** Recent failures that the application has declared. A successful call in between does not reset their backoff. */
     private int relapses;
@@ -126,8 +124,8 @@ final class Attempts {
     }
 
     private void failed(int inARow, String why, long nowNs) {
-        failures = Math.min(inARow, MAX_COUNTED_FAILURES);
-        retryAtNs = nowNs + Math.min(MAX_PAUSE_NS, FIRST_PAUSE_NS << (failures - 1));
+        failures = inARow;
+        retryAtNs = nowNs + BACKOFF_NS.delay(failures);
         lastFailure = why;
     }
 }

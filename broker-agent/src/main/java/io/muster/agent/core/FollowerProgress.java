@@ -2,6 +2,7 @@ package io.muster.agent.core;
 
 import io.muster.agent.Follower;
 import io.muster.rpc.v1.FollowerLag;
+import io.muster.task.ExponentialBackoff;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,7 @@ final class FollowerProgress {
     static final long FENCED = -1;
 
     /** The longest probation is 16 lag times. Keeping up for twice as long clears the follower's record. */
-    private static final int DOUBLINGS_MAX = 4;
+    private static final ExponentialBackoff PROBATION_LAG_TIMES = new ExponentialBackoff(1, 16);
 
     private static final int RELAPSES_REPORTED = 3;
     private static final long TREND_MIN_NS = Nanos.ofMillis(30_000);
@@ -103,7 +104,7 @@ final class FollowerProgress {
             keepsUp = true;
             keepsUpSinceNs = nowNs;
             clearTrend();
-        } else if (keepsUp && nowNs - keepsUpSinceNs >= maxLagNs << (DOUBLINGS_MAX + 1)) {
+        } else if (keepsUp && nowNs - keepsUpSinceNs >= 2 * PROBATION_LAG_TIMES.max() * maxLagNs) {
             clearRecord();
         }
     }
@@ -142,7 +143,7 @@ final class FollowerProgress {
         if (evictions < 2) {
             return Long.MIN_VALUE;
         }
-        return keepsUp ? keepsUpSinceNs + (maxLagNs << Math.min(evictions - 1, DOUBLINGS_MAX)) : Nanos.NEVER;
+        return keepsUp ? keepsUpSinceNs + PROBATION_LAG_TIMES.delay(evictions) * maxLagNs : Nanos.NEVER;
     }
 
     /** True if it has had a reason to report, and has not. Ready followers that lose their link together do not begin to lag at the same instant. */

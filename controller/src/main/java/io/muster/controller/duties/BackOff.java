@@ -1,5 +1,6 @@
 package io.muster.controller.duties;
 
+import io.muster.task.ExponentialBackoff;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -9,10 +10,9 @@ import java.util.Map;
  * @param <K> names what the duty is done for, such as a broker id
  */
 final class BackOff<K> {
-    static final long FIRST_NS = 100_000_000;
-    static final long LONGEST_NS = 10_000_000_000L;
+    private static final ExponentialBackoff DELAY_NS = new ExponentialBackoff(100_000_000, 10_000_000_000L);
 
-    private record Pause(long untilNs, long lastNs) {}
+    private record Pause(long untilNs, int failures) {}
 
     private final Map<K, Pause> pauses = new HashMap<>();
 
@@ -25,9 +25,10 @@ final class BackOff<K> {
     /** It failed; the moment before which it is not tried again. */
     long failed(K key, long nowNs) {
         Pause before = pauses.get(key);
-        long lastNs = before == null ? FIRST_NS : Math.min(LONGEST_NS, 2 * before.lastNs());
-        pauses.put(key, new Pause(nowNs + lastNs, lastNs));
-        return nowNs + lastNs;
+        int failures = before == null ? 1 : before.failures() + 1;
+        long untilNs = nowNs + DELAY_NS.delay(failures);
+        pauses.put(key, new Pause(untilNs, failures));
+        return untilNs;
     }
 
     void succeeded(K key) {

@@ -4,6 +4,7 @@ import io.muster.client.locate.Reachability;
 import io.muster.logging.SafeLogger;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.AddressState;
+import io.muster.task.ExponentialBackoff;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class AddressChecks {
     private static final SafeLogger LOG = SafeLogger.of(AddressChecks.class);
     private static final long MS = 1_000_000;
-    private static final long FIRST_RETRY_NS = 100 * MS;
     private static final long INTERVAL_NS = 10_000 * MS;
+    private static final ExponentialBackoff RETRY_NS = new ExponentialBackoff(100 * MS, INTERVAL_NS);
     /** At most twenty first checks a second, however many brokers there are. */
     private static final long SHARE_NS = 50 * MS;
 
@@ -96,7 +97,7 @@ final class AddressChecks {
 
     private static long gapNs(BrokerTracks tracks, ListenerAddress address) {
         if (address.failures > 0) {
-            return Math.min(FIRST_RETRY_NS << Math.min(address.failures - 1, 10), INTERVAL_NS);
+            return RETRY_NS.delay(address.failures);
         }
         return Math.max(INTERVAL_NS, tracks.byId.size() * RECHECK_SHARE_NS);
     }

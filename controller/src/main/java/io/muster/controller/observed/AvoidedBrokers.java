@@ -3,6 +3,7 @@ package io.muster.controller.observed;
 import io.muster.controller.placement.Setbacks.Trust;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.task.ExponentialBackoff;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.function.IntPredicate;
 final class AvoidedBrokers {
     private static final long FIRST_NS = 60_000_000_000L;
 
-    private record Period(long brokerEpoch, long lengthNs, long endNs) {}
+    private record Period(long brokerEpoch, int count, long endNs) {}
 
     private final Map<Integer, Period> periods = new HashMap<>();
     private Set<Integer> onTrial = Set.of();
@@ -32,14 +33,15 @@ final class AvoidedBrokers {
     void avoid(Broker broker, long nowNs) {
         Period last = periods.get(broker.id());
         if (last == null || last.brokerEpoch() != broker.epoch()) {
-            begin(broker, firstPeriodNs(), nowNs);
+            begin(broker, 1, nowNs);
         } else if (nowNs - last.endNs() >= 0) {
-            begin(broker, Math.min(longestNs, 2 * last.lengthNs()), nowNs);
+            begin(broker, last.count() + 1, nowNs);
         }
     }
 
-    private void begin(Broker broker, long lengthNs, long nowNs) {
-        periods.put(broker.id(), new Period(broker.epoch(), lengthNs, nowNs + lengthNs));
+    private void begin(Broker broker, int count, long nowNs) {
+        long lengthNs = new ExponentialBackoff(FIRST_NS, longestNs).delay(count);
+        periods.put(broker.id(), new Period(broker.epoch(), count, nowNs + lengthNs));
     }
 
     /** A hang takes longer to show than probation lasts, so a trial that begins during probation runs until its outcome is known. */

@@ -5,6 +5,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.PartitionStatus.Service;
+import io.muster.task.ExponentialBackoff;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -17,8 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** For each partition, the leaders that could not serve it and the backoff before the next one. Only {@link #view} is thread-safe. */
 final class FailedLeads {
     private static final int IMMEDIATE_RETRIES = 2;
-    private static final long FIRST_BACKOFF_NS = 1_000_000_000L;
-    private static final long LONGEST_BACKOFF_NS = 60_000_000_000L;
+    private static final ExponentialBackoff BACKOFF_NS = new ExponentialBackoff(1_000_000_000L, 60_000_000_000L);
 
     private static final class Streak {
         private final long resourceId;
@@ -45,16 +45,15 @@ final class FailedLeads {
         void extend(long epoch, boolean timedOut, long usualOverrunNs, long nowNs) {
             isTimedOut = timedOut;
             leaderEpoch = epoch;
-            if (++length > IMMEDIATE_RETRIES) {
-                backoffNs = Math.min(LONGEST_BACKOFF_NS, Math.max(FIRST_BACKOFF_NS, 2 * backoffNs));
-            }
+            length++;
+            backoffNs = BACKOFF_NS.delay(length - IMMEDIATE_RETRIES);
             dueNs = reportedNs + backoffNs; // the previous leader's last report moved the partition
             if (timedOut) {
                 // The call may be slow on every broker, so this wait has no cap.
                 dueNs = nowNs + Math.max(patienceNs, 2 * usualOverrunNs);
                 timeouts++;
                 timedOutNs = nowNs;
-                patienceNs = Math.max(LONGEST_BACKOFF_NS, 4 * patienceNs);
+                patienceNs = Math.max(BACKOFF_NS.max(), 4 * patienceNs);
             }
         }
 

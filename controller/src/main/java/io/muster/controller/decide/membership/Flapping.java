@@ -5,6 +5,7 @@ import io.muster.config.Settings;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.Losses;
+import io.muster.task.ExponentialBackoff;
 import io.muster.text.Lengths;
 import java.time.Duration;
 
@@ -21,9 +22,6 @@ import java.time.Duration;
 public record Flapping(int freeLosses, long windowMs, long firstWaitMs, long longestWaitMs) {
     /** The documented defaults. */
     public static final Flapping DEFAULTS = of(Settings.DEFAULTS);
-
-    /** Doublings after which every wait is the longest. */
-    private static final int MAX_DOUBLINGS = 30;
 
     public static Flapping of(Settings settings) {
         return new Flapping(
@@ -50,8 +48,7 @@ public record Flapping(int freeLosses, long windowMs, long firstWaitMs, long lon
     /** What is known of the broker once it is lost at this time on the cluster's clock. */
     Losses lost(Losses before, long clockMs) {
         int count = counts(before, clockMs) ? before.count() + 1 : 1;
-        int over = count - freeLosses;
-        long waitMs = over <= 0 ? 0 : Math.min(longestWaitMs, firstWaitMs << Math.min(over - 1, MAX_DOUBLINGS));
+        long waitMs = new ExponentialBackoff(firstWaitMs, longestWaitMs).delay(count - freeLosses);
         return new Losses(count, clockMs, waitMs == 0 ? 0 : clockMs + waitMs);
     }
 
