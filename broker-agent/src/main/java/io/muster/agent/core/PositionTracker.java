@@ -6,6 +6,7 @@ import io.muster.agent.ReplicationTracker;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.rpc.v1.FollowerLag;
+import io.muster.task.PauseDetector;
 import io.muster.text.Lengths;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,11 +47,11 @@ final class PositionTracker implements ReplicationTracker {
 
     private final Map<Integer, FollowerProgress> followers = new TreeMap<>();
     private final NavigableMap<Long, CompletableFuture<@Nullable Void>> waiting = new TreeMap<>();
+    private final PauseDetector pauses = new PauseDetector(PAUSED_NS);
     private long end;
     private volatile long highWatermark;
     private volatile long nextCheckNs = Nanos.NEVER;
     private long staysUntilNs;
-    private boolean wasPaused;
     private boolean closed;
 
     PositionTracker(
@@ -287,9 +288,7 @@ final class PositionTracker implements ReplicationTracker {
             if (nowNs < nextCheckNs) {
                 return;
             }
-            // Not twice in a row, or a leader that is always late would never evict.
-            wasPaused = !wasPaused && nowNs - nextCheckNs > PAUSED_NS;
-            if (wasPaused) {
+            if (pauses.excuses(nextCheckNs, nowNs)) {
                 followers.values().forEach(progress -> progress.restartTimers(nowNs));
             }
             List<Integer> lagging = proposals.required().replicas().stream()

@@ -4,6 +4,7 @@ import io.muster.logging.SafeLogger;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.wire.QuorumMembers;
 import io.muster.quorum.wire.RatisIds;
+import io.muster.task.PauseDetector;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -14,15 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers leadership when this leader's disk is behind the disks of the others ({@link DiskWatch}). Ratis 3.3.0
- * commits only what the leader itself has on disk. So a leader with a slow or hung disk confirms no heartbeat, and the
- * leases of all brokers would lapse. The transfer does not need this voter's disk. Thread-safe.
+ * commits only what the leader itself has on disk. So a leader with a slow or hung disk commits nothing, and no
+ * broker could be replaced. The transfer does not need this voter's disk. Thread-safe.
  */
 public final class DiskHandover {
     public static final long LOOK_MS = 25;
 
     private static final SafeLogger LOG = SafeLogger.of(DiskHandover.class);
-    /** If there was no check for this long, this process was paused. */
-    private static final long STOOD_STILL_MS = 200;
     /** The shortest time between two transfers, so that leadership does not keep moving if disks are slow in turn. */
     private static final long PAUSE_MS = 10_000;
     /** A follower that has been silent for this long is not a candidate for the transfer. */
@@ -47,8 +46,7 @@ public final class DiskHandover {
         this.patienceMs = settings.slowDiskMs();
         this.server = server;
         this.division = division;
-        this.disk =
-                new DiskWatch(TimeUnit.MILLISECONDS.toNanos(patienceMs), TimeUnit.MILLISECONDS.toNanos(STOOD_STILL_MS));
+        this.disk = new DiskWatch(TimeUnit.MILLISECONDS.toNanos(patienceMs), PauseDetector.DEFAULT_THRESHOLD_NS);
     }
 
     /** Checks once; called every {@link #LOOK_MS}. Never blocks. */
@@ -92,7 +90,7 @@ public final class DiskHandover {
         }
         LOG.warn(
                 "Voter {} transfers leadership to voter {}: a disk write that the other voters have completed has been "
-                        + "pending here for {} ms, so no lease could be renewed. Check the disk of this voter.",
+                        + "pending here for {} ms, so nothing can be committed. Check the disk of this voter.",
                 nodeId,
                 target.nodeId(),
                 patienceMs);

@@ -1,5 +1,6 @@
 package io.muster.quorum.leadership;
 
+import io.muster.task.PauseDetector;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -12,11 +13,9 @@ public final class DiskWatch {
     private static final int MAX_MARKS = 1000;
 
     private final long patienceNs;
-    private final long lookGapNs;
+    private final PauseDetector pauses;
     /** Log indexes that are not on this disk yet, and when each was first seen. */
     private final Deque<Mark> waiting = new ArrayDeque<>();
-
-    private long lastLookNs;
 
     private record Mark(long index, long seenNs) {}
 
@@ -26,7 +25,7 @@ public final class DiskWatch {
      */
     public DiskWatch(long patienceNs, long lookGapNs) {
         this.patienceNs = patienceNs;
-        this.lookGapNs = lookGapNs;
+        this.pauses = new PauseDetector(lookGapNs);
     }
 
     /**
@@ -38,10 +37,9 @@ public final class DiskWatch {
      * @param nowNs monotonic time
      */
     public boolean isBehind(long flushedIndex, long lastIndex, long othersIndex, long nowNs) {
-        if (nowNs - lastLookNs > lookGapNs) {
+        if (pauses.tick(nowNs)) {
             waiting.clear();
         }
-        lastLookNs = nowNs;
         while (!waiting.isEmpty() && waiting.getFirst().index() <= flushedIndex) {
             waiting.removeFirst();
         }
