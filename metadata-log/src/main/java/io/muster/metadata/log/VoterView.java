@@ -12,7 +12,8 @@ import java.util.List;
  * @param voterSets the sorted Raft ids of the voter set that it has applied together with {@code image}, then of each later set that its
  *     log contains, from before it acknowledges that entry. Of a joint configuration, only the new half counts. Never empty
  * @param votersVersion distinguishes the applied set from an earlier, equal one. It is the same on all voters that have applied the same
- *     entries, also after a restart or a snapshot
+ *     entries, also after a restart or a snapshot. It may also change while the set stays the same: on Ratis it is the index of the last
+ *     applied configuration entry, and each term begins with one
  * @param transitions changes whenever this process applies a different voter set or installs a snapshot
  * @param isDurable every entry that it has applied is on its own disk
  */

@@ -6,11 +6,14 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.LogEntryHeader;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
@@ -59,6 +62,15 @@ final class LogConfigurations {
                         || entries.stream().anyMatch(LogEntryProto::hasConfigurationEntry)
                 ? OptionalLong.of(first)
                 : OptionalLong.empty();
+    }
+
+    /** The configurations among the entries of a message. */
+    static Stream<RaftConfiguration> in(Object message) {
+        return message instanceof AppendEntriesRequestProto append
+                ? append.getEntriesList().stream()
+                        .filter(LogEntryProto::hasConfigurationEntry)
+                        .map(LogProtoUtils::toRaftConfiguration)
+                : Stream.empty();
     }
 
     /** The caller holds the division's monitor. */

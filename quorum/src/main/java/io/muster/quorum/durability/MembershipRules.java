@@ -4,11 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.muster.quorum.wire.QuorumMembers;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -51,6 +54,12 @@ public final class MembershipRules implements ServerInterceptor {
     private final ReentrantLock changing = new ReentrantLock();
 
     private volatile @Nullable RatisInternals internals;
+
+    /** The message that Ratis is handling, if it affects configurations. Guarded by {@link #changing}. */
+    private @Nullable Object arriving;
+
+    /** The configurations that Ratis may forget while it handles that message. Guarded by this object's monitor. */
+    private List<RaftConfiguration> retained = List.of();
 
     public MembershipRules(QuorumMembers members) {
         this.members = members;
@@ -132,9 +141,7 @@ public final class MembershipRules implements ServerInterceptor {
 
     private boolean isRemovalUncommitted(RaftConfiguration now) {
         return now.getPreviousPeers().isEmpty()
-                && ratis().configurations().stream()
-                        .filter(known ->
-                                known.getLogEntryIndex() >= members.settled().sinceIndex())
+                && ratis().configurationsAfter(members.settled().sinceIndex() - 1).stream()
                         .anyMatch(known -> known.getPeer(members.self()) != null);
     }
 
@@ -225,14 +232,47 @@ public final class MembershipRules implements ServerInterceptor {
                 return;
             }
             ratis().pauseElections(true);
+            arriving = checked;
+            retain(Stream.concat(configurationsAfter(-1).stream(), LogConfigurations.in(checked))
+                    .toList());
             handler.accept(checked);
             synchronized (division()) {
                 configurations.restoreFrom(from.getAsLong());
                 updatePause();
             }
+            retain(List.of());
         } finally {
+            arriving = null;
             changing.unlock();
         }
+    }
+
+    private synchronized void retain(List<RaftConfiguration> configurations) {
+        retained = configurations;
+    }
+
+    /**
+     * Every configuration after {@code index} that this voter may have acknowledged. While a leader's message is handled, the result also
+     * has those that the message adds or removes. Never waits for I/O.
+     */
+    public synchronized List<RaftConfiguration> configurationsAfter(long index) {
+        List<RaftConfiguration> known = ratis().configurationsAfter(index);
+        return retained.isEmpty()
+                ? known
+                : Stream.concat(retained.stream().filter(one -> one.getLogEntryIndex() > index), known.stream())
+                        .toList();
+    }
+
+    /** The configuration of the snapshot chunk that the calling thread is handling, if any. */
+    public Optional<LogEntryProto> snapshotConfiguration() {
+        return changing.isHeldByCurrentThread() && arriving instanceof InstallSnapshotRequestProto chunk
+                ? Optional.of(chunk.getLastRaftConfigurationLogEntryProto())
+                : Optional.empty();
+    }
+
+    /** Ratis stores it only after the chunk, so a crash could leave a snapshot of one chunk with an older configuration. */
+    public void storeSnapshotConfiguration() {
+        snapshotConfiguration().ifPresent(ratis()::storeConfiguration);
     }
 
     @Override

@@ -107,6 +107,12 @@ public final class OwnProgress implements AutoCloseable {
         return true;
     }
 
+    /** The last entry that is known to be on the disk. Never waits for I/O. */
+    public long durableIndex() {
+        RaftServer.Division running = division;
+        return running == null ? -1 : durableIndex(running.getRaftLog());
+    }
+
     private long durableIndex(RaftLog log) {
         return truncations.durableIndex(log::getFlushIndex);
     }

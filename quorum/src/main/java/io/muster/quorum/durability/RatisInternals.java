@@ -15,7 +15,7 @@ import io.muster.error.MusterException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The private parts of a Ratis 3.3.0 division that Raft's membership rules need. All are looked up in the constructor, so that another
  * version of Ratis fails at startup and not during a voter change. Callers hold the division's monitor, as Ratis does, except to pause
- * elections.
+ * elections and to read configurations.
  */
 final class RatisInternals {
     private final Class<?> serverType = type("RaftServerImpl");
@@ -53,6 +53,7 @@ final class RatisInternals {
             AtomicBoolean.class);
     private final Method setLeader = method(stateType, "setLeader", RaftPeerId.class, Object.class);
     private final Method setRaftConf = method(stateType, "setRaftConf", RaftConfiguration.class);
+    private final Method writeConfiguration = method(stateType, "writeRaftConfiguration", LogEntryProto.class);
     private final Method getLastEntry = method(stateType, "getLastEntry");
     private final Method persistMetadata = method(stateType, "persistMetadata");
     private final Method newCandidate = method(candidateType, "get", serverType);
@@ -73,7 +74,7 @@ final class RatisInternals {
     private final AtomicReference<@Nullable Object> election;
     private final AtomicReference<@Nullable Object> leader;
     private final Object configurationManager;
-    private final Map<Long, RaftConfiguration> configurations;
+    private final NavigableMap<Long, RaftConfiguration> configurations;
 
     /** @throws MusterException FAILED_PRECONDITION if this version of Ratis lacks a member */
     @SuppressWarnings("unchecked")
@@ -86,7 +87,7 @@ final class RatisInternals {
         this.election = (AtomicReference<@Nullable Object>) part(role, "leaderElection");
         this.leader = (AtomicReference<@Nullable Object>) part(role, "leaderState");
         this.configurationManager = part(state, "configurationManager");
-        this.configurations = (Map<Long, RaftConfiguration>) part(configurationManager, "configurations");
+        this.configurations = (NavigableMap<Long, RaftConfiguration>) part(configurationManager, "configurations");
     }
 
     RaftServer.Division division() {
@@ -181,11 +182,16 @@ final class RatisInternals {
         call(changeToFollower, division, term, true, false, "membership rules", new AtomicBoolean());
     }
 
-    /** The stored configuration and those of the log. */
-    List<RaftConfiguration> configurations() {
+    /** The stored configuration and those of the log, if their index is higher. Never waits for I/O. */
+    List<RaftConfiguration> configurationsAfter(long index) {
         synchronized (configurationManager) {
-            return List.copyOf(configurations.values());
+            return List.copyOf(configurations.tailMap(index, false).values());
         }
+    }
+
+    /** Replaces the stored configuration. */
+    void storeConfiguration(LogEntryProto entry) {
+        call(writeConfiguration, state, entry);
     }
 
     /** Adds a configuration unless one with its index is known. The one with the highest index is in effect. */

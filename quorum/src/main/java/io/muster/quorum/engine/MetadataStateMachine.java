@@ -68,6 +68,10 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final SnapshotWriter snapshots;
     private final LeadershipNotices leadership;
     private final Truncations truncations;
+    private final VoterViews views;
+
+    /** The configuration that was stored with the snapshot to load next. */
+    private volatile @Nullable LogEntryProto snapshotConfiguration;
 
     /** False while this voter waits to be added. */
     private volatile boolean wasMember;
@@ -92,6 +96,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             MembershipRules rules,
             Executor snapshotThread,
             Truncations truncations,
+            VoterViews views,
             Runnable onFirstCommit,
             Runnable onApplied) {
         this.store = store;
@@ -103,6 +108,8 @@ final class MetadataStateMachine extends BaseStateMachine {
         this.snapshots = new SnapshotWriter(store, failure, snapshotThread);
         this.leadership = new LeadershipNotices(listener);
         this.truncations = truncations;
+        this.views = views;
+        this.snapshotConfiguration = members.committed().orElse(null);
         this.onFirstCommit = onFirstCommit;
         this.onApplied = onApplied;
         this.replica = new Replica(MetadataImage.EMPTY, new NotingIgnored());
@@ -139,6 +146,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     public void pause() {
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         truncations.discardQueued();
+        snapshotConfiguration = rules.snapshotConfiguration().orElse(null);
+        rules.storeSnapshotConfiguration();
         try {
             store.syncReceived();
         } catch (IOException e) {
@@ -170,6 +179,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         setLastAppliedTermIndex(latest.getTermIndex());
         snapshots.loaded(latest.getTermIndex(), image);
         LOG.info("Loaded the snapshot of offset {} (Raft index {})", image.nextOffset(), latest.getIndex());
+        views.loaded(latest.getTermIndex(), image, snapshotConfiguration);
         replica.replace(image);
     }
 
@@ -245,6 +255,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     private void moveTo(TermIndex at) {
+        views.entryApplied(at);
         updateLastAppliedTermIndex(at);
         snapshots.applied(at, replica.image());
         onApplied.run();
@@ -254,6 +265,9 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        if (rules.snapshotConfiguration().isEmpty()) {
+            views.configurationApplied(TermIndex.valueOf(term, index), configuration);
+        }
         leadership.configured(term);
         members.applied(term, index, configuration);
         if (members.hasSelf() || members.isCommittedVoter()) {
@@ -327,6 +341,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final class NotingIgnored implements LogListener {
         @Override
         public void onApplied(Applied applied, long term) {
+            views.batchApplied(applied.after());
             listener.onApplied(applied, term);
         }
 

@@ -31,6 +31,7 @@ final class SnapshotStore extends SimpleStateMachineStorage {
     private final int kept;
     private @Nullable Path directory;
     private @Nullable Path temporaryRoot;
+    private @Nullable Path logDirectory;
     private volatile @Nullable SingleFileSnapshotInfo latest;
 
     /** @param kept number of snapshots to keep */
@@ -42,6 +43,7 @@ final class SnapshotStore extends SimpleStateMachineStorage {
     public void init(RaftStorage storage) throws IOException {
         directory = storage.getStorageDir().getStateMachineDir().toPath();
         temporaryRoot = storage.getStorageDir().getTmpDir().toPath();
+        logDirectory = storage.getStorageDir().getCurrentDir().toPath();
         deleteUnfinished();
         super.init(storage);
         loadLatestSnapshot();
@@ -70,6 +72,7 @@ final class SnapshotStore extends SimpleStateMachineStorage {
         SnapshotFile.writeUnpublished(image, temporary);
         MD5Hash digest = MD5FileUtil.computeMd5ForFile(temporary.toFile());
         MD5FileUtil.saveMD5File(file, digest);
+        syncConfiguration();
         DurableFiles.publish(temporary, file.toPath());
         var info = new SingleFileSnapshotInfo(
                 new FileInfo(file.toPath(), digest), position.getTerm(), position.getIndex());
@@ -80,6 +83,7 @@ final class SnapshotStore extends SimpleStateMachineStorage {
 
     /** Makes a snapshot from a leader durable before Ratis moves it into place; Ratis does not do this itself. */
     void syncReceived() throws IOException {
+        syncConfiguration();
         Path root = temporaryRoot;
         if (root == null || !Files.isDirectory(root)) {
             return;
@@ -88,6 +92,13 @@ final class SnapshotStore extends SimpleStateMachineStorage {
             for (Path path : tree.toList()) {
                 DurableFiles.syncDirectory(path);
             }
+        }
+    }
+
+    /** A snapshot does not contain the voters, so the stored configuration must never be older. Ratis does not fsync its name. */
+    private void syncConfiguration() throws IOException {
+        if (logDirectory != null) {
+            DurableFiles.syncDirectory(logDirectory);
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
@@ -24,12 +25,18 @@ public final class Handover {
 
     /** Transfers leadership if this division leads; true if another voter leads afterwards. */
     public static CompletableFuture<Boolean> resign(RaftServer server, RaftServer.Division division) {
+        return resign(server, division, nodeId -> true);
+    }
+
+    /** The same, but only to a follower whose node id is eligible. */
+    public static CompletableFuture<Boolean> resign(
+            RaftServer server, RaftServer.Division division, IntPredicate isEligible) {
         if (!division.getInfo().isLeader()) {
             return CompletableFuture.completedFuture(
                     RatisIds.nodeId(division.getInfo().getLeaderId()) >= 0);
         }
         return best(Follower.allOf(division.getInfo()).stream()
-                        .filter(follower -> follower.silentMs() < TIMEOUT_MS)
+                        .filter(follower -> follower.silentMs() < TIMEOUT_MS && isEligible.test(follower.nodeId()))
                         .toList())
                 .map(target -> to(server, division, target, TIMEOUT_MS))
                 .orElseGet(() -> CompletableFuture.completedFuture(false));

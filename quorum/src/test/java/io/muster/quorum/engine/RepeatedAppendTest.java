@@ -3,19 +3,11 @@ package io.muster.quorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.turbo.TurboFilter;
-import ch.qos.logback.core.spi.FilterReply;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.wire.RatisIds;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -30,12 +22,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Marker;
 
 /** A leader sends entries again, with more behind them, while the follower still writes the first ones. Found by CrashPointsIT. */
 @Tag("gate")
@@ -79,7 +68,7 @@ class RepeatedAppendTest {
                 assertThat(acknowledged()).isEqualTo(7);
                 AppendEntriesRequestProto replacing = append(follower, TERM + 1, 4, 2);
 
-                try (var stall = new TruncationStall(dir)) {
+                try (var stall = LogStatementStall.inTruncation(dir)) {
                     first.onNext(replacing);
                     assertThat(stall.reached.await(30, TimeUnit.SECONDS)).isTrue();
                     second.onNext(replacing);
@@ -132,39 +121,6 @@ class RepeatedAppendTest {
                     .setMetadataEntry(MetadataProto.getDefaultInstance()));
         }
         return request.build();
-    }
-
-    /** Holds Ratis's log thread in a truncation under {@code dir}, at a log statement, until it is closed. */
-    private static final class TruncationStall extends TurboFilter implements AutoCloseable {
-        final CountDownLatch reached = new CountDownLatch(1);
-
-        private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
-        private final LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
-        private final String dir;
-
-        TruncationStall(Path dir) {
-            this.dir = dir.toString();
-            start();
-            logging.addTurboFilter(this);
-        }
-
-        @Override
-        public FilterReply decide(
-                Marker marker, Logger logger, Level level, @Nullable String format, Object[] args, Throwable cause) {
-            if (format != null
-                    && format.contains("Truncated log file")
-                    && Arrays.toString(args).contains(dir)) {
-                reached.countDown();
-                closed.join();
-            }
-            return FilterReply.NEUTRAL;
-        }
-
-        @Override
-        public void close() {
-            logging.getTurboFilterList().remove(this);
-            closed.complete(true);
-        }
     }
 
     private final class Replies implements StreamObserver<AppendEntriesReplyProto> {

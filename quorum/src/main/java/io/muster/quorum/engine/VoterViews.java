@@ -1,0 +1,125 @@
+package io.muster.quorum.engine;
+
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.log.VoterView;
+import io.muster.quorum.durability.MembershipRules;
+import io.muster.quorum.wire.RatisIds;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the image and the voter set of one log position together, and derives the {@link VoterView} from them (ADR 12). Thread-safe. No
+ * lock that {@link #current} takes is ever held during I/O.
+ */
+final class VoterViews {
+    private final String raftId;
+    private final int nodeId;
+    private final MembershipRules rules;
+    private final LongSupplier durableIndex;
+
+    private MetadataImage image = MetadataImage.EMPTY;
+
+    /** The last entry that is applied completely. */
+    private TermIndex applied = TermIndex.INITIAL_VALUE;
+
+    /** The last entry that has affected the view. Its remaining batches may still be unapplied. */
+    private long visibleIndex = -1;
+
+    private long snapshotIndex = -1;
+
+    /** Empty while the set that belongs to the image is unknown. */
+    private List<String> voters = List.of();
+
+    private long votersIndex = -1;
+    private long transitions;
+    private @Nullable TermIndex replayEnd;
+
+    VoterViews(String raftId, MembershipRules rules, LongSupplier durableIndex) {
+        this.raftId = raftId;
+        this.nodeId = RatisIds.nodeId(raftId);
+        this.rules = rules;
+        this.durableIndex = durableIndex;
+    }
+
+    /** @param last the end of the log at the start; null if the log is empty */
+    synchronized void started(@Nullable TermIndex last) {
+        replayEnd = last == null ? TermIndex.INITIAL_VALUE : last;
+    }
+
+    /**
+     * @param configuration the last one that was applied at some time after the snapshot was taken. If it is newer than the snapshot, the
+     *     voter set is unknown until a configuration is applied from the log
+     */
+    synchronized void loaded(TermIndex at, MetadataImage snapshot, @Nullable LogEntryProto configuration) {
+        image = snapshot;
+        snapshotIndex = at.getIndex();
+        voters = List.of();
+        transitions++;
+        if (configuration != null && configuration.getIndex() <= snapshotIndex) {
+            voters = idsOf(configuration.getConfigurationEntry());
+            votersIndex = configuration.getIndex();
+        }
+        entryApplied(at);
+    }
+
+    synchronized void configurationApplied(TermIndex at, RaftConfigurationProto configuration) {
+        List<String> next = idsOf(configuration);
+        if (!next.equals(voters)) {
+            voters = next;
+            transitions++;
+        }
+        votersIndex = at.getIndex();
+        entryApplied(at);
+    }
+
+    /** A batch of the next entry was applied. */
+    synchronized void batchApplied(MetadataImage after) {
+        image = after;
+        visibleIndex = applied.getIndex() + 1;
+    }
+
+    synchronized void entryApplied(TermIndex at) {
+        applied = at;
+        visibleIndex = at.getIndex();
+    }
+
+    synchronized Optional<VoterView> current() {
+        if (voters.isEmpty() || !hasReplayed()) {
+            return Optional.empty();
+        }
+        List<List<String>> sets = new ArrayList<>(List.of(voters));
+        for (RaftConfiguration later : rules.configurationsAfter(applied.getIndex())) {
+            List<String> ids = idsOf(later.getCurrentPeers());
+            if (!sets.contains(ids)) {
+                sets.add(ids);
+            }
+        }
+        boolean isDurable = visibleIndex <= Math.max(snapshotIndex, durableIndex.getAsLong());
+        return Optional.of(
+                new VoterView(nodeId, raftId, image, List.copyOf(sets), votersIndex, transitions, isDurable));
+    }
+
+    /** Terms never decrease in a log, so after an entry of a later term, the rest of the initial log can never be committed. */
+    private boolean hasReplayed() {
+        return replayEnd != null
+                && (applied.getIndex() >= replayEnd.getIndex() || applied.getTerm() > replayEnd.getTerm());
+    }
+
+    private static List<String> idsOf(RaftConfigurationProto configuration) {
+        return idsOf(ProtoUtils.toRaftPeers(configuration.getPeersList()));
+    }
+
+    private static List<String> idsOf(Collection<RaftPeer> peers) {
+        return peers.stream().map(peer -> peer.getId().toString()).sorted().toList();
+    }
+}

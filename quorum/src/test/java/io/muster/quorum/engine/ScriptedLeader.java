@@ -1,0 +1,109 @@
+package io.muster.quorum.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.storage.StorageIdentity;
+import io.muster.quorum.wire.RatisIds;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.jspecify.annotations.Nullable;
+
+/** Sends Raft messages to voter 1 in the name of voter 2. Each call waits for the reply, which must report success. */
+record ScriptedLeader(QuorumHarness quorum, long term) {
+    /** A configuration entry of this leader's term. */
+    LogEntryProto configuration(long index, int... voters) {
+        var configuration = RaftConfigurationProto.newBuilder();
+        for (int id : voters) {
+            configuration.addPeers(RatisIds.peer(
+                            Integer.toString(id),
+                            quorum.settings(1).voter(id).endpoint().toString())
+                    .getRaftPeerProto());
+        }
+        return LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(configuration)
+                .build();
+    }
+
+    void append(@Nullable LogEntryProto previous, long commit, LogEntryProto... entries) {
+        var request = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(header())
+                .setLeaderTerm(term)
+                .setLeaderCommit(commit)
+                .addAllEntries(List.of(entries));
+        if (previous != null) {
+            request.setPreviousLog(TermIndex.valueOf(previous).toProto());
+        }
+        assertThat(send(RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), request.build())
+                        .getResult())
+                .isEqualTo(AppendResult.SUCCESS);
+    }
+
+    /** Sends the first chunk of a snapshot whose next offset is 1. */
+    void snapshot(long index, LogEntryProto configuration, boolean isComplete) throws Exception {
+        byte[] bytes = QuorumHarness.bytes(MetadataImage.EMPTY
+                .apply(QuorumHarness.batchAt(0, term, QuorumHarness.cluster()))
+                .after());
+        var file = FileChunkProto.newBuilder()
+                .setFilename("sm/snapshot." + term + "_" + index)
+                .setTotalSize(bytes.length)
+                .setFileDigest(
+                        ByteString.copyFrom(MessageDigest.getInstance("MD5").digest(bytes)))
+                .setData(ByteString.copyFrom(bytes))
+                .setDone(true);
+        var chunk = InstallSnapshotRequestProto.SnapshotChunkProto.newBuilder()
+                .setRequestId(StorageIdentity.randomUuid())
+                .setTermIndex(TermIndex.valueOf(term, index).toProto())
+                .addFileChunks(file)
+                .setDone(isComplete);
+        var request = InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(header())
+                .setLeaderTerm(term)
+                .setSnapshotChunk(chunk)
+                .setLastRaftConfigurationLogEntryProto(configuration);
+        assertThat(send(RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(), request.build())
+                        .getResult())
+                .isEqualTo(InstallSnapshotResult.SUCCESS);
+    }
+
+    private RaftRpcRequestProto.Builder header() {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(ByteString.copyFromUtf8("2"))
+                .setReplyId(ByteString.copyFromUtf8("1"))
+                .setRaftGroupId(RaftGroupIdProto.newBuilder()
+                        .setId(RatisIds.groupId(quorum.node(1).storage).toByteString()));
+    }
+
+    private <Q, A> A send(MethodDescriptor<Q, A> method, Q request) {
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        "127.0.0.1", quorum.settings(1).bindPort())
+                .usePlaintext()
+                .build();
+        try {
+            return ClientCalls.blockingUnaryCall(
+                    channel, method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS), request);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+}
