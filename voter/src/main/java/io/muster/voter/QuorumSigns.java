@@ -2,9 +2,11 @@ package io.muster.voter;
 
 import io.muster.config.Voter;
 import io.muster.controller.liveness.VoterSigns;
+import io.muster.metadata.log.VoterSeat;
 import io.muster.net.HostPort;
 import io.muster.quorum.engine.RatisMetadataLog;
 import io.muster.voter.peers.LeaderWatch;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -12,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The signs of life of the other voters that this one sees, for the {@link LeaderWatch} and for the controller. Thread-safe. */
@@ -38,6 +41,14 @@ final class QuorumSigns implements VoterSigns, LeaderWatch.Quorum {
 
     private Optional<Voter> voter(int node) {
         return log.voters().stream().filter(voter -> voter.id() == node).findFirst();
+    }
+
+    /** During a change, the old and the new ones: a lease needs both until the change is applied. */
+    Set<Integer> allVoters() {
+        return Stream.of(log.seats(), log.allSeats(), log.settledSeats())
+                .flatMap(List::stream)
+                .map(VoterSeat::nodeId)
+                .collect(Collectors.toSet());
     }
 
     Set<Integer> votersExcept(int node) {

@@ -10,7 +10,6 @@ import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionServiceGrpc;
 import io.muster.rpc.v1.SessionUp;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,17 +26,16 @@ public final class SessionClient implements AutoCloseable {
         void received(long stream, SessionDown message);
     }
 
-    private final Function<String, ManagedChannel> channels;
+    private final Channels channels;
     private final Events events;
     private @Nullable Stream current;
 
-    /** @param channels gives a channel to an endpoint, which this client then owns */
-    public SessionClient(Function<String, ManagedChannel> channels, Events events) {
+    public SessionClient(Channels channels, Events events) {
         this.channels = channels;
         this.events = events;
     }
 
-    /** A new channel for a session or a watch. Events only enter a queue, so they may run on gRPC's own threads. */
+    /** A new channel for one stream. Its events never block, so they may run on gRPC's own threads. */
     static ManagedChannel open(Channels channels, String endpoint) {
         return channels.to(endpoint)
                 .intercept(SocketPair.SEND)
@@ -91,7 +89,7 @@ public final class SessionClient implements AutoCloseable {
 
         void open() {
             try {
-                ManagedChannel opened = channels.apply(endpoint);
+                ManagedChannel opened = SessionClient.open(channels, endpoint);
                 channel = opened;
                 var unused = SessionServiceGrpc.newStub(opened).session(this);
             } catch (RuntimeException e) {

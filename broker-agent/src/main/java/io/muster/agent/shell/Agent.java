@@ -10,8 +10,8 @@ import io.muster.agent.core.AgentState;
 import io.muster.agent.core.LeaseClock;
 import io.muster.agent.core.ReplicaCounts;
 import io.muster.agent.core.SuspendAwareClock;
-import io.muster.agent.rpc.ControllerWatch;
 import io.muster.agent.rpc.SessionClient;
+import io.muster.agent.rpc.VoterConnections;
 import io.muster.agent.work.Application;
 import io.muster.agent.work.CallbackListener;
 import io.muster.agent.work.CallbackRunner;
@@ -26,6 +26,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.WatchControllerRequest;
 import io.muster.rpc.v1.WatchRequest;
 import io.muster.task.ComputeSlots;
@@ -124,22 +125,29 @@ public final class Agent implements AutoCloseable {
                 .setBrokerId(settings.nodeId())
                 .setIncarnation(settings.incarnation())
                 .build();
-        ControllerWatch watch =
-                new ControllerWatch(channels, watching, settings.bootstrapServers(), inbox::controllerAnnounced);
-        this.session = new SessionClient(endpoint -> watch.channelForSession(endpoint, System.nanoTime()), inbox);
+        VoterConnections voters = new VoterConnections(
+                channels, watching, settings.bootstrapServers(), inbox::controllerAnnounced, this::promised);
+        this.session = new SessionClient(channels, inbox);
         this.leaseEvents = new LeaseNotifier(application);
         this.feed = feeds.choose(inbox, this::follow);
         this.core = new AgentCore(
                 settings,
                 CLOCK,
                 new SplittableRandom(),
-                new Outputs(session, feed, application, runner, stages, inbox),
+                new Outputs(session, voters, feed, application, runner, stages, inbox),
                 new AgentListeners(listener, leaseEvents));
-        this.timer = new SessionTimer(core, inbox, CLOCK, watch);
+        this.timer = new SessionTimer(core, inbox, CLOCK, voters);
         this.leaseNs = core.leaseNs();
         this.releaseNs = core.releaseTime().toNanos();
         this.status = new AgentStatus(AgentState.JOINING, "not started", -1, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, "");
         this.thread = Threads.daemon("muster-agent-" + settings.nodeId(), this::run);
+    }
+
+    /** On an I/O thread, so that a busy agent does not delay its lease, and an idle one is not woken. */
+    private void promised(LeasePromise answer) {
+        if (core.promised(answer, CLOCK.getAsLong())) {
+            inbox.wake();
+        }
     }
 
     /** Follows what concerns this broker, from the other voters. */

@@ -4,15 +4,23 @@ import io.muster.agent.core.AgentOutputs;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.OwnershipHandle;
 import io.muster.agent.rpc.SessionClient;
+import io.muster.agent.rpc.VoterConnections;
 import io.muster.agent.work.Application;
 import io.muster.agent.work.CallbackRunner;
 import io.muster.client.feed.Feed;
+import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.SessionUp;
 import java.util.concurrent.Executor;
 
-/** Passes the outputs of the core to the session, the feed and the callback threads. */
+/** Passes the outputs of the core to the session, the voters, the feed and the callback threads. */
 record Outputs(
-        SessionClient session, Feed feed, Application application, CallbackRunner runner, Executor stages, Inbox inbox)
+        SessionClient session,
+        VoterConnections voters,
+        Feed feed,
+        Application application,
+        CallbackRunner runner,
+        Executor stages,
+        Inbox inbox)
         implements AgentOutputs {
     @Override
     public void connect(long stream, String endpoint) {
@@ -27,6 +35,11 @@ record Outputs(
     @Override
     public void send(long stream, SessionUp message) {
         session.send(stream, message);
+    }
+
+    @Override
+    public void requestLease(LeaseRequest request) {
+        voters.requestLease(request);
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.muster.agent.shell;
 
 import io.muster.agent.core.AgentCore;
 import io.muster.agent.core.LeaseClock;
-import io.muster.agent.rpc.ControllerWatch;
+import io.muster.agent.rpc.VoterConnections;
 import io.muster.task.SharedThreads;
 import io.muster.task.Surviving;
 import java.util.Set;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Does what must not wait behind the work of an agent's thread. It keeps the lease while that thread handles one long input, such as an
- * image with a million replicas, and it keeps the watches of the voters open. All agents of a process share one tick for it. Thread-safe.
+ * image with a million replicas, and it keeps the streams to the voters open. All agents of a process share one tick for it. Thread-safe.
  */
 final class SessionTimer implements AutoCloseable {
     /** The agent's thread counts as busy after this time in one turn. */
@@ -34,19 +34,19 @@ final class SessionTimer implements AutoCloseable {
     private final AgentCore core;
     private final Inbox inbox;
     private final LeaseClock clock;
-    private final ControllerWatch watch;
+    private final VoterConnections voters;
 
     private volatile long turnBeganNs = IDLE;
 
-    SessionTimer(AgentCore core, Inbox inbox, LeaseClock clock, ControllerWatch watch) {
+    SessionTimer(AgentCore core, Inbox inbox, LeaseClock clock, VoterConnections voters) {
         this.core = core;
         this.inbox = inbox;
         this.clock = clock;
-        this.watch = watch;
+        this.voters = voters;
     }
 
     void start() {
-        watch.maintain(System.nanoTime());
+        voters.maintain(System.nanoTime());
         add(tick);
     }
 
@@ -84,13 +84,12 @@ final class SessionTimer implements AutoCloseable {
             Inbox.Renewed newest = inbox.newestRenewal();
             core.keepAlive(newest.stream(), newest.renewal(), clock.getAsLong());
         }
-        watch.crowd(core.crowdFactor());
-        watch.maintain(System.nanoTime());
+        voters.maintain(System.nanoTime());
     }
 
     @Override
     public void close() {
         remove(tick);
-        watch.close();
+        voters.close();
     }
 }

@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.FeedServiceGrpc;
 import io.muster.rpc.v1.InspectionServiceGrpc;
+import io.muster.rpc.v1.LeaseServiceGrpc;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.rpc.v1.SessionServiceGrpc;
 import io.muster.rpc.v1.StatusServiceGrpc;
@@ -42,6 +43,8 @@ final class AccessTable {
                 table,
                 MEMBER,
                 List.of(
+                        LeaseServiceGrpc.getRenewMethod(),
+                        LeaseServiceGrpc.getReportPromisesMethod(),
                         SessionServiceGrpc.getSessionMethod(),
                         SessionServiceGrpc.getWatchControllerMethod(),
                         SessionServiceGrpc.getConfirmDeathMethod()));

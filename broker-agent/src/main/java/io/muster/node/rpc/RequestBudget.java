@@ -14,6 +14,7 @@ import io.muster.client.transport.ErrorStatus;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
+import io.muster.rpc.v1.LeaseServiceGrpc;
 import io.muster.security.Caller;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Limits what callers can take up with their requests, where gRPC limits only each message and each connection. A caller is the holder of a
  * certificate, or without TLS an address. It has a limited number of open calls. The requests of all callers that arrive or wait to be
  * answered have a limited size together; above it, the caller that takes up most loses the request that arrives for longest. Thread-safe.
+ *
+ * <p>No other load may cost a lease, so calls of the lease service are counted apart, and have a small limit for each message instead.
  */
 final class RequestBudget extends ServerStreamTracer.Factory implements ServerInterceptor {
     private static final SafeLogger LOG = SafeLogger.of(RequestBudget.class);
@@ -52,14 +55,14 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-        return new Request();
+        return method.startsWith(LeaseServiceGrpc.SERVICE_NAME + "/") ? new LeaseMessages() : new Request();
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Request request = REQUEST.get();
-        Object caller = callerOf(call);
+        Object caller = request instanceof LeaseMessages ? callerOf(call) + " (leases)" : callerOf(call);
         if (request == null) {
             return next.startCall(call, headers);
         }
@@ -165,17 +168,19 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
         if (isDue) {
             LOG.warn("Rejected a call from {}: {}. {} rejected since startup.", caller, why, sum);
         }
-        StatusRuntimeException status = ErrorStatus.of(
-                new MusterException(
-                        ErrorCode.OVERLOADED,
-                        "This node rejected a call from " + caller + ": " + why
-                                + ". Retry later with fewer concurrent calls."),
-                "");
+        close(
+                call,
+                ErrorCode.OVERLOADED,
+                "This node rejected a call from " + caller + ": " + why + ". Retry later with fewer concurrent calls.");
+    }
+
+    private static void close(ServerCall<?, ?> call, ErrorCode code, String problem) {
+        StatusRuntimeException status = ErrorStatus.of(new MusterException(code, problem), "");
         call.close(status.getStatus(), Objects.requireNonNullElseGet(status.getTrailers(), Metadata::new));
     }
 
     /** One call, from its first byte on. Its fields are guarded by the budget. */
-    private final class Request extends ServerStreamTracer {
+    private class Request extends ServerStreamTracer {
         private @Nullable ServerCall<?, ?> call;
         private @Nullable Object caller;
         private long bytes;
@@ -202,6 +207,30 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
         @Override
         public void streamClosed(Status status) {
             end(this);
+        }
+    }
+
+    /** A call of the lease service. All its events come on the thread of its connection. */
+    private final class LeaseMessages extends Request {
+        private long messageBytes;
+
+        @Override
+        public void inboundWireSize(long more) {
+            messageBytes += more;
+            ServerCall<?, ?> open = super.call;
+            if (messageBytes > ServerLimits.LEASE_REQUEST_BYTES_MAX && open != null && !super.isRefused) {
+                super.isRefused = true;
+                close(
+                        open,
+                        ErrorCode.INVALID_ARGUMENT,
+                        "A request to the lease service must not exceed " + ServerLimits.LEASE_REQUEST_BYTES_MAX
+                                + " bytes.");
+            }
+        }
+
+        @Override
+        public void inboundMessageRead(int number, long wireSize, long uncompressedSize) {
+            messageBytes = 0;
         }
     }
 

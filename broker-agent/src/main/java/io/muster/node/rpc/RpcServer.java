@@ -21,6 +21,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.net.HostPort;
+import io.muster.rpc.v1.LeaseServiceGrpc;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.rpc.v1.SessionServiceGrpc;
 import io.muster.task.Threads;
@@ -128,7 +129,7 @@ public final class RpcServer implements AutoCloseable {
     }
 
     /**
-     * Serves sessions and {@link NodeService} on the thread that read the message. Handling a heartbeat never blocks, and thousands of
+     * Serves leases, sessions and {@link NodeService} on the thread that read the message. Handling a heartbeat never blocks, and thousands of
      * them a second would each wake another thread otherwise. A probe must be answered however busy the other threads are. All other
      * calls may block, so they run on the executor.
      */
@@ -136,7 +137,9 @@ public final class RpcServer implements AutoCloseable {
         @Override
         public <Q, A> Executor getExecutor(ServerCall<Q, A> call, Metadata metadata) {
             String service = call.getMethodDescriptor().getServiceName();
-            return SessionServiceGrpc.SERVICE_NAME.equals(service) || NodeServiceGrpc.SERVICE_NAME.equals(service)
+            return LeaseServiceGrpc.SERVICE_NAME.equals(service)
+                            || SessionServiceGrpc.SERVICE_NAME.equals(service)
+                            || NodeServiceGrpc.SERVICE_NAME.equals(service)
                     ? Runnable::run
                     : executor;
         }

@@ -20,23 +20,22 @@ class SessionClientTest {
     private final Voters voters = new Voters();
     private final List<String> heard = new CopyOnWriteArrayList<>();
     private final List<String> events = new CopyOnWriteArrayList<>();
-    private final SessionClient client =
-            new SessionClient(endpoint -> SessionClient.open(voters, endpoint), new SessionClient.Events() {
-                @Override
-                public void connected(long stream) {
-                    events.add("connected " + stream);
-                }
+    private final SessionClient client = new SessionClient(voters, new SessionClient.Events() {
+        @Override
+        public void connected(long stream) {
+            events.add("connected " + stream);
+        }
 
-                @Override
-                public void disconnected(long stream, String because) {
-                    events.add("disconnected " + stream + ": " + because);
-                }
+        @Override
+        public void disconnected(long stream, String because) {
+            events.add("disconnected " + stream + ": " + because);
+        }
 
-                @Override
-                public void received(long stream, SessionDown message) {
-                    events.add("received " + stream + " " + message.getMessageCase());
-                }
-            });
+        @Override
+        public void received(long stream, SessionDown message) {
+            events.add("received " + stream + " " + message.getMessageCase());
+        }
+    });
 
     /** Answers everything with "registered" and notes what it hears. */
     private final class Controller extends SessionServiceGrpc.SessionServiceImplBase {

@@ -7,6 +7,7 @@ import io.grpc.ServiceDescriptor;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.FeedServiceGrpc;
 import io.muster.rpc.v1.InspectionServiceGrpc;
+import io.muster.rpc.v1.LeaseServiceGrpc;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.rpc.v1.SessionServiceGrpc;
 import io.muster.rpc.v1.StatusServiceGrpc;
@@ -21,6 +22,7 @@ class AccessTableTest {
         Stream<ServiceDescriptor> services = Stream.of(
                 AdminServiceGrpc.getServiceDescriptor(),
                 FeedServiceGrpc.getServiceDescriptor(),
+                LeaseServiceGrpc.getServiceDescriptor(),
                 NodeServiceGrpc.getServiceDescriptor(),
                 InspectionServiceGrpc.getServiceDescriptor(),
                 StatusServiceGrpc.getServiceDescriptor(),

@@ -24,6 +24,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import io.muster.client.transport.ErrorStatus;
 import io.muster.error.ErrorCode;
+import io.muster.rpc.v1.LeaseServiceGrpc;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -151,6 +152,26 @@ class RequestBudgetTest {
         assertThat(List.of(slower, whole, modest)).allMatch(call -> call.end == null);
         modest.tracer.inboundWireSize(150_000);
         assertThat(List.of(slower, whole, modest)).as("there is room again").allMatch(call -> call.end == null);
+    }
+
+    @Test
+    void leasesPassWhenTheCallsAndBytesAreUsedUpButMustBeSmall() {
+        for (int i = 0; i < 3; i++) {
+            Arriving admin = new Arriving(ASK, "10.0.0.1");
+            admin.tracer.inboundWireSize(BYTES_MAX / 3);
+            admin.tracer.inboundMessageRead(0, BYTES_MAX / 3, -1);
+        }
+        String renew = LeaseServiceGrpc.getRenewMethod().getFullMethodName();
+        Arriving lease = new Arriving(TALK.toBuilder().setFullMethodName(renew).build(), "10.0.0.1");
+        for (int i = 0; i < 100; i++) {
+            lease.tracer.inboundWireSize(60);
+            lease.tracer.inboundMessageRead(i, 60, -1);
+        }
+        assertThat(lease.end).isNull();
+
+        lease.tracer.inboundWireSize(ServerLimits.LEASE_REQUEST_BYTES_MAX + 1);
+
+        assertThat(lease.end).extracting(Status::getCode).isEqualTo(Status.Code.INVALID_ARGUMENT);
     }
 
     @Test

@@ -20,6 +20,9 @@ public final class ControllerWatchers {
     private final ReceivedFins fins;
     private final Set<Watcher> open = new LinkedHashSet<>();
 
+    /** Reused while nothing changes, so that the comparison for each watcher is one of references. */
+    private ControllerNotice announced = ControllerNotice.getDefaultInstance();
+
     /** @param current what this voter knows now */
     public ControllerWatchers(Supplier<ControllerNotice> current, ReceivedFins fins) {
         this.current = current;
@@ -41,8 +44,9 @@ public final class ControllerWatchers {
 
         /** Unread data would turn the FIN of a process that hangs and is killed into a reset, so only news is sent. */
         private void tell(ControllerNotice notice) {
-            if (!notice.equals(last)) {
-                last = notice;
+            boolean isNews = !notice.equals(last);
+            last = notice;
+            if (isNews) {
                 sink.accept(notice);
             }
         }
@@ -70,10 +74,12 @@ public final class ControllerWatchers {
         return watcher;
     }
 
-    /** Sends a notice to every watcher. */
+    /** Sends the current notice to every watcher that lacks it. */
     public synchronized void announce() {
         if (!open.isEmpty()) {
-            ControllerNotice notice = current.get();
+            ControllerNotice now = current.get();
+            ControllerNotice notice = now.equals(announced) ? announced : now;
+            announced = notice;
             List.copyOf(open).forEach(watcher -> watcher.tell(notice));
         }
     }

@@ -6,12 +6,16 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
+import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.task.Threads;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Asks the processes of the voters, all at once. Thread-safe. */
 public final class AskedVoters implements OtherNodes, AutoCloseable {
@@ -22,16 +26,19 @@ public final class AskedVoters implements OtherNodes, AutoCloseable {
 
     private final NodeQuestions questions;
     private final List<HostPort> servers;
+    private final PeerDirectory peers;
     private final Supplier<List<String>> differences;
     private final ExecutorService asking = Executors.newCachedThreadPool(Threads.daemons("muster-voters"));
 
     /**
-     * @param servers the gRPC listeners of the voters
+     * @param servers the bootstrap servers
      * @param differences facts that stand in two places and differ, one sentence each
      */
-    public AskedVoters(NodeQuestions questions, List<HostPort> servers, Supplier<List<String>> differences) {
+    public AskedVoters(
+            NodeQuestions questions, List<HostPort> servers, PeerDirectory peers, Supplier<List<String>> differences) {
         this.questions = questions;
         this.servers = List.copyOf(servers);
+        this.peers = peers;
         this.differences = differences;
     }
 
@@ -42,7 +49,27 @@ public final class AskedVoters implements OtherNodes, AutoCloseable {
 
     @Override
     public List<DescribeNodeReply> voters() {
-        return questions.askAll(servers, ASK_TIMEOUT_MS, asking);
+        return askAll(DescribeNodeRequest.getDefaultInstance());
+    }
+
+    @Override
+    public List<DescribeNodeReply> leaseSilence() {
+        return askAll(
+                DescribeNodeRequest.newBuilder().setWantsLeaseSilence(true).build());
+    }
+
+    private List<DescribeNodeReply> askAll(DescribeNodeRequest question) {
+        Stream<HostPort> known = peers.endpoints().keySet().stream().flatMap(id -> peers.addressOf(id).stream());
+        List<HostPort> all = Stream.concat(servers.stream(), known).distinct().toList();
+        Set<String> processes = new HashSet<>();
+        return questions.askAll(all, ASK_TIMEOUT_MS, asking, question).stream()
+                .filter(node -> processes.add(node.getIncarnation()))
+                .toList();
+    }
+
+    @Override
+    public Runnable announce(String listener, DescribeNodeReply candidate) {
+        return peers.addCandidate(HostPort.parse(listener), candidate);
     }
 
     @Override

@@ -1,110 +1,191 @@
 package io.muster.voter.peers;
 
-import io.muster.client.locate.NodeQuestions;
+import io.muster.config.Role;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.DescribeNodeReply;
-import io.muster.task.Surviving;
-import io.muster.task.Threads;
+import io.muster.task.ExponentialBackoff;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Finds the gRPC listener of the voter that leads. Raft knows only the leader's node id and Raft address. The gRPC listener comes from
- * the registration of the broker in the same process; if there is none, the bootstrap servers are asked which node they are.
- * Thread-safe.
+ * Finds the gRPC listeners of the voters. Raft knows only their node ids and Raft addresses. A listener comes from the registration of the
+ * broker in the same process, or from what the voter says in a question or a reply. While a voter is not heard from, the bootstrap servers
+ * and the listeners that other voters know are asked which node they are. Thread-safe; only {@link #search} blocks.
  */
-public final class PeerDirectory implements AutoCloseable {
-    private static final long ASK_EVERY_MS = 500;
-    private static final long ASK_TIMEOUT_MS = 1_000;
+public final class PeerDirectory {
+    /** Interval at which {@link #search} should be called. */
+    public static final long SEARCH_MS = 500;
 
-    private final NodeQuestions questions;
+    /** Voters exchange their positions every ten rounds. */
+    private static final int STALE_ROUNDS = 24;
+
+    private static final ExponentialBackoff RETRY_ROUNDS = new ExponentialBackoff(1, 10);
+
+    /** @param reached where the voter has answered this node; until then, the advertised listener */
+    private record Listener(String reached, String advertised, long round) {}
+
+    private final Function<HostPort, CompletableFuture<Optional<DescribeNodeReply>>> ask;
+    private final String clusterId;
     private final int selfId;
-    private final String self;
+    private final HostPort self;
     private final List<HostPort> servers;
-    private final IntSupplier leaderId;
+    private final Supplier<Set<Integer>> voters;
     private final Supplier<MetadataImage> image;
-    private final Map<Integer, String> learned = new ConcurrentHashMap<>();
-    private final ScheduledExecutorService asking;
+    private final Map<Integer, Listener> learned = new ConcurrentHashMap<>();
+
+    /** The nodes that have answered at each address. One that leads to several, like a load balancer, is nobody's listener. */
+    private final Map<String, Set<Integer>> answeredAt = new ConcurrentHashMap<>();
+
+    private final List<DescribeNodeReply> candidates = new CopyOnWriteArrayList<>();
+    private final AtomicLong round = new AtomicLong();
+
+    // Used only by search().
+    private Set<Integer> missing = Set.of();
+    private int searches;
+    private long nextRound;
 
     /**
-     * @param questions asks nodes who they are
-     * @param selfId this node
-     * @param self "host:port" of this node's own gRPC listener, as advertised
-     * @param servers bootstrap servers to ask
-     * @param leaderId node id of the leader as this voter knows it; -1 for none
-     * @param image the newest image
+     * @param ask asks a node who it is
+     * @param self this node's advertised listener
+     * @param servers the bootstrap servers
+     * @param voters their node ids; during a change, the old and the new ones
      */
     public PeerDirectory(
-            NodeQuestions questions,
+            Function<HostPort, CompletableFuture<Optional<DescribeNodeReply>>> ask,
+            String clusterId,
             int selfId,
-            String self,
+            HostPort self,
             List<HostPort> servers,
-            IntSupplier leaderId,
+            Supplier<Set<Integer>> voters,
             Supplier<MetadataImage> image) {
-        this.questions = questions;
+        this.ask = ask;
+        this.clusterId = clusterId;
         this.selfId = selfId;
         this.self = self;
         this.servers = List.copyOf(servers);
-        this.leaderId = leaderId;
+        this.voters = voters;
         this.image = image;
-        this.asking = Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-peers"));
-        var unused = asking.scheduleWithFixedDelay(
-                Surviving.failures("the search for the leader's listener", this::learnLeader),
-                0,
-                ASK_EVERY_MS,
-                TimeUnit.MILLISECONDS);
     }
 
-    /** "host:port" of the gRPC listener of voter {@code id}, if it is known. Does not block. */
+    /** "host:port" at which other nodes find the gRPC listener of voter {@code id}, if it is known. */
     public Optional<String> endpointOf(int id) {
         if (id < 0) {
             return Optional.empty();
         }
         if (id == selfId) {
-            return Optional.of(self);
+            return Optional.of(self.toString());
         }
         Optional<Broker> broker = image.get().broker(id);
         if (broker.isPresent() && !broker.get().isFenced()) {
             return broker.map(Broker::endpoint);
         }
-        return Optional.ofNullable(learned.get(id)).or(() -> broker.map(Broker::endpoint));
+        return learnedOf(id).or(() -> broker.map(Broker::endpoint));
     }
 
-    /** "host:port" of the leader's gRPC listener, if it is known; empty if there is no leader. Does not block. */
-    public Optional<String> leaderEndpoint() {
-        return endpointOf(leaderId.getAsInt());
+    /** Where this node calls the voter. That works even if the voter advertises a wrong address. */
+    public Optional<HostPort> addressOf(int id) {
+        return learnedOf(id).or(() -> endpointOf(id)).flatMap(PeerDirectory::parse);
     }
 
-    private void learnLeader() {
-        int leader = leaderId.getAsInt();
-        if (leader < 0 || leader == selfId || learned.containsKey(leader)) {
+    private Optional<String> learnedOf(int id) {
+        return Optional.ofNullable(learned.get(id))
+                .map(at -> answeredAt.getOrDefault(at.reached(), Set.of()).size() > 1 ? at.advertised() : at.reached());
+    }
+
+    /** The known listeners of the voters and of the candidates, by node id. */
+    public Map<Integer, String> endpoints() {
+        Map<Integer, String> endpoints = new HashMap<>();
+        voters.get().forEach(id -> endpointOf(id).ifPresent(at -> endpoints.put(id, at)));
+        candidates.forEach(node -> endpointOf(node.getNodeId()).ifPresent(at -> endpoints.put(node.getNodeId(), at)));
+        return endpoints;
+    }
+
+    /** Lists a node that is about to become a voter in {@link #endpoints}, until the result is run. */
+    Runnable addCandidate(HostPort server, DescribeNodeReply node) {
+        onReply(server, node);
+        candidates.add(node);
+        return () -> candidates.remove(node);
+    }
+
+    /** The node at {@code server} has described itself. */
+    public void onReply(HostPort server, DescribeNodeReply node) {
+        if (node.getClusterId().equals(clusterId) && node.getRolesList().contains(Role.CONTROLLER.word())) {
+            String reached = server.toString();
+            answeredAt
+                    .computeIfAbsent(reached, at -> ConcurrentHashMap.newKeySet())
+                    .add(node.getNodeId());
+            learned.put(node.getNodeId(), new Listener(reached, node.getAdvertisedListener(), round.get()));
+        }
+    }
+
+    /** A voter of this quorum has named its listener in a question. */
+    public void onQuestion(int voter, String advertised) {
+        if (parse(advertised).isPresent()) {
+            learned.merge(
+                    voter,
+                    new Listener(advertised, advertised, -STALE_ROUNDS),
+                    (known, named) -> known.advertised().equals(advertised) ? known : named);
+        }
+    }
+
+    /** Looks for the voters that have not replied lately. One thread at a time may call this. */
+    public void search() {
+        long now = round.incrementAndGet();
+        Set<Integer> wanted = voters.get().stream().filter(this::isMissing).collect(Collectors.toSet());
+        if (!missing.containsAll(wanted)) {
+            searches = 0;
+            nextRound = now;
+        }
+        missing = wanted;
+        if (wanted.isEmpty() || now < nextRound) {
             return;
         }
-        for (HostPort server : servers) {
-            if (!server.toString().equals(self)) {
-                questions.ask(server, ASK_TIMEOUT_MS).ifPresent(reply -> learn(reply, server));
-            }
-        }
+        nextRound = now + RETRY_ROUNDS.delay(++searches);
+        Set<HostPort> asked = new HashSet<>(Set.of(self));
+        Stream<HostPort> known = voters.get().stream().flatMap(id -> addressOf(id).stream());
+        List<DescribeNodeReply> replies = askAll(Stream.concat(known, servers.stream()), asked);
+        askAll(
+                Stream.concat(Stream.of(endpoints()), replies.stream().map(DescribeNodeReply::getVoterListenersMap))
+                        .flatMap(listeners -> listeners.entrySet().stream())
+                        .filter(listener -> isMissing(listener.getKey()))
+                        .flatMap(listener -> parse(listener.getValue()).stream()),
+                asked);
     }
 
-    private void learn(DescribeNodeReply reply, HostPort server) {
-        String clusterId = image.get().clusterId();
-        if (clusterId.isEmpty() || clusterId.equals(reply.getClusterId())) {
-            learned.put(reply.getNodeId(), server.toString());
-        }
+    private boolean isMissing(int voter) {
+        Listener known = learned.get(voter);
+        return voter != selfId && (known == null || round.get() - known.round() > STALE_ROUNDS);
     }
 
-    @Override
-    public void close() {
-        asking.shutdownNow();
+    private List<DescribeNodeReply> askAll(Stream<HostPort> nodes, Set<HostPort> asked) {
+        List<CompletableFuture<Optional<DescribeNodeReply>>> replies = nodes.filter(asked::add)
+                .map(server -> ask.apply(server).thenApply(reply -> {
+                    reply.ifPresent(node -> onReply(server, node));
+                    return reply.filter(node -> node.getClusterId().equals(clusterId));
+                }))
+                .toList();
+        return replies.stream().flatMap(reply -> reply.join().stream()).toList();
+    }
+
+    private static Optional<HostPort> parse(String endpoint) {
+        try {
+            return Optional.of(HostPort.parse(endpoint));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 }

@@ -22,6 +22,16 @@ public interface OtherNodes {
         public Optional<DescribeNodeReply> ask(String listener) {
             return Optional.empty();
         }
+
+        @Override
+        public Runnable announce(String listener, DescribeNodeReply candidate) {
+            return () -> {};
+        }
+
+        @Override
+        public List<DescribeNodeReply> leaseSilence() {
+            return List.of();
+        }
     };
 
     /** Facts that stand in two places and differ, one sentence each. Does not block. */
@@ -32,4 +42,10 @@ public interface OtherNodes {
 
     /** How the node at that gRPC listener, "host:port", describes itself; empty if none answers. Blocks, for a second at most. */
     Optional<DescribeNodeReply> ask(String listener);
+
+    /** Names the node at that listener among the voters in the notices to brokers, until the result is run. */
+    Runnable announce(String listener, DescribeNodeReply candidate);
+
+    /** Like {@link #voters}, with the announced candidates, and with the brokers that each one hears. */
+    List<DescribeNodeReply> leaseSilence();
 }
