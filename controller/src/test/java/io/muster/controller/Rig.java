@@ -51,6 +51,9 @@ public final class Rig implements AutoCloseable {
     /** The last format level at which the controller renews leases. */
     public static final int CONTROLLER_LEASES_LEVEL = Feature.MAJORITY_LEASES.level() - 1;
 
+    public static final ControllerSettings CONTROLLER_LEASES =
+            ControllerSettings.DEFAULTS.withFormatLevel(CONTROLLER_LEASES_LEVEL);
+
     private static final long MS = 1_000_000;
 
     public final InMemoryQuorum quorum;
@@ -280,7 +283,10 @@ public final class Rig implements AutoCloseable {
         }
 
         public void beat(Heartbeat.Builder heartbeat) {
-            leases.onRequest(leaseRequest(id, epoch).setSequence(sequence + 1).build());
+            leases.onRequest(leaseRequest(id, epoch)
+                    .setSequence(sequence + 1)
+                    .setLeaseAgeMs(0)
+                    .build());
             beatWithoutLeaseRequest(heartbeat);
         }
 

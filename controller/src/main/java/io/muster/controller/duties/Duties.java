@@ -12,6 +12,7 @@ import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /** What the controller does unasked, during one leadership. Not thread-safe. */
@@ -176,7 +177,10 @@ public final class Duties {
                         ? failures.arePromisesWithin(
                                 timeoutMs, committed.leases().termsOffset())
                         : (nowNs - settledSinceNs) / 1_000_000 > boundMs);
-        RecordTiming command = new RecordTiming(timeoutMs, failures.leaseTerms(), isSettled ? committed : null);
+        RecordTiming command = new RecordTiming(
+                timeoutMs,
+                failures.leaseTerms(),
+                isSettled ? OptionalLong.of(RecordTiming.version(committed)) : OptionalLong.empty());
         if (recordingTiming || committed.nextOffset() == 0 || !command.isDue(committed)) {
             return;
         }

@@ -72,6 +72,9 @@ final class BrokerTrack {
     /** It is to be fenced: no lease until it is, or until that has failed. */
     boolean fencingDecided;
 
+    /** A fence that was rejected is not retried before this. */
+    volatile long fenceRetryNs;
+
     final ListenerAddress address;
 
     /** When the stream broke; meaningful while {@link #lacksSession}. */
@@ -102,6 +105,7 @@ final class BrokerTrack {
         this.state = broker.state();
         this.knownSinceNs = clockStartNs;
         this.lastContactNs = clockStartNs;
+        this.fenceRetryNs = clockStartNs;
         this.progressNs = clockStartNs;
         this.nextProbeNs = clockStartNs;
         this.leaseEndNs = leaseOverNs;

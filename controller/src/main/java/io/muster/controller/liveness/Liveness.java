@@ -126,7 +126,7 @@ public final class Liveness {
         }
         appends.applied(applied.offset(), term);
         if (applied.before().leases() != applied.after().leases()) {
-            tracks.poller.leasesChanged();
+            tracks.poller.hurry();
         }
         boolean isTimedAnew = applied.before().settings() != applied.after().settings();
         if (isTimedAnew

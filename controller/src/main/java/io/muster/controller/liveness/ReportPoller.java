@@ -31,6 +31,7 @@ final class ReportPoller {
     private volatile @Nullable VoterReports reports;
     private OptionalLong polledNs = OptionalLong.empty();
     private boolean isUrgent = true;
+    private volatile boolean isHurried;
 
     /** When a majority had last reported, or the protocol began. */
     private long informedNs;
@@ -57,16 +58,16 @@ final class ReportPoller {
         return current == null || nowNs - startNs < timeoutNs ? List.of() : current.missing(timeoutNs);
     }
 
-    /** A lease was withdrawn or restored. Any thread. */
-    void leasesChanged() {
-        hasNews.set(true);
+    /** Asks for new reports soon. Any thread. */
+    void hurry() {
+        isHurried = true;
         wake.run();
     }
 
     long nextNs(LivenessSettings settings, long nowNs) {
         return polledNs.isEmpty()
                 ? nowNs
-                : polledNs.getAsLong() + settings.heartbeatIntervalNs() / (isUrgent ? URGENT_POLLS : 1);
+                : polledNs.getAsLong() + settings.heartbeatIntervalNs() / (isUrgent || isHurried ? URGENT_POLLS : 1);
     }
 
     /** Returns true if the failure scan is due. */
@@ -75,6 +76,7 @@ final class ReportPoller {
         if (isDue) {
             // Also below the format level, so that the connections are ready.
             polledNs = OptionalLong.of(nowNs);
+            isHurried = false;
             quorum.others().askAll(this::receive);
         }
         if (!tracks.isRenewedByMajority()) {
@@ -122,9 +124,11 @@ final class ReportPoller {
 
     private static boolean awaitsReports(BrokerTracks tracks, BrokerTrack track, LivenessSettings settings) {
         if (tracks.majority.isWithdrawn(track)) {
-            return tracks.majority.overNs(track).isEmpty() && (track.isLive() || !tracks.image.hasNothing(track.id));
+            // A live broker may still return in time.
+            return (track.isLive() && !tracks.hold.isActive())
+                    || (tracks.majority.overNs(track).isEmpty() && !tracks.image.hasNothing(track.id));
         }
-        long suspectNs = settings.sessionTimeoutNs() - 2 * settings.heartbeatIntervalNs();
+        long suspectNs = track.successorWaits ? 0 : settings.sessionTimeoutNs() - 2 * settings.heartbeatIntervalNs();
         return tracks.majority.isUnheard(track, Math.max(suspectNs, settings.lateRenewalNs()));
     }
 

@@ -99,7 +99,7 @@ public final class SessionRegistry {
             }
             track.sink = null;
             track.sessionEnd = how;
-            if (how == SessionEnd.ABANDONED && !tracks.isRenewedByMajority()) {
+            if (how == SessionEnd.ABANDONED) {
                 track.late(nowNs);
             }
             if (track.isLive()) {
@@ -151,6 +151,9 @@ public final class SessionRegistry {
             track.checkGap(arrivalNs, settings.get());
             track.contact(arrivalNs);
             track.address.heard();
+            if (tracks.majority.isUnheard(track, settings.get().leaseNs())) {
+                tracks.poller.hurry(); // the voters may hear it again too
+            }
             if (appliedOffset > track.appliedOffset || appliedOffset >= tracks.image.nextOffset()) {
                 track.progressNs = BrokerTracks.later(track.progressNs, arrivalNs);
             }

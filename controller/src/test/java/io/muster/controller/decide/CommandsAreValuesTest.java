@@ -20,6 +20,7 @@ import io.muster.config.Settings;
 import io.muster.metadata.image.MetadataImage;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,7 @@ class CommandsAreValuesTest {
             Boolean.class.getName(),
             Integer.class.getName(),
             Long.class.getName(),
+            OptionalLong.class.getName(),
             Double.class.getName(),
             Settings.class.getName());
 

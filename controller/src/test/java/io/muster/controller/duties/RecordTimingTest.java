@@ -28,10 +28,11 @@ class RecordTimingTest {
 
     private static ControllerSettings settings(long leaseMs, long sessionTimeoutMs) {
         return ControllerSettings.of(Settings.DEFAULTS
-                .with(BrokerKeys.HEARTBEAT_INTERVAL_MS, 200L)
-                .with(BrokerKeys.RPC_TIMEOUT_MS, 300L)
-                .with(BrokerKeys.LEASE_MS, leaseMs)
-                .with(BrokerKeys.SESSION_TIMEOUT_MS, sessionTimeoutMs));
+                        .with(BrokerKeys.HEARTBEAT_INTERVAL_MS, 200L)
+                        .with(BrokerKeys.RPC_TIMEOUT_MS, 300L)
+                        .with(BrokerKeys.LEASE_MS, leaseMs)
+                        .with(BrokerKeys.SESSION_TIMEOUT_MS, sessionTimeoutMs))
+                .withFormatLevel(Rig.CONTROLLER_LEASES_LEVEL);
     }
 
     private void leads(int voter, Rig rig) {

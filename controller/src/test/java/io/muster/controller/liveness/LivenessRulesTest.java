@@ -6,6 +6,7 @@ import io.muster.controller.Note;
 import io.muster.controller.Rig;
 import io.muster.controller.decide.cluster.LiftHold;
 import io.muster.controller.decide.membership.SetFence;
+import io.muster.controller.runtime.ControllerEvents;
 import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.Heartbeat;
@@ -19,7 +20,12 @@ import org.junit.jupiter.api.Test;
 
 /** Liveness, sessions and the loop together, on fake time. */
 class LivenessRulesTest {
-    private final Rig rig = new Rig().lead();
+    private Rig rig = new Rig().lead();
+
+    private void useControllerLeases() {
+        rig.close();
+        rig = new Rig(Rig.CONTROLLER_LEASES, ControllerEvents.NONE).lead();
+    }
 
     @Test
     void aBrokerThatIsReadyIsUnfencedAndGetsLeases() {
@@ -32,6 +38,7 @@ class LivenessRulesTest {
 
     @Test
     void aHeartbeatIsConfirmedOnlyByAnEntryHandedInAfterItArrived() {
+        useControllerLeases();
         Rig.Client client = rig.client(2);
         rig.pass(1000);
         CompletableFuture<Long> before = rig.submit(new Note("before"));
@@ -68,6 +75,7 @@ class LivenessRulesTest {
 
     @Test
     void barriersComeAtMostOnceEveryHalfHeartbeat() {
+        useControllerLeases();
         List<Rig.Client> clients = new ArrayList<>();
         for (int id = 10; id < 30; id++) {
             clients.add(rig.client(id));
@@ -128,6 +136,7 @@ class LivenessRulesTest {
 
     @Test
     void aNewControllerStartsEveryClockAgainAndKeepsEveryDeadline() {
+        useControllerLeases();
         rig.client(2);
         rig.pass(2500);
         rig.quorum.depose(1, "test");

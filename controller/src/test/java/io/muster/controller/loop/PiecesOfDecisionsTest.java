@@ -171,8 +171,10 @@ class PiecesOfDecisionsTest {
 
     private List<Rig.Client> createOnBrokers(int brokers) {
         rig.lead();
-        List<Rig.Client> clients =
-                IntStream.rangeClosed(1, brokers).mapToObj(rig::client).toList();
+        List<Rig.Client> clients = IntStream.rangeClosed(1, brokers)
+                .mapToObj(id -> rig.new Client(id).register())
+                .toList();
+        rig.pass(300L * brokers, () -> clients.forEach(Rig.Client::beat));
         clients.forEach(client -> client.applied = rig.log.image().nextOffset());
         clients.forEach(Rig.Client::beat);
         var unused = rig.submit(new CreateResource(CreateResourceRequest.newBuilder()

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 /** What leases rest on changes while leases run: nobody's work is granted to others before the lease that it has is over. */
 class LeaseTimingsTest {
     private final InMemoryQuorum quorum = new InMemoryQuorum(new TreeSet<>(List.of(1, 2, 3)), QuorumDriver.MANUAL);
-    private final Rig first = new Rig(ControllerSettings.DEFAULTS, ControllerEvents.NONE, quorum, 1);
-    private final Rig second = new Rig(ControllerSettings.DEFAULTS, ControllerEvents.NONE, quorum, 2);
+    private final Rig first = new Rig(Rig.CONTROLLER_LEASES, ControllerEvents.NONE, quorum, 1);
+    private final Rig second = new Rig(Rig.CONTROLLER_LEASES, ControllerEvents.NONE, quorum, 2);
 
     private void leads(int voter, Rig rig) {
         quorum.lead(voter);

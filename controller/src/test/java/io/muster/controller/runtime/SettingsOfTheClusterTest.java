@@ -24,6 +24,11 @@ class SettingsOfTheClusterTest {
 
     private void leads(int voter, Rig rig) {
         quorum.lead(voter);
+        Rig follower = rig == first ? second : first;
+        rig.controller.collectReportsFrom(onReport -> {
+            follower.nowNs = Math.max(follower.nowNs, rig.nowNs);
+            onReport.accept(follower.controller.promises().report());
+        });
         rig.settle();
     }
 

@@ -49,14 +49,16 @@ class CopiedDirectoryTest {
         assertThat(copy.last().getRefused().getMessage()).contains("runs at host2:9002", "is a copy");
         assertThat(copy.ended).isTrue();
         assertThat(led()).isEqualTo(3);
+        long renewals = original.renewals();
         original.beat();
         rig.pass(300);
         assertThat(original.ended).isFalse();
-        assertThat(original.last().getRenewal().getLeaseMs()).isPositive();
+        assertThat(original.renewals()).isGreaterThan(renewals);
     }
 
     @Test
     void whileTheOriginalIsOnlySilentACopyWaits() {
+        rig.pass(1000, original::beat); // its lease now outlasts the promise that the voter assumed at its start
         original.session.onClosed(SessionEnd.UNKNOWN, rig.nowNs);
         assertThat(copy(1000).last().getRefused().getCode()).isEqualTo(RefusalCode.OVERLOADED);
         rig.pass(1500);

@@ -11,7 +11,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.record.Feature;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.OptionalLong;
 
 /**
  * Records the controller's timings in the log: the lease terms, from format level 6 on, and the longest session timeout of which leases
@@ -20,12 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sessionTimeoutMs the controller's session timeout
  * @param terms the controller's lease terms
- * @param settled the image for which no lease can outlast {@code sessionTimeoutMs}; null if one may
+ * @param settled the {@link #version} under which no lease can outlast {@code sessionTimeoutMs}; empty if one may
  */
-public record RecordTiming(
-        long sessionTimeoutMs,
-        LeaseTermsRecord terms,
-        @Nullable MetadataImage settled) implements Command<Boolean> {
+public record RecordTiming(long sessionTimeoutMs, LeaseTermsRecord terms, OptionalLong settled)
+        implements Command<Boolean> {
     @Override
     public String name() {
         return "record-timing";
@@ -59,15 +57,17 @@ public record RecordTiming(
         return changesBound(image) || changesTerms(image);
     }
 
+    /** The offset of the last change of the settings or the lease terms. */
+    public static long version(MetadataImage image) {
+        return Math.max(image.settings().changedOffset(), image.leases().termsOffset());
+    }
+
     private long boundMs() {
         return Math.max(sessionTimeoutMs, terms.getPromiseMs());
     }
 
     private boolean changesBound(MetadataImage image) {
-        boolean isSettled = settled != null
-                && settled.settings().changedOffset() == image.settings().changedOffset()
-                && settled.leases().termsOffset() == image.leases().termsOffset()
-                && !changesTerms(image);
+        boolean isSettled = settled.equals(OptionalLong.of(version(image))) && !changesTerms(image);
         return boundMs() > image.longestSessionTimeoutMs()
                 || (boundMs() < image.longestSessionTimeoutMs() && isSettled);
     }

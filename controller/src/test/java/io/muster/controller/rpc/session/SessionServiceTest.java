@@ -39,7 +39,7 @@ class SessionServiceTest {
     }
 
     @Test
-    void registerHeartbeatLease() {
+    void registerHeartbeatUnfence() {
         voter.on(() -> voter.rig.lead());
         StreamObserver<SessionUp> up = open();
         up.onNext(register(Rig.CLUSTER));
@@ -49,7 +49,7 @@ class SessionServiceTest {
         // The first heartbeat may be answered before the broker is unfenced; a broker goes on sending.
         await().until(() -> {
             up.onNext(heartbeat(sequence.incrementAndGet(), epoch));
-            return heard.stream().anyMatch(m -> m.getRenewal().getLeaseMs() > 0);
+            return heard.stream().anyMatch(m -> m.getRenewal().getState() == BrokerState.UNFENCED);
         });
 
         assertThat(heard.get(heard.size() - 1).getRenewal().getState()).isEqualTo(BrokerState.UNFENCED);
