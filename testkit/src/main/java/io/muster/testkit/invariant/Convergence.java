@@ -30,6 +30,9 @@ final class Convergence {
                 return Optional.of("broker " + id + " lives and is "
                         + (broker == null ? "not registered" : broker.state() + ": " + broker.reason()));
             }
+            if (image.leases().withdrawal(broker).isPresent()) {
+                return Optional.of("broker " + id + " lives and its lease is withdrawn");
+            }
             unfenced.add(id);
         }
         Optional<String> unled = notLed(image, unfenced);

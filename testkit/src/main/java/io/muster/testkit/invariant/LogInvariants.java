@@ -220,7 +220,7 @@ final class LogInvariants {
         }
     }
 
-    private static Partition name(PartitionState state) {
+    static Partition name(PartitionState state) {
         return new Partition(state.resource().name(), state.resource().id(), state.partition());
     }
 }

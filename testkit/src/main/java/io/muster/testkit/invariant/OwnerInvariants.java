@@ -5,6 +5,8 @@ import io.muster.agent.Partition;
 import io.muster.agent.core.OwnershipHandle;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta;
+import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,6 +51,25 @@ final class OwnerInvariants {
         for (Resource created : applied.delta().created()) {
             if (created.ownership() == OwnershipMode.TOKEN_FENCED) {
                 tokenFenced.add(created.id());
+            }
+        }
+        for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
+            PartitionState after = change.after();
+            if (after != null
+                    && after.leader() != PartitionState.NONE
+                    && after.leaderEpoch() == applied.offset()
+                    && !tokenFenced.contains(after.resource().id())) {
+                checkGrant(after);
+            }
+        }
+    }
+
+    /** An early grant is a violation even if the new leader happens to learn of it late. */
+    private void checkGrant(PartitionState granted) {
+        for (Held old : held.getOrDefault(LogInvariants.name(granted), List.of())) {
+            tally.checked(5);
+            if (old.broker() != granted.leader() && old.ownership().isValid()) {
+                throw tally.broken(5, granted + " was granted while broker " + old.broker() + " had a valid ownership");
             }
         }
     }

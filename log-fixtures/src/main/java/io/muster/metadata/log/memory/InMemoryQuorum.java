@@ -39,6 +39,16 @@ public final class InMemoryQuorum {
             return slot;
         }
 
+        /** How many of its {@code stored} entries a restarted voter applies before it has a view. */
+        default int replayed(int stored) {
+            return stored;
+        }
+
+        /** The view on which a voter's promises rest. */
+        default VoterView viewed(VoterView view) {
+            return view;
+        }
+
         /** A piece of a snapshot that is about to be written. */
         default SnapshotChunk stored(SnapshotChunk chunk) {
             return chunk;
@@ -129,7 +139,8 @@ public final class InMemoryQuorum {
             throw new IllegalStateException("voter " + voter + " runs already");
         }
         Disk disk = disk(voter);
-        InMemoryMetadataLog log = new InMemoryMetadataLog(this, voter, disk.load(first), disk.applied, disk.stored);
+        InMemoryMetadataLog log =
+                new InMemoryMetadataLog(this, voter, disk.load(first), disk.applied, tampering.replayed(disk.stored));
         processes.put(voter, log);
         return log;
     }
@@ -435,14 +446,14 @@ public final class InMemoryQuorum {
     VoterView view(InMemoryMetadataLog log, int installedSnapshots) {
         int voter = log.voter();
         long version = voterSets.version(log.applied());
-        return new VoterView(
+        return tampering.viewed(new VoterView(
                 voter,
                 voterSets.raftId(voter),
                 log.image(),
                 voterSets.between(log.applied(), disk(voter).stored),
                 version,
                 version + installedSnapshots,
-                true);
+                true));
     }
 
     QuorumDriver driver() {

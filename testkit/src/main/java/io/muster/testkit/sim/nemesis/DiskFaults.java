@@ -102,16 +102,32 @@ final class DiskFaults {
         round.within(5000, () -> cluster.start(id));
     }
 
-    /** The controller removes a voter, which comes back with an empty directory. */
+    /** The controller removes a voter, or two of five. Each may keep running for a while, and comes back with an empty directory. */
     boolean replaceVoter() {
         int id = victims.anyVoter();
-        boolean removed = mayDamage(id) && cluster.quorum().removeVoter(id);
-        if (removed) {
-            cluster.kill(id);
-            cluster.quorum().blankDisk(id);
-            round.within(15_000, () -> cluster.start(id));
+        boolean removed = mayDamage(id) && remove(id);
+        if (removed && cluster.shape().voters() > 3 && random.nextBoolean()) {
+            remove(victims.anyVoter());
         }
         return removed;
+    }
+
+    private boolean remove(int id) {
+        boolean removed = cluster.quorum().removeVoter(id);
+        if (removed) {
+            round.within(random.nextBoolean() ? 1 : 10_000, () -> {
+                formatRemoved(id);
+                round.within(15_000, () -> cluster.start(id));
+            });
+        }
+        return removed;
+    }
+
+    private void formatRemoved(int id) {
+        if (cluster.quorum().isRemoved(id)) {
+            cluster.kill(id);
+            cluster.quorum().blankDisk(id);
+        }
     }
 
     /** Kills a voter and removes the end of its log, so that it refuses to start until its directory is replaced. */
@@ -193,6 +209,7 @@ final class DiskFaults {
 
     /** Gives every voter its newest directory, or an empty one if its directory was damaged. */
     void heal(int id) {
+        formatRemoved(id);
         replaceCut(id);
         bringBack(id);
     }

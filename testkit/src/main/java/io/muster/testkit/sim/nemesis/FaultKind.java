@@ -128,7 +128,13 @@ public enum FaultKind {
     /** Copies of durable partitions take long, and report their progress. */
     SLOW_COPIES,
     /** A node gets a sidecar proxy, which later restarts: it closes its connections with a FIN and refuses new ones. */
-    PROXY_EXIT;
+    PROXY_EXIT,
+    /** The disks of all voters stall, so that nothing is committed and nobody is elected. */
+    STALLED_DISKS,
+    /** The link between one broker and one voter fails. */
+    BROKER_VOTER_CUT,
+    /** The controller reaches the other voters, but no other node. */
+    CONTROLLER_CUT;
 
     /** The name for people: "one way cut". */
     public String label() {

@@ -4,7 +4,6 @@ import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.world.SimNetwork;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.BiConsumer;
 
 /** Links between nodes fail, are slow, or deliver twice. Not thread-safe. */
 final class LinkFaults {
@@ -62,19 +61,30 @@ final class LinkFaults {
 
     /** Returns the repair. */
     private Runnable cutOff(List<Integer> group) {
-        forEachLinkOf(group, network::cut);
-        return () -> forEachLinkOf(group, network::heal);
+        return network.separate(
+                group,
+                cluster.nodeIds().stream().filter(id -> !group.contains(id)).toList());
     }
 
-    private void forEachLinkOf(List<Integer> group, BiConsumer<Integer, Integer> action) {
-        for (int other : cluster.nodeIds()) {
-            if (!group.contains(other)) {
-                for (int id : group) {
-                    action.accept(id, other);
-                    action.accept(other, id);
-                }
-            }
+    /** In half of the cases the voter is the controller. */
+    boolean cutBrokerFromVoter() {
+        int voter = random.nextBoolean() ? cluster.quorum().leader() : victims.anyVoter();
+        return cutFromVoter(voter, List.of(victims.anyBroker()));
+    }
+
+    boolean cutControllerFromBrokers() {
+        return cutFromVoter(cluster.quorum().leader(), cluster.nodeIds());
+    }
+
+    /** The links between voters stay up. */
+    private boolean cutFromVoter(int voter, List<Integer> nodes) {
+        List<Integer> brokers =
+                nodes.stream().filter(id -> !cluster.shape().isVoter(id)).toList();
+        if (voter < 0 || brokers.isEmpty()) {
+            return false;
         }
+        round.within(30_000, network.separate(List.of(voter), brokers));
+        return true;
     }
 
     boolean cut(boolean bothWays) {

@@ -142,6 +142,9 @@ public final class Nemesis {
             case STALE_DISK -> disks.cutLog();
             case PUT_BACK -> disks.putBack();
             case SLOW_DISK -> quorum.slowDisk();
+            case STALLED_DISKS -> quorum.stallDisks();
+            case BROKER_VOTER_CUT -> links.cutBrokerFromVoter();
+            case CONTROLLER_CUT -> links.cutControllerFromBrokers();
             case CPU_STARVATION -> gray.starve();
             case WALL_CLOCK_STEP -> gray.stepWallClock();
             case SUSPENDED -> gray.suspend();

@@ -92,12 +92,19 @@ final class QuorumFaults {
         return true;
     }
 
+    boolean stallDisks() {
+        quorum.stallDisks(true);
+        round.within(random.nextBoolean() ? 3000 : 20_000, () -> quorum.stallDisks(false));
+        return true;
+    }
+
     private void mendDisk() {
         quorum.slowDisk(-1, 1);
         quorum.hangDisk(-1, false);
     }
 
     void heal() {
+        quorum.stallDisks(false);
         quorum.lag(-1);
         mendDisk();
     }

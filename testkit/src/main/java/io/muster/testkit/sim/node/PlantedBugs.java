@@ -6,6 +6,8 @@ import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.placement.Evidence;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.ConnectionPath;
+import io.muster.rpc.v1.LeasePromise;
+import io.muster.rpc.v1.PromiseReport;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.testkit.sim.quorum.QuorumBugs;
@@ -42,6 +44,16 @@ public interface PlantedBugs extends QuorumBugs, WorkBugs {
     /** Changes a message on its way from the controller to a broker. */
     default SessionDown down(SessionDown message) {
         return message;
+    }
+
+    /** Changes a promise on its way from a voter to a broker. */
+    default LeasePromise promised(LeasePromise promise) {
+        return promise;
+    }
+
+    /** Changes a report on its way from a follower to the controller. */
+    default PromiseReport reported(PromiseReport report) {
+        return report;
     }
 
     /** A controller answers a heartbeat immediately, without a confirming write. */

@@ -15,6 +15,8 @@ import io.muster.agent.core.SuspendAwareClock;
 import io.muster.agent.core.UnfinishedLead;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.LeasePromise;
+import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.rpc.v1.WatchControllerRequest;
 import io.muster.testkit.invariant.Invariants;
@@ -64,6 +66,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private final WatchControllerRequest watching;
     private final AgentCore core;
     private final SimFeed feed;
+    private final List<SimLeaseStream> leaseStreams = new ArrayList<>();
     private @Nullable Channel channel;
     private long openStream = -1;
     private final Alarm tick;
@@ -124,6 +127,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
                 this);
         this.tick = new Alarm(process, world.queue(), () -> input(() -> {}));
         this.feed = new SimFeed(shared, voters, process, brokerId, random.split(), this);
+        voters.ids().forEach(id -> leaseStreams.add(new SimLeaseStream(shared, voters, process, id, this::promised)));
     }
 
     int id() {
@@ -237,6 +241,19 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
                 onHit.run();
             }
         });
+    }
+
+    // ---- the lease
+
+    @Override
+    public void requestLease(LeaseRequest request) {
+        leaseStreams.forEach(stream -> stream.send(request));
+    }
+
+    private void promised(LeasePromise answer) {
+        if (core.promised(answer, nowNs())) {
+            input(() -> {});
+        }
     }
 
     // ---- the session

@@ -9,6 +9,7 @@ import io.muster.controller.placement.Setbacks;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.LogCodec;
 import io.muster.quorum.admission.Verdict;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.quorum.SimQuorum;
@@ -79,13 +80,7 @@ public final class SimCluster {
         this.settings = new SimSettings(shape, application == null);
         this.world = new SimWorld(random.split(), lines);
         SimFeatures features = new SimFeatures(enabled);
-        this.shared = new Shared(
-                world,
-                checks,
-                bugs,
-                settings,
-                features,
-                new SimDecisions(bugs.maker(), features, settings.firstLevel(features)));
+        this.shared = new Shared(world, checks, bugs, settings, features, new SimDecisions(bugs.maker(), features));
         this.nodes = new SimNodes(shape.voters());
         this.work = new SimWork(
                 application,
@@ -245,6 +240,11 @@ public final class SimCluster {
                 : voter.unit().observe(voter.image()).setbacks();
     }
 
+    /** False while the controller renews the leases. */
+    public boolean hasMajorityLeases() {
+        return invariants().image().leases().areRenewedByMajority();
+    }
+
     /** Brokers with a running process. */
     public TreeSet<Integer> liveBrokers() {
         return nodes.liveBrokers();
@@ -300,7 +300,15 @@ public final class SimCluster {
             quorum.admission().show(machine);
             machine.disk().believe();
             Settings own = node.settings == null ? settings.common() : node.settings;
-            SimVoter voter = new SimVoter(shared, quorum, nodes, machine, process, settings.controller(own));
+            // Only the first log of a run is that of an earlier release.
+            int level = invariants().batches() == 0 ? settings.firstLevel(features()) : LogCodec.NEWEST_LEVEL;
+            SimVoter voter = new SimVoter(
+                    shared,
+                    quorum,
+                    nodes,
+                    machine,
+                    process,
+                    settings.controller(own).withFormatLevel(level));
             node.voter = voter;
             voter.start();
         }

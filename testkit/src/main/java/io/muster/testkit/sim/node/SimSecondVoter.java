@@ -22,7 +22,7 @@ record SimSecondVoter(SimNetwork network, Voters voters, SimProcess process) imp
         int self = process.node();
         for (int id : otherVoters()) {
             SimVoter voter = voters.running(id);
-            if (voter != null && network.connected(self, id) && !network.isProxyStopped(self, id)) {
+            if (voter != null && network.canCall(self, id)) {
                 voter.process().after(network.delayNs(self, id), () -> {
                     ConfirmDeathReply reply =
                             voter.unit().watchers().confirmDeath(broker, incarnation, voter.nowNs()).toBuilder()

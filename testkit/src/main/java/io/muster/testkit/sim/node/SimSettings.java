@@ -4,6 +4,7 @@ import io.muster.config.BrokerKeys;
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.runtime.ControllerSettings;
+import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
 import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.work.SimFeatures;
@@ -59,6 +60,9 @@ public final class SimSettings {
 
     /** The format level at which the cluster is created. */
     int firstLevel(SimFeatures features) {
+        if (features.has(SimFeature.CONTROLLER_LEASES)) {
+            return Feature.MAJORITY_LEASES.level() - 1;
+        }
         return features.has(SimFeature.EARLIER_LEVEL)
                 ? OLDEST_RELEASED_LEVEL + Math.floorMod(shape.seed() / 6, LogCodec.NEWEST_LEVEL - OLDEST_RELEASED_LEVEL)
                 : LogCodec.NEWEST_LEVEL;

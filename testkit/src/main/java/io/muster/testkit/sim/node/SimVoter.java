@@ -105,6 +105,7 @@ public final class SimVoter implements LogListener {
                 (reason, cause) -> {
                     throw new InvariantBroken(2, "voter " + id() + " ends itself, " + reason);
                 });
+        unit.collectReportsFrom(new SimReportSource(shared, voters, process));
         this.summary = new StatusSummary(unit, nanoClock);
         this.heartbeats = new Heartbeats(world.queue(), clock);
     }

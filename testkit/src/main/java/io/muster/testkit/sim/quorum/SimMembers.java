@@ -41,7 +41,16 @@ final class SimMembers {
     }
 
     boolean has(int id) {
-        return seats.stream().anyMatch(seat -> seat.nodeId() == id);
+        for (VoterSeat seat : seats) {
+            if (seat.nodeId() == id) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    List<VoterSeat> seats() {
+        return seats;
     }
 
     int size() {

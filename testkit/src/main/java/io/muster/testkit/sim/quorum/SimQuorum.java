@@ -56,6 +56,7 @@ public final class SimQuorum implements QuorumDriver {
     private int slowDisk = -1;
     private long slowDiskMaxNs = 1;
     private int hungDisk = -1;
+    private boolean areDisksStalled;
     private final DiskWatch diskWatch;
     private long lostTails;
     private long snapshotInstalls;
@@ -145,6 +146,15 @@ public final class SimQuorum implements QuorumDriver {
         }
     }
 
+    /** While the disks of all voters stall, nothing is committed and nobody is elected. */
+    public void stallDisks(boolean stalled) {
+        areDisksStalled = stalled;
+    }
+
+    private boolean canCommit(int leader) {
+        return !areDisksStalled && leader != hungDisk && reach.reachesMajority(leader);
+    }
+
     private void lookAtDisk() {
         if (hungDisk < 0) {
             return;
@@ -177,17 +187,45 @@ public final class SimQuorum implements QuorumDriver {
      */
     public boolean removeVoter(int voter) {
         int leader = leader();
-        if (leader < 0
-                || leader == voter
-                || !members.remove(voter, bugs.trustsSilentVoters() ? ids : reach.reached(leader))) {
+        if (leader < 0 || leader == voter || !members.has(voter) || !canCommit(leader)) {
             return false;
         }
-        hold(leader);
+        List<Integer> reached = reach.reached(leader);
+        if (!members.remove(voter, bugs.trustsSilentVoters() ? ids : reached)) {
+            return false;
+        }
+        commitVoters(reached);
         if (!reach.reachesMajority(leader)) {
             throw new InvariantBroken(12, "voter " + voter + " was removed, and the others can decide nothing");
         }
         world.trace(() -> "voter " + voter + " is removed");
         return true;
+    }
+
+    /** True for a former voter that still has its directory. It gets no entries, but may answer brokers. */
+    public boolean isRemoved(int id) {
+        return !members.has(id) && ids.contains(id) && disk(id).state() != DiskState.BLANK;
+    }
+
+    private void commitVoters(List<Integer> storing) {
+        quorum.changeVoters(members.seats());
+        storing.forEach(this::store);
+        readCommitted();
+        deliverSoon();
+    }
+
+    /** A replaced voter that has all acknowledged entries again counts towards a majority. */
+    private void rejoin(int id, int leader) {
+        List<Integer> reached = reach.reached(leader);
+        if (!members.has(id)) {
+            if (!canCommit(leader) || !members.add(id, reached)) {
+                return;
+            }
+            world.trace(() -> "voter " + id + " is added");
+            commitVoters(reached);
+        }
+        quorum.store(id);
+        disk(id).caughtUp(quorum.committed().size());
     }
 
     /** Empties the directory of a stopped voter, which does not take part until it has caught up. */
@@ -212,7 +250,7 @@ public final class SimQuorum implements QuorumDriver {
      * have been admitted yet.
      */
     public List<Integer> healthyMajority() {
-        if (slowDisk >= 0 || hungDisk >= 0) {
+        if (slowDisk >= 0 || hungDisk >= 0 || areDisksStalled) {
             return List.of();
         }
         List<Integer> healthy = ids.stream()
@@ -238,7 +276,12 @@ public final class SimQuorum implements QuorumDriver {
 
     /** All reachable voters store all committed entries on their disks. */
     private void hold(int leader) {
-        reach.reached(leader).forEach(id -> disk(id).hold(quorum.committed().size()));
+        reach.reached(leader).forEach(this::store);
+    }
+
+    private void store(int id) {
+        disk(id).hold(quorum.committed().size());
+        quorum.store(id);
     }
 
     /** Entries that the electing majority has lost are lost for good. Only a planted bug can lead to this. */
@@ -275,7 +318,7 @@ public final class SimQuorum implements QuorumDriver {
             return;
         }
         int leader = quorum.leader();
-        if (reach.reachesMajority(leader) && leader != hungDisk) {
+        if (canCommit(leader)) {
             // The latest appends may still be in transit.
             quorum.commit(1 + random.nextInt(quorum.tailLength()));
             hold(leader);
@@ -284,7 +327,7 @@ public final class SimQuorum implements QuorumDriver {
         }
         if (quorum.tailLength() > 0) {
             committing = true;
-            queue.after(reach.reachesMajority(leader) && leader != hungDisk ? appendNs() : 20 * MS, this::commit);
+            queue.after(canCommit(leader) ? appendNs() : 20 * MS, this::commit);
         }
     }
 
@@ -305,7 +348,7 @@ public final class SimQuorum implements QuorumDriver {
     private void deliverSoon() {
         for (int id : ids) {
             InMemoryMetadataLog log = quorum.process(id).orElse(null);
-            if (log == null) {
+            if (log == null || isRemoved(id)) {
                 continue;
             }
             if (id == quorum.leader()) {
@@ -318,7 +361,7 @@ public final class SimQuorum implements QuorumDriver {
     }
 
     private void deliver(InMemoryMetadataLog log, int count) {
-        if (reach.isOpen(log)) {
+        if (reach.isOpen(log) && !isRemoved(log.voter())) {
             quorum.deliver(log.voter(), count);
             listener.onStep();
         }
@@ -350,7 +393,7 @@ public final class SimQuorum implements QuorumDriver {
     private void keepUp(int leader) {
         for (int id : ids) {
             InMemoryMetadataLog log = quorum.process(id).orElse(null);
-            if (log == null || !network.connected(leader, id)) {
+            if (log == null || !network.connected(leader, id) || isRemoved(id)) {
                 continue;
             }
             Leadership known = log.leadership();
@@ -364,11 +407,8 @@ public final class SimQuorum implements QuorumDriver {
             int behind = quorum.committed().size() - log.applied();
             if (behind > 0 && id != lagging) {
                 reach.process(log).run(() -> catchUp(log, leader));
-            } else if (behind == 0
-                    && disk(id).state() == DiskState.BLANK
-                    && (members.has(id) || members.add(id, reach.reached(leader)))) {
-                // A replaced voter that has all acknowledged entries again counts towards a majority.
-                disk(id).caughtUp(quorum.committed().size());
+            } else if (behind == 0 && disk(id).state() == DiskState.BLANK) {
+                rejoin(id, leader);
             }
             if (reach.votes(id)) {
                 disk(id).hold(Math.max(disk(id).held(), log.applied()));
@@ -416,7 +456,7 @@ public final class SimQuorum implements QuorumDriver {
 
     /** Elects a voter that can reach a majority. It leads a moment later, unless something happens in between. */
     public void elect(int id, int kept) {
-        if (!reach.reachesMajority(id)) {
+        if (areDisksStalled || !reach.reachesMajority(id)) {
             return;
         }
         if (kept < quorum.tailLength()) {
@@ -447,9 +487,17 @@ public final class SimQuorum implements QuorumDriver {
 
     @Override
     public void onResigning(int voter) {
-        List<Integer> others = ids.stream()
-                .filter(id -> id != voter && id != hungDisk && reach.reachesMajority(id))
-                .toList();
+        handOver(voter, ids);
+    }
+
+    @Override
+    public void onTransferring(int voter, int successor) {
+        handOver(voter, List.of(successor));
+    }
+
+    private void handOver(int voter, List<Integer> candidates) {
+        List<Integer> others =
+                candidates.stream().filter(id -> id != voter && canCommit(id)).toList();
         queue.after(appendNs(), () -> {
             if (quorum.leader() == voter && !others.isEmpty()) {
                 elect(others.get(random.nextInt(others.size())), quorum.tailLength());

@@ -58,6 +58,64 @@ final class ContainmentTrials {
         }
     }
 
+    /** Invariant 18: while the voters renew the leases, a fault of the control plane costs none. */
+    void controlPlaneFault() {
+        int leader = cluster.quorum().leader();
+        List<Integer> brokers = cluster.liveBrokers().stream()
+                .filter(id -> !cluster.shape().isVoter(id))
+                .toList();
+        switch (random.nextInt(brokers.isEmpty() ? 2 : 4)) {
+            case 0 -> stallDisks(random.nextLong(2, 21));
+            case 1 -> isolateController();
+            case 2 -> cut(FaultKind.CONTROLLER_CUT, leader, brokers);
+            default ->
+                cut(
+                        FaultKind.BROKER_VOTER_CUT,
+                        1 + random.nextInt(cluster.shape().voters()),
+                        List.of(brokers.get(random.nextInt(brokers.size()))));
+        }
+    }
+
+    void stallDisks(long seconds) {
+        cluster.quorum().stallDisks(true);
+        moveOneLeader();
+        keepsLeases(
+                FaultKind.STALLED_DISKS,
+                NO_VICTIM,
+                seconds,
+                () -> cluster.quorum().stallDisks(false));
+    }
+
+    void isolateController() {
+        int leader = cluster.quorum().leader();
+        keepsLeases(
+                FaultKind.ISOLATION, leader, 5, cluster.world().network().separate(List.of(leader), cluster.nodeIds()));
+    }
+
+    /** The cut lasts longer than the controller tolerates a broker without a session. */
+    void cut(FaultKind kind, int voter, List<Integer> brokers) {
+        keepsLeases(kind, NO_VICTIM, 12, cluster.world().network().separate(List.of(voter), brokers));
+    }
+
+    private void keepsLeases(FaultKind kind, int victim, long seconds, Runnable repair) {
+        nemesis.count(kind);
+        cluster.trace(() -> "single fault: " + kind);
+        Map<Integer, Long> before = count(ContainmentTrials::gaps, victim);
+        cluster.runFor(seconds * SECOND);
+        repair.run();
+        cluster.runFor(4 * SECOND);
+        judge(18, before, count(ContainmentTrials::gaps, victim), "a healthy broker lost its lease: " + kind.label());
+    }
+
+    /** Invariant 18: raising the format level during a hand-over costs no lease. */
+    void finalizeLevel(ClusterOrders orders) {
+        Map<Integer, Long> before = count(ContainmentTrials::gaps, NO_VICTIM);
+        moveOneLeader();
+        orders.finalizeLevel(cluster.invariants().image());
+        cluster.runFor(5 * SECOND);
+        judge(18, before, count(ContainmentTrials::gaps, NO_VICTIM), "a new format level cost a broker its lease");
+    }
+
     private void slowRelease() {
         Map<Integer, Long> before = count(ContainmentTrials::gaps, NO_VICTIM);
         cluster.calls().slowRelease(true);

@@ -56,7 +56,9 @@ record Mix(
             SimFeature.GRACE,
             SimFeature.DECISIONS_IN_PIECES,
             SimFeature.COMBINED_VOTERS,
-            SimFeature.DEDICATED_VOTERS);
+            SimFeature.DEDICATED_VOTERS,
+            SimFeature.CONTROLLER_LEASES,
+            SimFeature.MAJORITY_LEASES);
 
     /** Without incidents. */
     Mix(Set<SimFeature> features, Set<FaultKind> faults, List<List<OperatorCommand>> commands) {
@@ -65,6 +67,16 @@ record Mix(
 
     Mix endingWith(List<Incident> candidates) {
         return new Mix(features, faults, commands, candidates);
+    }
+
+    Mix with(SimFeature feature) {
+        Set<SimFeature> more = EnumSet.of(feature);
+        more.addAll(features);
+        return new Mix(more, faults, commands, incidents);
+    }
+
+    boolean has(OperatorCommand command) {
+        return commands.stream().anyMatch(group -> group.contains(command));
     }
 
     static Mix draw(long seed) {
@@ -78,6 +90,9 @@ record Mix(
         }
         if (features.contains(SimFeature.EARLIER_LEVEL) && random.nextBoolean()) {
             commands.add(OperatorCommand.FINALIZE_LEVEL);
+        }
+        if (features.contains(SimFeature.EARLIER_LEVEL) && random.nextInt(3) == 0) {
+            features.add(SimFeature.CONTROLLER_LEASES);
         }
         if (features.contains(SimFeature.PARKING)) {
             faults.add(FaultKind.CRASH_IN_LEAD);

@@ -212,7 +212,11 @@ public final class Simulation {
     private void contain() {
         awaitReverts();
         ContainmentTrials trials = new ContainmentTrials(cluster, nemesis, random);
-        if (random.nextBoolean()) {
+        if (!cluster.hasMajorityLeases() && plan.mix().has(OperatorCommand.FINALIZE_LEVEL)) {
+            trials.finalizeLevel(operator.orders());
+        } else if (cluster.hasMajorityLeases() && random.nextBoolean()) {
+            trials.controlPlaneFault();
+        } else if (random.nextBoolean()) {
             trials.bystanders();
         } else {
             trials.overload();
@@ -356,12 +360,13 @@ public final class Simulation {
                 .isPresent();
     }
 
-    /** Invariant 9: balancing ends, and then nothing more is written. */
+    /** Invariant 9: balancing ends, and then nothing more is written; with majority leases, not even a barrier. */
     private void quiet(long seconds) {
         long deadline = cluster.queue().nowNs() + CONVERGE_SECONDS * SECOND;
         MetadataImage before = cluster.invariants().image();
         long since = cluster.queue().nowNs();
         while (cluster.queue().nowNs() - since < seconds * SECOND) {
+            int entries = cluster.quorum().memory().committed().size();
             releaseParked();
             cluster.runFor(SECOND);
             MetadataImage now = cluster.invariants().image();
@@ -369,7 +374,9 @@ public final class Simulation {
                 deadline = cluster.queue().nowNs()
                         + CONVERGE_SECONDS * SECOND; // balancing resumes when a backoff or a suspicion ends
             }
-            if (now.nextOffset() != before.nextOffset()) {
+            if (now.nextOffset() != before.nextOffset()
+                    || (cluster.hasMajorityLeases()
+                            && cluster.quorum().memory().committed().size() != entries)) {
                 before = now;
                 since = cluster.queue().nowNs();
             }
@@ -385,7 +392,7 @@ public final class Simulation {
                 .judge(12, missing.isEmpty(), "it had converged, was left alone, and now: " + missing.orElse(""));
     }
 
-    /** Invariant 8: one broker dies without other faults, and its partitions must be led again in time. */
+    /** Invariant 8: one broker dies, alone or with the controller, and its partitions must be led again in time. */
     private void loseOne() {
         TreeSet<Integer> live = cluster.liveBrokers();
         if (live.size() < 3) {
@@ -394,18 +401,23 @@ public final class Simulation {
         int victim = live.stream().skip(random.nextInt(live.size())).findFirst().orElseThrow();
         SimNode node = cluster.node(victim);
         int led = cluster.invariants().image().work(victim).leaders();
-        boolean wasLeader = victim == cluster.quorum().leader();
+        int leader = cluster.quorum().leader();
+        boolean wasLeader = victim == leader || (!plan.shape().combined() && random.nextBoolean());
         boolean dark = random.nextBoolean();
+        if (wasLeader) {
+            cluster.node(leader).machine().setDark(dark);
+            cluster.kill(leader);
+        }
         node.machine().setDark(dark);
         cluster.kill(victim);
         nemesis.count(dark ? FaultKind.DARK : FaultKind.KILL);
         live.remove(victim);
         // If a broker advertises another node's address, refused connections there do not prove its death.
         boolean provable = !dark && node.machine().advertised() == victim;
-        // A session timeout, or no delay with proof of death; plus an election if the controller died too.
+        // A session timeout, or no delay with proof of death; plus an election if that restarts the timers.
         long patienceMs = (!provable || wasLeader ? cluster.settings().common().get(BrokerKeys.SESSION_TIMEOUT_MS) : 0)
                 + 1000
-                + (wasLeader ? 2500 : 0)
+                + (wasLeader && !cluster.hasMajorityLeases() ? 2500 : 0)
                 + (cluster.shape().hasSmallPieces() ? led * SMALL_PIECE_MS : 0);
         cluster.runFor(patienceMs * 1_000_000);
         Optional<String> missing = cluster.invariants().notLed(live);

@@ -41,5 +41,9 @@ public enum SimFeature {
     /** A partition was granted in a cluster whose voters are brokers too. */
     COMBINED_VOTERS,
     /** A partition was granted in a cluster whose voters are not brokers. */
-    DEDICATED_VOTERS
+    DEDICATED_VOTERS,
+    /** A partition was granted while the controller renewed the leases. If enabled, the log starts at the last such format level. */
+    CONTROLLER_LEASES,
+    /** A partition was granted while the voters renewed the leases. */
+    MAJORITY_LEASES
 }

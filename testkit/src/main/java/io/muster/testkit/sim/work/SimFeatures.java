@@ -78,5 +78,6 @@ public final class SimFeatures {
                         .isPresent(),
                 SimFeature.RACKS);
         useIf(image.formatLevel() < LogCodec.NEWEST_LEVEL, SimFeature.EARLIER_LEVEL);
+        use(image.leases().areRenewedByMajority() ? SimFeature.MAJORITY_LEASES : SimFeature.CONTROLLER_LEASES);
     }
 }

@@ -44,6 +44,11 @@ public final class Channel {
         idle = true;
     }
 
+    /** True if it delivers no further message, whether or not either side has noticed. */
+    public boolean isLost() {
+        return lost;
+    }
+
     boolean isIdle() {
         return idle;
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -41,6 +42,26 @@ public final class SimNetwork {
 
     public boolean connected(int a, int b) {
         return reaches(a, b) && reaches(b, a);
+    }
+
+    /** True if neither a cut nor a stopped proxy prevents an RPC. */
+    public boolean canCall(int from, int to) {
+        return connected(from, to) && !isProxyStopped(from, to);
+    }
+
+    /** Cuts every link between the two groups, in both directions. Returns the repair. */
+    public Runnable separate(List<Integer> group, List<Integer> others) {
+        forEachLink(group, others, this::cut);
+        return () -> forEachLink(group, others, this::heal);
+    }
+
+    private static void forEachLink(List<Integer> group, List<Integer> others, BiConsumer<Integer, Integer> action) {
+        for (int id : group) {
+            for (int other : others) {
+                action.accept(id, other);
+                action.accept(other, id);
+            }
+        }
     }
 
     public void cut(int from, int to) {

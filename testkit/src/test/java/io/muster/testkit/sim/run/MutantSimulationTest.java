@@ -189,7 +189,7 @@ class MutantSimulationTest {
                 }),
                 mutant(
                         "a deposed controller confirms by its own state for 1.5 s",
-                        from(2).only(FaultKind.ISOLATION),
+                        from(2).only(FaultKind.ISOLATION).withControllerLeases(),
                         new PlantedBugs() {
                             @Override
                             public long confirmsByReadForNs() {
@@ -198,7 +198,7 @@ class MutantSimulationTest {
                         }),
                 mutant(
                         "work is granted on before the lease is over",
-                        from(1).only(FaultKind.ISOLATION),
+                        from(1).only(FaultKind.ISOLATION).withControllerLeases(),
                         new PlantedBugs() {
                             @Override
                             public SessionDown down(SessionDown message) {
@@ -207,14 +207,14 @@ class MutantSimulationTest {
                         }),
                 mutant(
                         "a heartbeat is answered before anything confirms it",
-                        from(2).only(FaultKind.ISOLATION),
+                        from(2).only(FaultKind.ISOLATION).withControllerLeases(),
                         new PlantedBugs() {
                             @Override
                             public boolean answersWithoutBarrier() {
                                 return true;
                             }
                         }),
-                mutant("leases are longer than the session timeout", from(9), new PlantedBugs() {
+                mutant("leases are longer than the session timeout", from(9).withControllerLeases(), new PlantedBugs() {
                     @Override
                     public SessionDown down(SessionDown message) {
                         return withLease(message, 6000);
@@ -251,7 +251,8 @@ class MutantSimulationTest {
                 }),
                 mutant(
                         "a suspended owner resumes before it has caught up",
-                        from(8).only(FaultKind.PAUSE, FaultKind.ISOLATION, FaultKind.LAGGING_VOTER),
+                        from(8).only(FaultKind.PAUSE, FaultKind.ISOLATION, FaultKind.LAGGING_VOTER)
+                                .withControllerLeases(),
                         new PlantedBugs() {
                             @Override
                             public SessionDown down(SessionDown message) {
@@ -306,7 +307,7 @@ class MutantSimulationTest {
                         return new Dialled(met.resolved(), seen);
                     }
                 }),
-                mutant("the controller's clock runs twice as fast", from(1), new PlantedBugs() {
+                mutant("the controller's clock runs twice as fast", from(1).withControllerLeases(), new PlantedBugs() {
                     @Override
                     public LongSupplier controllerClock(LongSupplier clock) {
                         return () -> clock.getAsLong() * 2;
@@ -327,12 +328,15 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a new controller does not restart the clocks", from(27), new PlantedBugs() {
-                    @Override
-                    public long activationLagNs() {
-                        return 4_000_000_000L;
-                    }
-                }),
+                mutant(
+                        "a new controller does not restart the clocks",
+                        from(27).withControllerLeases(),
+                        new PlantedBugs() {
+                            @Override
+                            public long activationLagNs() {
+                                return 4_000_000_000L;
+                            }
+                        }),
                 mutant(
                         "the rest of a decision in pieces is forgotten",
                         from(2),
@@ -416,6 +420,31 @@ class MutantSimulationTest {
     static Stream<Arguments> mutantsOfOneCheck() {
         return Stream.of(
                 Arguments.of(
+                        "a minority renews a lease",
+                        from(1).only(FaultKind.ISOLATION),
+                        "invariant 5",
+                        LeaseBugs.MINORITY_COUNTS),
+                Arguments.of(
+                        "a lease is longer than its promise",
+                        from(1).only(FaultKind.ISOLATION),
+                        "invariant 5",
+                        LeaseBugs.LEASE_OUTLASTS_PROMISE),
+                Arguments.of(
+                        "the offset of a promise is ignored after a gap",
+                        from(1).only(FaultKind.PAUSE, FaultKind.ISOLATION, FaultKind.LAGGING_VOTER),
+                        "invariant 5",
+                        LeaseBugs.IGNORES_OFFSET),
+                Arguments.of(
+                        "one voter's promises never count",
+                        from(1).only(),
+                        "invariant 18",
+                        LeaseBugs.IGNORES_ONE_VOTER),
+                Arguments.of(
+                        "idle sessions keep writing barriers",
+                        from(1).only(),
+                        "invariant 9",
+                        LeaseBugs.DROPS_IDLE_SESSIONS),
+                Arguments.of(
                         "a voter waits for all others before it takes part",
                         from(11),
                         "invariant 14",
@@ -471,10 +500,14 @@ class MutantSimulationTest {
                         from(1).only(FaultKind.SMALL_HEAPS, FaultKind.KILL),
                         "invariant 13: a replica limit",
                         deciding(DecisionBugs.IGNORES_REPLICA_LIMITS)),
-                Arguments.of("a late release costs its broker the lease", from(1), "invariant 18", WITHHOLDS_LEASES),
+                Arguments.of(
+                        "a late release costs its broker the lease",
+                        from(1).withControllerLeases(),
+                        "invariant 18",
+                        WITHHOLDS_LEASES),
                 Arguments.of(
                         "a lease after a gap waits for a change that never comes",
-                        from(4),
+                        from(4).withControllerLeases(),
                         "invariant 19: 5 s",
                         new PlantedBugs() {
                             @Override
@@ -488,7 +521,11 @@ class MutantSimulationTest {
                                         : message;
                             }
                         }),
-                Arguments.of("the repair after an overload costs leases", from(207), "invariant 19", WITHHOLDS_LEASES));
+                Arguments.of(
+                        "the repair after an overload costs leases",
+                        from(207).withControllerLeases(),
+                        "invariant 19",
+                        WITHHOLDS_LEASES));
     }
 
     /** Among all faults, an append that arrives in a later term is rare. */
@@ -524,7 +561,8 @@ class MutantSimulationTest {
     }
 
     private static void isolateControllerWithLongerLeases(PlantedBugs bugs) {
-        SimCluster cluster = new SimCluster(new ClusterShape(1, 3, 3, true, 500, 300_000), bugs);
+        SimCluster cluster = new SimCluster(
+                new ClusterShape(1, 3, 3, true, 500, 300_000), Set.of(SimFeature.CONTROLLER_LEASES), bugs, null, null);
         cluster.voterIds().forEach(id -> cluster.differ(id, cluster.settings().differing(false)));
         cluster.runFor(10 * SECOND);
         new Operator(cluster, new SplittableRandom(1)).resources().create("orders", 12, 2, false);
@@ -616,6 +654,18 @@ class MutantSimulationTest {
                     seed, next -> new SimPlan(new ClusterShape(next, 3, 5, true, 500, 10_000), mix, 3000, 1000));
         }
 
+        /** For a bug in the protocol of format level 5. */
+        Start withControllerLeases() {
+            return new Start(seed, next -> {
+                SimPlan plan = plans.apply(next);
+                return new SimPlan(
+                        plan.shape(),
+                        plan.mix().with(SimFeature.CONTROLLER_LEASES),
+                        plan.faultEveryMs(),
+                        plan.requestEveryMs());
+            });
+        }
+
         private static <E> Set<E> ofType(Class<E> type, Enum<?>... values) {
             return Stream.of(values).filter(type::isInstance).map(type::cast).collect(Collectors.toSet());
         }
@@ -644,7 +694,7 @@ class MutantSimulationTest {
         };
     }
 
-    private static PlantedBugs tampered(InMemoryQuorum.Tampering tampering) {
+    static PlantedBugs tampered(InMemoryQuorum.Tampering tampering) {
         return new PlantedBugs() {
             @Override
             public InMemoryQuorum.Tampering tampering() {

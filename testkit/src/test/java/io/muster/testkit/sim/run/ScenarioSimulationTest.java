@@ -12,9 +12,11 @@ import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
 import io.muster.testkit.sim.node.SimVoter;
+import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.world.SimProcess;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +38,12 @@ class ScenarioSimulationTest {
     record Formed(SimCluster cluster, Operator operator) {}
 
     static Formed form(long seed) {
-        SimCluster cluster = new SimCluster(new ClusterShape(seed, 3, 4, false, 500, 300_000), PlantedBugs.NONE);
+        return form(seed, Set.of());
+    }
+
+    private static Formed form(long seed, Set<SimFeature> features) {
+        SimCluster cluster = new SimCluster(
+                new ClusterShape(seed, 3, 4, false, 500, 300_000), features, PlantedBugs.NONE, null, null);
         Operator operator = new Operator(cluster, new SplittableRandom(seed));
         cluster.runFor(8 * SECOND);
         operator.resources().create("orders", 60, 2, false);
@@ -177,7 +184,7 @@ class ScenarioSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void aLeaderWhoseDiskHangsHandsLeadershipOnBeforeALeaseLapses(long seed) {
-        SimCluster cluster = formed(seed);
+        SimCluster cluster = form(seed, Set.of(SimFeature.CONTROLLER_LEASES)).cluster();
         int hung = cluster.quorum().leader();
         cluster.quorum().hangDisk(hung, true);
         cluster.runFor(10 * SECOND);
@@ -192,7 +199,7 @@ class ScenarioSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void aLeaderThatDoesNotLookAfterItsDiskCostsEveryLease(long seed) {
-        SimCluster cluster = formed(seed);
+        SimCluster cluster = form(seed, Set.of(SimFeature.CONTROLLER_LEASES)).cluster();
         cluster.quorum().hangDisk(cluster.quorum().leader(), false);
         cluster.runFor(10 * SECOND);
         assertThat(cluster.trace()).anyMatch(line -> line.contains("LAPSED"));

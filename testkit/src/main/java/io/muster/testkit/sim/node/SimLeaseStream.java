@@ -1,0 +1,57 @@
+package io.muster.testkit.sim.node;
+
+import io.muster.controller.lease.Promises;
+import io.muster.rpc.v1.LeasePromise;
+import io.muster.rpc.v1.LeaseRequest;
+import io.muster.testkit.sim.world.Channel;
+import io.muster.testkit.sim.world.SimProcess;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Carries one broker's lease requests to the real code of one voter, as gRPC does. A request reopens a broken stream. Not thread-safe. */
+final class SimLeaseStream {
+    private final Shared shared;
+    private final Voters voters;
+    private final SimProcess process;
+    private final int voterId;
+    private final Consumer<LeasePromise> onAnswer;
+    private @Nullable Connection connection;
+
+    SimLeaseStream(Shared shared, Voters voters, SimProcess process, int voterId, Consumer<LeasePromise> onAnswer) {
+        this.shared = shared;
+        this.voters = voters;
+        this.process = process;
+        this.voterId = voterId;
+        this.onAnswer = onAnswer;
+    }
+
+    void send(LeaseRequest request) {
+        if (connection == null || connection.channel.isLost()) {
+            SimVoter voter = voters.running(voterId);
+            if (voter == null || !shared.world().network().canCall(process.node(), voterId)) {
+                return;
+            }
+            connection = new Connection(voter);
+        }
+        Promises.Stream stream = connection.stream;
+        connection.channel.upAtLeastOnce(() -> stream.onRequest(request));
+    }
+
+    private final class Connection {
+        final Promises.Stream stream;
+        final Channel channel;
+
+        Connection(SimVoter voter) {
+            stream = voter.unit().promises().open(this::answer);
+            channel = shared.world().network().open(process, voter.process(), () -> {}, how -> stream.close());
+        }
+
+        private void answer(LeasePromise promise) {
+            // A broker ignores a refusal, so it needs no event.
+            if (promise.getLeaseMs() > 0) {
+                LeasePromise sent = shared.bugs().promised(promise);
+                channel.downAtLeastOnce(() -> onAnswer.accept(sent));
+            }
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.muster.testkit.sim.run;
+
+import io.muster.metadata.log.VoterView;
+import io.muster.metadata.log.memory.InMemoryQuorum;
+import io.muster.rpc.v1.BrokerPromise;
+import io.muster.rpc.v1.LeasePromise;
+import io.muster.rpc.v1.PromiseReport;
+import io.muster.rpc.v1.RefusalCode;
+import io.muster.rpc.v1.SessionDown;
+import io.muster.rpc.v1.VoterSet;
+import io.muster.testkit.sim.node.PlantedBugs;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** Planted bugs in the rules of ADR 12. */
+final class LeaseBugs {
+    static final PlantedBugs MINORITY_COUNTS = promising(promise ->
+            promise.clearVoterSets().addVoterSets(VoterSet.newBuilder().addRaftIds(promise.getRaftId())));
+    static final PlantedBugs LEASE_OUTLASTS_PROMISE =
+            promising(promise -> promise.setLeaseMs(2 * promise.getLeaseMs()));
+    static final PlantedBugs IGNORES_ONE_VOTER =
+            promising(promise -> promise.getRaftId().equals("1") ? promise.clear() : promise);
+
+    /** Only for runs without a restore, because the offset includes the generation. */
+    static final PlantedBugs IGNORES_OFFSET = promising(LeasePromise.Builder::clearAppliedOffset);
+
+    static final PlantedBugs IGNORES_REPORTED_PROMISES = reporting(BrokerPromise.Builder::clearPromiseLeftMs);
+    static final PlantedBugs RESTART_FORGETS_PROMISES =
+            reporting(row -> row.hasSilenceMs() ? row : row.clearPromiseLeftMs());
+    static final PlantedBugs SWITCH_ASSUMES_NO_PROMISE =
+            reporting(row -> row.hasLeaseAgeMs() ? row : row.clearPromiseLeftMs());
+
+    static final PlantedBugs VOTER_CHANGE_ASSUMES_NO_PROMISE = viewing(view -> copy(view, view.voterSets(), 0));
+    static final PlantedBugs OMITS_UNAPPLIED_VOTER_SETS =
+            viewing(view -> copy(view, List.of(view.voters()), view.transitions()));
+
+    static final PlantedBugs PROMISES_BEFORE_REPLAY = MutantSimulationTest.tampered(new InMemoryQuorum.Tampering() {
+        @Override
+        public int replayed(int stored) {
+            return 0;
+        }
+    });
+
+    /** Each new session costs a barrier. */
+    static final PlantedBugs DROPS_IDLE_SESSIONS = new PlantedBugs() {
+        @Override
+        public SessionDown down(SessionDown message) {
+            return message.getRenewal().getSequence() % 20 == 19
+                    ? SessionDown.newBuilder()
+                            .setRefused(message.getRefused().toBuilder().setCode(RefusalCode.NOT_CONTROLLER))
+                            .build()
+                    : message;
+        }
+    };
+
+    private LeaseBugs() {}
+
+    private static PlantedBugs promising(UnaryOperator<LeasePromise.Builder> change) {
+        return new PlantedBugs() {
+            @Override
+            public LeasePromise promised(LeasePromise promise) {
+                return change.apply(promise.toBuilder()).build();
+            }
+        };
+    }
+
+    private static PlantedBugs reporting(UnaryOperator<BrokerPromise.Builder> change) {
+        return new PlantedBugs() {
+            @Override
+            public PromiseReport reported(PromiseReport report) {
+                PromiseReport.Builder changed = report.toBuilder().clearBrokers();
+                report.getBrokersList().forEach(row -> changed.addBrokers(change.apply(row.toBuilder())));
+                return changed.build();
+            }
+        };
+    }
+
+    private static PlantedBugs viewing(UnaryOperator<VoterView> change) {
+        return MutantSimulationTest.tampered(new InMemoryQuorum.Tampering() {
+            @Override
+            public VoterView viewed(VoterView view) {
+                return change.apply(view);
+            }
+        });
+    }
+
+    private static VoterView copy(VoterView view, List<List<String>> voterSets, long transitions) {
+        return new VoterView(
+                view.nodeId(),
+                view.raftId(),
+                view.image(),
+                voterSets,
+                view.votersVersion(),
+                transitions,
+                view.isDurable());
+    }
+}
