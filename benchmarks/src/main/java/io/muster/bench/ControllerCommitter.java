@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** A quorum of three with the controller on top: what a caller of Muster waits for, without the network to it. */
 final class ControllerCommitter implements Committer {
@@ -39,6 +40,13 @@ final class ControllerCommitter implements Committer {
                     });
             controller.start();
             controllers.add(controller);
+        }
+        for (ControllerThreads asking : controllers) {
+            asking.runtime()
+                    .collectReportsFrom(onReport -> controllers.stream()
+                            .filter(other -> other != asking)
+                            .forEach(other ->
+                                    onReport.accept(other.runtime().promises().report())));
         }
         voters.start((i, each) -> controllers.get(i));
         int leader = awaitActive();
@@ -99,6 +107,14 @@ final class ControllerCommitter implements Committer {
 
     ControllerRuntime unit() {
         return active.runtime();
+    }
+
+    /** All voters, the controller first. */
+    List<ControllerRuntime> voters() {
+        return Stream.concat(Stream.of(active), controllers.stream())
+                .distinct()
+                .map(ControllerThreads::runtime)
+                .toList();
     }
 
     String clusterId() {

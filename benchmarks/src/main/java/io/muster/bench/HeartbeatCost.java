@@ -2,7 +2,9 @@ package io.muster.bench;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.muster.controller.liveness.Liveness;
+import io.muster.controller.rpc.session.LeaseService;
 import io.muster.controller.rpc.session.SessionService;
+import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.node.rpc.RpcServer;
 import io.muster.voter.rpc.ConnectionEnds;
 import java.io.BufferedReader;
@@ -12,9 +14,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 
 /**
- * What heartbeats over gRPC cost the controller: 1,000 brokers, each with its own connection and session, in another JVM, beat
+ * What heartbeats and lease requests over gRPC cost the voters: 1,000 brokers in another JVM send both
  * twice a second. The processor time of this JVM counts (three voters, one of them the controller), idle time and with brokers.
  */
 public final class HeartbeatCost {
@@ -32,13 +35,12 @@ public final class HeartbeatCost {
         int brokers = args.length > 0 ? Integer.parseInt(args[0]) : BROKERS;
         try (TemporaryDirectory directory = TemporaryDirectory.create("muster-bench-heartbeat");
                 ControllerCommitter quorum = new ControllerCommitter(directory.path());
-                RpcServer server = RpcServer.open(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        List.of(new SessionService(quorum.unit(), System::nanoTime)),
-                        ConnectionEnds::watch)) {
+                RpcServer first = serve(quorum, 0);
+                RpcServer second = serve(quorum, 1);
+                RpcServer third = serve(quorum, 2)) {
             Thread.sleep(WARM_UP_MS / 3);
             double idle = coresUsed();
-            Process fleet = fleet(server.port(), brokers, quorum.clusterId());
+            Process fleet = fleet(first.port() + "," + second.port() + "," + third.port(), brokers, quorum.clusterId());
             try {
                 awaitReady(fleet);
                 Thread.sleep(WARM_UP_MS);
@@ -66,6 +68,16 @@ public final class HeartbeatCost {
         System.exit(0);
     }
 
+    private static RpcServer serve(ControllerCommitter quorum, int index) {
+        ControllerRuntime voter = quorum.voters().get(index);
+        return RpcServer.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                List.of(
+                        new SessionService(voter, System::nanoTime),
+                        new LeaseService(voter.promises(), quorum.clusterId(), index, Set::of, System::nanoTime)),
+                ConnectionEnds::watch);
+    }
+
     private static double coresUsed() throws InterruptedException {
         long cpuNs = SYSTEM.getProcessCpuTime();
         long startNs = System.nanoTime();
@@ -73,14 +85,14 @@ public final class HeartbeatCost {
         return (SYSTEM.getProcessCpuTime() - cpuNs) / (double) (System.nanoTime() - startNs);
     }
 
-    private static Process fleet(int port, int brokers, String clusterId) throws IOException {
+    private static Process fleet(String ports, int brokers, String clusterId) throws IOException {
         return new ProcessBuilder(
                         ProcessHandle.current().info().command().orElse("java"),
                         "-Xmx1g",
                         "-cp",
                         System.getProperty("java.class.path"),
                         BrokerFleet.class.getName(),
-                        Integer.toString(port),
+                        ports,
                         Integer.toString(brokers),
                         clusterId)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

@@ -1,10 +1,16 @@
 package io.muster.it;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.Channels;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.LeasePromise;
+import io.muster.rpc.v1.LeaseRequest;
+import io.muster.rpc.v1.LeaseServiceGrpc;
 import io.muster.rpc.v1.Register;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SessionDown;
@@ -17,9 +23,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Brokers that only register and send heartbeats: hundreds of real ones do not fit on a test machine. Thread-safe. */
+/** Brokers that only register, send heartbeats and renew their leases at a sole voter: hundreds of real ones do not fit on a test machine. Thread-safe. */
 final class Heartbeaters implements AutoCloseable {
-    private static final int SESSIONS_PER_CONNECTION = 50;
+    private static final int SESSIONS_PER_CONNECTION = 40;
 
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
@@ -44,6 +50,7 @@ final class Heartbeaters implements AutoCloseable {
     private final class Beating implements StreamObserver<SessionDown>, Runnable {
         private final int id;
         private final StreamObserver<SessionUp> up;
+        private final ClientCall<LeaseRequest, LeasePromise> leases;
         private volatile long epoch;
         private long sequence;
 
@@ -60,6 +67,9 @@ final class Heartbeaters implements AutoCloseable {
                     .setMinFormatLevel(LogCodec.FIRST_LEVEL)
                     .setMaxFormatLevel(LogCodec.NEWEST_LEVEL)
                     .build();
+            leases = channel.newCall(LeaseServiceGrpc.getRenewMethod(), CallOptions.DEFAULT);
+            leases.start(new ClientCall.Listener<>() {}, new Metadata());
+            leases.request(Integer.MAX_VALUE);
             up = SessionServiceGrpc.newStub(channel).session(this);
             up.onNext(SessionUp.newBuilder()
                     .setRegister(Register.newBuilder()
@@ -78,6 +88,13 @@ final class Heartbeaters implements AutoCloseable {
                         .setAppliedOffset(committed.get())
                         .build();
                 up.onNext(SessionUp.newBuilder().setHeartbeat(beat).build());
+                leases.sendMessage(LeaseRequest.newBuilder()
+                        .setSequence(sequence)
+                        .setBrokerId(id)
+                        .setBrokerEpoch(epoch)
+                        .setIncarnation("process-" + id)
+                        .setLeaseAgeMs(0)
+                        .build());
             }
         }
 
