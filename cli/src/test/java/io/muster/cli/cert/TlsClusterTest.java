@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.muster.Muster;
 import io.muster.agent.Ownership;
@@ -31,8 +33,12 @@ import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.FeedServiceGrpc;
+import io.muster.rpc.v1.LeasePromise;
+import io.muster.rpc.v1.LeaseRequest;
+import io.muster.rpc.v1.LeaseServiceGrpc;
 import io.muster.rpc.v1.ListBrokersRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
+import io.muster.rpc.v1.PromiseReportRequest;
 import io.muster.rpc.v1.ReadHistoryRequest;
 import io.muster.rpc.v1.Register;
 import io.muster.rpc.v1.Registration;
@@ -50,6 +56,7 @@ import io.muster.security.SecurityFiles;
 import io.muster.testkit.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -217,6 +224,41 @@ class TlsClusterTest {
                 channel.shutdownNow();
             }
         }
+    }
+
+    @Test
+    void nodeRenewsOnlyItsOwnLeaseAndGetsNoReport() {
+        try (Identity nine = certificates.user(Principal.Kind.NODE, "9")) {
+            ManagedChannel channel = Channels.tls(nine).to(first.toString()).build();
+            try {
+                assertThat(renew(channel, LeaseRequest.newBuilder().setBrokerId(9)))
+                        .as("the greeting and a refusal")
+                        .hasSize(2);
+                assertThatThrownBy(
+                                () -> renew(channel, LeaseRequest.newBuilder().setBrokerId(2)))
+                        .hasMessageContaining("only with the certificate of node/2");
+                assertThatThrownBy(() -> renew(
+                                channel,
+                                LeaseRequest.newBuilder().setBrokerId(9).setIncarnation("x".repeat(2_000))))
+                        .hasMessageContaining("must not exceed 1024 bytes");
+                assertThatThrownBy(() -> LeaseServiceGrpc.newBlockingStub(channel)
+                                .reportPromises(PromiseReportRequest.getDefaultInstance()))
+                        .hasMessageContaining("Only a voter");
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+    }
+
+    private static List<LeasePromise> renew(ManagedChannel channel, LeaseRequest.Builder request) {
+        List<LeasePromise> answers = new ArrayList<>();
+        ClientCalls.blockingServerStreamingCall(
+                        channel,
+                        LeaseServiceGrpc.getRenewMethod(),
+                        CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS),
+                        request.build())
+                .forEachRemaining(answers::add);
+        return answers;
     }
 
     /** The watcher sends nothing after its request, so no message of its own would end the stream. */

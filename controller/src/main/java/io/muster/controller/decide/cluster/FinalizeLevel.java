@@ -34,7 +34,7 @@ public record FinalizeLevel(FinalizeFeaturesRequest request, ClusterSoftware sof
     @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         int now = image.formatLevel();
-        int level = request.getFormatLevel() == 0 ? LogCodec.NEWEST_LEVEL : request.getFormatLevel();
+        int level = level();
         if (level < LogCodec.FIRST_LEVEL || level > LogCodec.NEWEST_LEVEL) {
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT,
@@ -57,6 +57,11 @@ public record FinalizeLevel(FinalizeFeaturesRequest request, ClusterSoftware sof
         }
         return OperatorDecision.of(
                 "The format level is " + level + " (was " + now + "): " + brings(now, level), List.of(record(level)));
+    }
+
+    /** The requested level; by default the newest. */
+    public int level() {
+        return request.getFormatLevel() == 0 ? LogCodec.NEWEST_LEVEL : request.getFormatLevel();
     }
 
     private static String brings(int from, int to) {

@@ -104,6 +104,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final HistoryQueries history;
     private final ClusterQueries cluster;
     private final VoterChangeHandler voters;
+    private final LeaseReach leaseReach;
 
     /** For a node that cannot query other nodes. */
     public AdminService(ControllerRuntime controller, LongSupplier nanoClock) {
@@ -123,7 +124,8 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         this.resources = new ResourceQueries(controller, reads);
         this.history = new HistoryQueries(controller, reads, replies);
         this.cluster = new ClusterQueries(controller, reads, others, nanoClock);
-        this.voters = new VoterChangeHandler(controller, others, changes, replies);
+        this.leaseReach = new LeaseReach(controller, others);
+        this.voters = new VoterChangeHandler(controller, others, leaseReach, changes, replies);
     }
 
     AdminReads reads() {
@@ -254,14 +256,11 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void finalizeFeatures(FinalizeFeaturesRequest request, StreamObserver<ChangeReply> reply) {
-        reads.blockingChange(
-                reply,
-                image -> changes.change(
-                        new AdminChange<>(
-                                new FinalizeLevel(request, cluster.software()),
-                                request.getOptions(),
-                                ChangeReply.class),
-                        reply));
+        reads.blockingChange(reply, image -> {
+            FinalizeLevel change = new FinalizeLevel(request, cluster.software());
+            leaseReach.awaitForLevel(change);
+            changes.change(new AdminChange<>(change, request.getOptions(), ChangeReply.class), reply);
+        });
     }
 
     @Override

@@ -28,14 +28,21 @@ import org.jspecify.annotations.Nullable;
 final class VoterChangeHandler {
     private final ControllerRuntime controller;
     private final OtherNodes others;
+    private final LeaseReach leaseReach;
     private final AdminChanges changes;
     private final Replies replies;
 
     private final AtomicReference<@Nullable Reconfiguration> inProgress = new AtomicReference<>();
 
-    VoterChangeHandler(ControllerRuntime controller, OtherNodes others, AdminChanges changes, Replies replies) {
+    VoterChangeHandler(
+            ControllerRuntime controller,
+            OtherNodes others,
+            LeaseReach leaseReach,
+            AdminChanges changes,
+            Replies replies) {
         this.controller = controller;
         this.others = others;
+        this.leaseReach = leaseReach;
         this.changes = changes;
         this.replies = replies;
     }
@@ -47,30 +54,48 @@ final class VoterChangeHandler {
                 request,
                 controller.log().replication().voters(),
                 controller.settings().node());
-        var change = new Reconfiguration(
-                request,
-                image.clusterId(),
-                controller.log().seats(),
-                request.hasAdd()
-                                && image.request(request.getOptions().getRequestId())
-                                        .isEmpty()
-                        ? newcomer(request, image)
-                        : Optional.empty());
-        perform(Step.POLL, change, reply);
+        boolean isRetry = image.request(request.getOptions().getRequestId()).isPresent();
+        Optional<Newcomer> newcomer = request.hasAdd() && !isRetry ? newcomer(request, image) : Optional.empty();
+        var change =
+                new Reconfiguration(request, image.clusterId(), controller.log().seats(), newcomer.map(Newcomer::node));
+        perform(Step.POLL, change, newcomer.orElse(null), reply);
     }
 
-    private void perform(Step step, Reconfiguration change, StreamObserver<ChangeReply> reply) {
+    /** The node to add, and where it has answered. */
+    private record Newcomer(String listener, DescribeNodeReply node) {}
+
+    private void perform(
+            Step step, Reconfiguration change, @Nullable Newcomer newcomer, StreamObserver<ChangeReply> reply) {
         switch (step) {
-            case POLL -> perform(poll(change), change, reply);
-            case VALIDATE -> {
-                ChangeReply preview = Answers.await(controller.submit(change.historyEntry()));
-                perform(change.validated(preview, controller.leadership().leaderId()), change, reply);
-            }
+            case POLL -> perform(poll(change), change, newcomer, reply);
+            case VALIDATE -> perform(validate(change, newcomer), change, newcomer, reply);
             case RESIGN -> controller.log().resign().thenAccept(done -> replies.refuse(reply, change.resigned(done)));
-            case RECONFIGURE -> reconfigure(change, reply);
+            case RECONFIGURE -> reconfigure(change, newcomer, reply);
             case RECORD -> changes.change(change.historyEntry(), reply);
             case REPLY -> replies.answer(reply, change.reply());
         }
+    }
+
+    /** A lease needs the new voters as soon as the change is in a log, so the brokers connect to them first. */
+    private Step validate(Reconfiguration change, @Nullable Newcomer newcomer) {
+        Runnable endAnnouncement = announce(newcomer);
+        try {
+            leaseReach.awaitForVoters(change.current(), change.next());
+            ChangeReply preview = Answers.await(controller.submit(change.historyEntry()));
+            return change.validated(preview, controller.leadership().leaderId());
+        } finally {
+            endAnnouncement.run();
+        }
+    }
+
+    /** Brokers keep their connections for a while after an announcement has ended. */
+    private Runnable announce(@Nullable Newcomer newcomer) {
+        if (newcomer == null) {
+            return () -> {};
+        }
+        Runnable end = others.announce(newcomer.listener(), newcomer.node());
+        controller.watchers().announce();
+        return end;
     }
 
     private Step poll(Reconfiguration change) {
@@ -89,28 +114,30 @@ final class VoterChangeHandler {
         }
     }
 
-    private void reconfigure(Reconfiguration change, StreamObserver<ChangeReply> reply) {
+    private void reconfigure(Reconfiguration change, @Nullable Newcomer newcomer, StreamObserver<ChangeReply> reply) {
         Context caller = Context.current();
         inProgress.compareAndSet(null, change);
+        Runnable endAnnouncement = announce(newcomer);
         var unused = controller
                 .log()
                 .changeVoters(change.current(), change.next())
                 .whenComplete((nothing, error) -> caller.run(() -> {
                     inProgress.compareAndSet(change, null);
+                    endAnnouncement.run();
                     if (error == null) {
-                        perform(change.committed(), change, reply);
+                        perform(change.committed(), change, newcomer, reply);
                     } else {
                         replies.refuse(reply, change.failed(error));
                     }
                 }));
     }
 
-    private Optional<DescribeNodeReply> newcomer(ChangeVotersRequest request, MetadataImage image) {
-        Optional<DescribeNodeReply> node = Optional.of(request.getListener())
+    private Optional<Newcomer> newcomer(ChangeVotersRequest request, MetadataImage image) {
+        Optional<Newcomer> node = Optional.of(request.getListener())
                 .filter(listener -> !listener.isEmpty())
                 .or(() -> image.broker(request.getAdd()).map(Broker::endpoint))
-                .flatMap(others::ask);
-        node.map(reply -> reply.getVoterHeapsMap().get(request.getAdd()))
+                .flatMap(listener -> others.ask(listener).map(reply -> new Newcomer(listener, reply)));
+        node.map(found -> found.node().getVoterHeapsMap().get(request.getAdd()))
                 .ifPresent(heap -> controller.quota().checkNewVoter(image, request.getAdd(), heap.getMaxBytes()));
         return node;
     }
