@@ -82,6 +82,7 @@ public class LivenessBenchmark {
                         new Promises(Optional::empty, System::nanoTime),
                         ReportSource.NONE,
                         voter -> {},
+                        () -> {},
                         System::nanoTime),
                 () -> {},
                 () -> {});

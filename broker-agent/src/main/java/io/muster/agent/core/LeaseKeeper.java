@@ -1,5 +1,6 @@
 package io.muster.agent.core;
 
+import io.muster.metadata.image.Generation;
 import java.util.OptionalLong;
 
 /**
@@ -59,6 +60,9 @@ final class LeaseKeeper {
     synchronized void renew(long sentAtNs, long grantedNs, long offset, long nowNs) {
         if (grantedNs > 0 && sentAtNs + grantedNs > nowNs && acceptsRenewals) {
             lengthNs = grantedNs;
+            if (Generation.of(offset) != Generation.of(newest.usableFromOffset())) {
+                newest.end(); // the new quorum may have granted its work to others
+            }
             if (!extend(sentAtNs + grantedNs)) {
                 newest = new Lease(clock, sentAtNs + grantedNs, offset);
             }

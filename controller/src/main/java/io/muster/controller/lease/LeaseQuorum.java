@@ -8,6 +8,8 @@ import java.util.function.LongSupplier;
  *
  * @param own this voter's promises
  * @param transferTo starts a transfer of the leadership to the voter with that node id
+ * @param resign starts a transfer to any other voter
  * @param nanoClock for the arrival of a report
  */
-public record LeaseQuorum(Promises own, ReportSource others, IntConsumer transferTo, LongSupplier nanoClock) {}
+public record LeaseQuorum(
+        Promises own, ReportSource others, IntConsumer transferTo, Runnable resign, LongSupplier nanoClock) {}

@@ -25,8 +25,11 @@ final class BrokerTrack {
     /** When it was last heard or renewed after a long gap. */
     OptionalLong lateNs = OptionalLong.empty();
 
-    /** When this controller first knew of this broker epoch. */
-    final long knownSinceNs;
+    /** A voter that has never heard this broker epoch counts its silence from then. */
+    volatile long knownSinceNs;
+
+    /** It was fenced when this term began, so it has had time to connect to the voters. */
+    boolean wasInheritedFenced;
 
     final MajorityLeases.State majority = new MajorityLeases.State();
 

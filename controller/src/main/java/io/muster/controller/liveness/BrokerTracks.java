@@ -89,6 +89,9 @@ final class BrokerTracks {
                 track.lacksSession = true;
                 track.sessionLostNs = nowNs;
                 withoutSession.put(track.id, track);
+            } else {
+                track.wasInheritedFenced = true;
+                track.knownSinceNs -= settings.get().leaseNs();
             }
         }
     }

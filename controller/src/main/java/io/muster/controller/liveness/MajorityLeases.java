@@ -25,10 +25,14 @@ final class MajorityLeases implements LeaseProtocol {
         /** When it was unfenced in this term. It then gets a full session timeout. */
         private OptionalLong unfencedNs = OptionalLong.empty();
 
+        /** Since then it has been live and heard without a gap, but has had no lease. */
+        private long refusedSinceNs;
+
         private @Nullable Expiry expiry;
 
         void unfenced(long nowNs) {
             unfencedNs = OptionalLong.of(nowNs);
+            refusedSinceNs = nowNs;
         }
     }
 
@@ -41,11 +45,15 @@ final class MajorityLeases implements LeaseProtocol {
         State state = track.majority;
         boolean isFirst = state.heardNs.isEmpty();
         long heardNs = reports.heardNs(track.id, track.epoch, track.knownSinceNs);
-        if (!isFirst
-                && track.isLive()
-                && heardNs - heardNs(track) > settings.lateRenewalNs()
-                && reports.isHeardByAny(track.id, track.epoch, settings.lateRenewalNs())) {
+        boolean followsGap = !isFirst && heardNs - heardNs(track) > settings.lateRenewalNs();
+        if (followsGap && track.isLive() && reports.isHeardByAny(track.id, track.epoch, settings.lateRenewalNs())) {
             track.late(heardNs);
+        }
+        if (isFirst
+                || followsGap
+                || !track.isLive()
+                || reports.wasRenewed(track.id, track.epoch, heardNs - settings.leaseNs())) {
+            state.refusedSinceNs = heardNs;
         }
         state.heardNs = OptionalLong.of(heardNs);
         state.asOfNs = reports.asOfNs();
@@ -57,6 +65,7 @@ final class MajorityLeases implements LeaseProtocol {
         }
         return isFirst
                 || isSooner
+                || refusedNs(track) >= settings.sessionTimeoutNs()
                 || (track.isLive()
                         && (isWithdrawn(track) || track.blocksHandOver() || isUnheard(track, settings.leaseNs())));
     }
@@ -64,6 +73,11 @@ final class MajorityLeases implements LeaseProtocol {
     /** True if the reports show that no majority has heard the broker for so long. */
     boolean isUnheard(BrokerTrack track, long silenceNs) {
         return isReported(track) && track.majority.asOfNs - heardNs(track) >= silenceNs;
+    }
+
+    /** For how long the broker has been asking for a lease in vain. */
+    long refusedNs(BrokerTrack track) {
+        return isReported(track) ? track.majority.heardNs.getAsLong() - track.majority.refusedSinceNs : 0;
     }
 
     boolean isReported(BrokerTrack track) {

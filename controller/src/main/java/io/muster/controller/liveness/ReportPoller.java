@@ -37,6 +37,7 @@ final class ReportPoller {
     private long informedNs;
 
     private long nextTransferNs;
+    private OptionalLong resignNs = OptionalLong.empty();
 
     /** @param wake wakes the liveness thread */
     ReportPoller(LeaseQuorum quorum, Runnable wake, long nowNs) {
@@ -84,10 +85,29 @@ final class ReportPoller {
             isUrgent = false;
             return false;
         }
-        if (nowNs - informedNs > settings.heartbeatIntervalNs() + settings.sessionTimeoutNs() / 2) {
+        boolean isUninformed = nowNs - informedNs > settings.heartbeatIntervalNs() + settings.sessionTimeoutNs() / 2;
+        if (isUninformed) {
             tracks.restartClocks(nowNs); // the voters may have been paused, with unread requests
         }
-        return (hasNews.getAndSet(false) || isDue) && evaluate(tracks, settings, nowNs);
+        boolean needsScan = (hasNews.getAndSet(false) || isDue) && evaluate(tracks, settings, nowNs);
+        resignIfUninformed(isUninformed, settings, nowNs);
+        return needsScan;
+    }
+
+    /** Without reports, this controller can neither fence a silent broker nor resume a lease. Another may reach the voters. */
+    private void resignIfUninformed(boolean isUninformed, LivenessSettings settings, long nowNs) {
+        if (!isUninformed) {
+            resignNs = OptionalLong.empty();
+        } else if (resignNs.isEmpty()) {
+            resignNs = OptionalLong.of(nowNs + TRANSFER_TIMEOUTS * settings.sessionTimeoutNs());
+        } else if (nowNs - resignNs.getAsLong() >= 0) {
+            LOG.warn(
+                    "This controller has had no lease reports from a majority of the voters for {} ms; transferring the leadership."
+                            + " Check that the voters can reach each other's gRPC listeners.",
+                    (nowNs - informedNs) / 1_000_000);
+            resignNs = OptionalLong.empty();
+            quorum.resign().run();
+        }
     }
 
     private void receive(PromiseReport report) {

@@ -233,7 +233,10 @@ public final class SessionRegistry {
             return false;
         }
         synchronized (track) {
-            return appliedOffset >= track.requiredOffset
+            boolean awaitsReports =
+                    track.wasInheritedFenced && tracks.isRenewedByMajority() && !tracks.majority.isReported(track);
+            return !awaitsReports
+                    && appliedOffset >= track.requiredOffset
                     && !tracks.majority.isUnheard(track, settings.get().leaseNs());
         }
     }

@@ -101,7 +101,11 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 appends,
                 signs,
                 new LeaseQuorum(
-                        promises, onReport -> otherVoters.askAll(onReport), log::transferTo, environment.nanoClock()),
+                        promises,
+                        onReport -> otherVoters.askAll(onReport),
+                        log::transferTo,
+                        log::resign,
+                        environment.nanoClock()),
                 environment.wakeLiveness(),
                 environment.wakeLoop());
         this.observed = ObservedStatus.none(liveness::view);

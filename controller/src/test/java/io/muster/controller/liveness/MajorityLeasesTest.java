@@ -24,15 +24,18 @@ import io.muster.metadata.log.memory.QuorumDriver;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeasePromise;
+import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import io.muster.rpc.v1.SetSettingsRequest;
 import io.muster.rpc.v1.SettingChange;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -49,12 +52,20 @@ class MajorityLeasesTest {
         public void onTransferring(int voter, int successor) {
             transfers.add(successor);
         }
+
+        @Override
+        public void onResigning(int voter) {
+            resignations++;
+        }
     });
     private final Map<Integer, Rig> voters = new TreeMap<>();
     private final Map<Integer, Rig.Client> brokers = new TreeMap<>();
     private final Set<BrokenLink> cut = new HashSet<>();
     private final Set<Integer> withoutHeartbeats = new HashSet<>();
     private final Set<Integer> withoutReports = new HashSet<>();
+    private final Map<Integer, Long> renewedMs = new HashMap<>();
+    private final Set<Integer> withoutAnswers = new HashSet<>();
+    private int resignations;
     private long elapsedMs;
 
     @BeforeEach
@@ -107,18 +118,28 @@ class MajorityLeasesTest {
 
     /** Returns the number of promises. */
     private long renew(Rig.Client broker) {
+        LeaseRequest.Builder request = Rig.leaseRequest(broker.id, broker.epoch);
+        Optional.ofNullable(renewedMs.get(broker.id))
+                .map(atMs -> elapsedMs - atMs)
+                .filter(ageMs -> ageMs < 2000)
+                .ifPresent(request::setLeaseAgeMs);
         List<LeasePromise> answers = new ArrayList<>();
         voters.forEach((id, voter) -> {
             if (!cut.contains(new BrokenLink(id, broker.id))) {
                 Promises.Stream stream = voter.controller.promises().open(answers::add);
-                stream.onRequest(Rig.leaseRequest(broker.id, broker.epoch).build());
+                stream.onRequest(request.build());
                 stream.close();
             }
         });
         if (!withoutHeartbeats.contains(broker.id)) {
             broker.beatWithoutLeaseRequest(Heartbeat.newBuilder().setWantsUnfenced(true));
         }
-        return answers.stream().filter(answer -> answer.getLeaseMs() > 0).count();
+        long promises =
+                answers.stream().filter(answer -> answer.getLeaseMs() > 0).count();
+        if (promises >= 2 && !withoutAnswers.contains(broker.id)) {
+            renewedMs.put(broker.id, elapsedMs);
+        }
+        return promises;
     }
 
     private boolean isFenced(int broker) {
@@ -299,6 +320,39 @@ class MajorityLeasesTest {
         leader().ask(new SetSettings(
                 SetSettingsRequest.newBuilder().addChanges(change).build(),
                 leader().controller.settings().node()));
+    }
+
+    @Test
+    void aBrokerThatIsHeardButGetsNoLeaseIsAGrayFailure() {
+        withoutAnswers.add(11);
+
+        pass(4500);
+        assertThat(leader().batches(CauseKind.GRAY_FAILURE)).isEmpty();
+        pass(1500);
+        assertThat(leader().batches(CauseKind.GRAY_FAILURE)).hasSize(1);
+    }
+
+    @Test
+    void aControllerWithoutReportsResigns() {
+        withoutReports.add(2);
+        pass(15_000);
+        assertThat(resignations).isZero();
+
+        withoutReports.add(3);
+        pass(15_000);
+        assertThat(resignations).isOne();
+    }
+
+    @Test
+    void anElectionDoesNotUnfenceABrokerThatNoMajorityHasEverHeard() {
+        cut.addAll(List.of(new BrokenLink(1, 16), new BrokenLink(3, 16)));
+        brokers.put(16, leader().new Client(16).register());
+        pass(6000);
+
+        lead(2, 11, 12, 13, 14, 15, 16);
+        pass(1000);
+
+        assertThat(isFenced(16)).isTrue();
     }
 
     @Test
