@@ -10,11 +10,11 @@ import io.muster.rpc.v1.SessionUp;
 public interface AgentOutputs {
     /**
      * Open a session stream to {@code endpoint} ("host:port") and answer with {@link AgentCore#connected} or
-     * {@link AgentCore#disconnected}. A stream number is never used twice.
+     * {@link AgentCore#disconnected}. A stream number is never used twice. Two streams may be open at a time.
      */
     void connect(long stream, String endpoint);
 
-    /** Close a stream. Events of it are no longer needed. */
+    /** Close a stream, or release one that has ended. Its events are no longer needed. */
     void disconnect(long stream);
 
     /** Send a message up the stream. A message that cannot be sent ends in {@link AgentCore#disconnected}. */
@@ -34,6 +34,9 @@ public interface AgentOutputs {
 
     /** The feed has stopped although the controller is ahead: follow another voter. */
     void reopenFeed(String because);
+
+    /** Follow the voter at {@code endpoint}, which reaches both this broker and the controller. */
+    void switchFeed(String endpoint);
 
     /**
      * The application has given an ownership up, or the last guarded action of a closed one has ended: pass it on as {@link

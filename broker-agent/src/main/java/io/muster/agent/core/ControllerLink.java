@@ -16,12 +16,14 @@ import io.muster.rpc.v1.SessionRefused;
 import io.muster.text.OneLine;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.IntSupplier;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 /**
  * Finds the controller, registers this broker with it, and finds the next one when the session ends or is refused.
+ * Each registration lists the endpoints that did not respond, so a follower can relay the session as part of the same search.
  * Thread-safe, for {@link AgentCore#keepAlive}.
  */
 final class ControllerLink {
@@ -31,29 +33,31 @@ final class ControllerLink {
     /** Shorter once the broker has registered: it may own work, and its lease is running. */
     private static final long MAX_PAUSE_REGISTERED_NS = Nanos.ofMillis(250);
 
-    private static final int SUCCESSOR_RETRIES = 2;
-
     private static final long REFUSED_PAUSE_NS = Nanos.ofMillis(500);
 
     private final AgentSettings settings;
     private final int me;
     private final ControllerFinder finder;
     private final Session session;
+    private final DirectProbe probe;
+    private final AgentOutputs outputs;
+    /** The endpoints at which the last attempt got no response, since the last direct session. */
+    private final Set<String> unreachable = new TreeSet<>();
 
-    private final RandomGenerator random;
-
-    private final IntSupplier crowdFactor;
     private long brokerEpoch = -1;
     /** Of the controller of the last session, or of a later one that has announced itself. */
     private long controllerEpoch;
     /** The epoch of the last announcement. */
     private long announcedEpoch = -1;
-    /** Until then, an announcement is awaited and no other voter is asked. */
+    /** Its sender. */
+    private String announcedEndpoint = "";
+    /** The next attempt follows an announcement. */
+    private boolean followsAnnouncement;
+    /**
+     * No attempt without a hint starts before this time. A new controller announces itself, and hundreds of brokers that poll the voters
+     * would delay its election. So the search proceeds as if each stream had timed out, even if it failed sooner.
+     */
     private long searchFromNs = Long.MIN_VALUE;
-    /** The voter that has announced itself last, and how often an attempt there is still repeated at once. */
-    private String successor = "";
-
-    private int successorRetries;
     /** The last heartbeat, without its reports. */
     private Heartbeat lastHeartbeat = Heartbeat.getDefaultInstance();
 
@@ -68,13 +72,13 @@ final class ControllerLink {
     private long controllersLeaseMs;
 
     /** @param random for the jitter of reconnects */
-    ControllerLink(AgentSettings settings, AgentOutputs outputs, RandomGenerator random, IntSupplier crowdFactor) {
-        this.crowdFactor = crowdFactor;
+    ControllerLink(AgentSettings settings, AgentOutputs outputs, RandomGenerator random) {
         this.settings = settings;
         this.me = settings.nodeId();
-        this.random = random;
+        this.outputs = outputs;
         this.finder = new ControllerFinder(settings.bootstrapServers(), me, random);
-        this.session = new Session(settings, outputs, crowdFactor);
+        this.session = new Session(settings, outputs, random);
+        this.probe = new DirectProbe(outputs, session::newStream, random);
     }
 
     // ---- the stream
@@ -89,84 +93,105 @@ final class ControllerLink {
         return session.isCurrent(stream);
     }
 
-    /** The stream is open: asks to be registered. */
-    synchronized void connected(MetadataImage image, long nowNs) {
-        if (session.phase() == SessionPhase.CONNECTING) {
-            session.connected(image, nowNs);
+    /** A stream is open: asks to be registered. A direct stream replaces a relayed session. */
+    synchronized void connected(long stream, MetadataImage image, long nowNs) {
+        if (probe.claim(stream)) {
+            String controller = probe.endpoint();
+            finder.hint(session.endpoint()); // the fallback
+            close();
+            session.adopt(stream, controller, nowNs);
+        }
+        if (session.isCurrent(stream) && session.phase() == SessionPhase.CONNECTING) {
+            unreachable.remove(session.endpoint());
+            session.connected(image, unreachable, nowNs);
         }
     }
 
-    /** The stream could not be opened, or has ended. */
+    /** The stream could not be opened, has ended, or has timed out. */
     synchronized void disconnected(String reason, long nowNs) {
-        lost(reason, false, "", nowNs);
+        if (!isOpen()) {
+            unreachable.add(session.endpoint());
+        }
+        lost(reason, "", nowNs);
     }
 
     /** A voter says that it is the controller. If that is news, it is tried at once, whatever this broker is waiting for. */
     synchronized void announced(String endpoint, long epoch, long nowNs) {
         announcedEpoch = epoch;
+        announcedEndpoint = endpoint;
         if (epoch <= controllerEpoch) {
             return;
         }
         controllerEpoch = epoch;
-        successorRetries = 0;
-        if (isOpen() || !endpoint.equals(session.endpoint())) {
-            finder.succeeded();
-            lost("the controller of epoch " + epoch + " is at " + endpoint, true, endpoint, nowNs);
-        }
         searchFromNs = Long.MIN_VALUE;
-        successor = endpoint;
-        successorRetries = SUCCESSOR_RETRIES;
+        finder.succeeded();
+        finder.hint(endpoint); // also repeats an attempt in progress there, which may have arrived too early
+        if (isOpen() || !endpoint.equals(session.endpoint())) {
+            followsAnnouncement = true;
+            lost("the controller of epoch " + epoch + " is at " + endpoint, endpoint, nowNs);
+        }
     }
 
     /** Gives up a session that does not answer, and opens the next one when it is time. */
     synchronized void tick(long nowNs) {
         if (session.isOverdue(nowNs)) {
-            lost(session.overdue(), true, "", nowNs);
+            disconnected(session.overdue(), nowNs);
         }
         if (session.phase() == SessionPhase.CLOSED && nowNs >= nextAttemptNs()) {
-            session.open(finder.take(), nowNs);
+            session.open(finder.take(), followsAnnouncement, nowNs);
+            followsAnnouncement = false;
+            searchFromNs = Math.max(searchFromNs, session.deadlineNs());
         }
+        probe.tick(nowNs);
     }
 
     /** When {@link #tick} or a heartbeat is due; {@link Nanos#NEVER} for never. */
     synchronized long nextNs(boolean urgent) {
-        long next = Math.min(session.deadlineNs(), session.nextHeartbeatNs(urgent));
-        return session.phase() == SessionPhase.CLOSED ? Math.min(next, nextAttemptNs()) : next;
+        return session.phase() == SessionPhase.CLOSED
+                ? nextAttemptNs()
+                : Math.min(probe.nextNs(), Math.min(session.deadlineNs(), session.nextHeartbeatNs(urgent)));
     }
 
-    private void lost(String reason, boolean tellController, String nextController, long nowNs) {
+    /** @param nextController the controller according to a voter; empty if unknown */
+    private void lost(String reason, String nextController, long nowNs) {
         if (isOpen()) {
             LOG.info("Broker {} epoch {}: session with {} ended: {}", me, brokerEpoch, session.endpoint(), reason);
         } else {
             LOG.debug("Broker {}: no session with {}: {}", me, session.endpoint(), reason);
         }
         lastProblem = reason;
-        String next = nextController;
-        if (successorRetries > 0) {
-            // The attempt may have come too early, or the new controller is busy; the last one may hang.
-            successorRetries--;
-            next = successor;
-            finder.succeeded();
+        if (!nextController.isEmpty()) {
+            searchFromNs = Long.MIN_VALUE;
         }
-        int crowd = crowdFactor.getAsInt();
-        boolean awaitsAnnouncement = isOpen() && announcedEpoch == controllerEpoch;
-        if (awaitsAnnouncement) {
-            // The controller may still be there. If not, its successor announces itself; hundreds of brokers that
-            // poll the voters meanwhile would slow the election down.
-            next = next.isEmpty() ? session.endpoint() : next;
-            searchFromNs = nowNs + Nanos.ofMillis(settings.rpcTimeoutMs()) * (2 + crowd) / 2;
+        if (!finder.hasHint()) {
+            // Only the connection may have failed, and then no announcement follows.
+            boolean retries = nextController.isEmpty() && isOpen() && getsAnnouncements();
+            finder.hint(retries ? session.endpoint() : nextController);
         }
-        session.close(tellController);
-        finder.hint(next);
+        if (!finder.hasHint() && !settings.bootstrapServers().contains(announcedEndpoint)) {
+            finder.hint(announcedEndpoint); // once per round: all bootstrap servers may have been replaced
+        }
+        close();
         finder.failed(nowNs, brokerEpoch >= 0 ? MAX_PAUSE_REGISTERED_NS : MAX_PAUSE_JOINING_NS);
-        if (crowd > 1 && nextController.isEmpty() && (awaitsAnnouncement || next.isEmpty())) {
-            // Spread the attempts of all brokers. An announcement or a hint is still followed at once.
-            finder.holdOff(nowNs, 1 + random.nextLong(crowd * MAX_PAUSE_REGISTERED_NS));
-        }
+    }
+
+    private void close() {
+        session.close();
+        probe.stop();
+    }
+
+    private boolean getsAnnouncements() {
+        return announcedEpoch == controllerEpoch;
+    }
+
+    private boolean isRelayed() {
+        return !probe.endpoint().isEmpty();
     }
 
     private long nextAttemptNs() {
-        return finder.hasHint() ? finder.notBeforeNs() : Math.max(finder.notBeforeNs(), searchFromNs);
+        return getsAnnouncements() && !finder.hasHint()
+                ? Math.max(finder.notBeforeNs(), searchFromNs)
+                : finder.notBeforeNs();
     }
 
     // ---- the registration
@@ -187,17 +212,27 @@ final class ControllerLink {
         }
         brokerEpoch = answer.getBrokerEpoch();
         controllerEpoch = answer.getControllerEpoch();
-        successorRetries = 0;
+        session.registered(answer.getHeartbeatIntervalMs(), nowNs);
+        if (answer.getRelayedTo().isEmpty()) {
+            unreachable.clear();
+        } else {
+            LOG.warn(
+                    "Broker {} cannot reach the controller at {}, so the voter at {} relays its session. Check that network link.",
+                    me,
+                    answer.getRelayedTo(),
+                    session.endpoint());
+            probe.start(answer.getRelayedTo(), nowNs);
+            outputs.switchFeed(session.endpoint());
+        }
         LOG.info(
                 "Broker {} epoch {}: session with the controller at {}, controller epoch {}",
                 me,
                 brokerEpoch,
-                session.endpoint(),
+                controller(),
                 answer.getControllerEpoch());
         compareLease(answer.getLeaseMs());
         lastMismatch = "";
         refusedSinceNs = Nanos.NEVER;
-        session.registered(answer.getHeartbeatIntervalMs(), nowNs);
     }
 
     /** The controller's lease applies. A difference is no mistake if an operator has set it for the cluster. */
@@ -231,11 +266,11 @@ final class ControllerLink {
         boolean firstJoin = isRegistering() && brokerEpoch < 0;
         return switch (refusal.getCode()) {
             case NOT_CONTROLLER -> {
-                lost(message, true, refusal.getController(), nowNs);
+                lost(message, refusal.getController(), nowNs);
                 yield Optional.empty();
             }
             case STALE_EPOCH -> {
-                lost(message, true, session.endpoint(), nowNs);
+                lost(message, session.endpoint(), nowNs);
                 yield Optional.empty();
             }
             case WRONG_CLUSTER, UNSUPPORTED_VERSION -> {
@@ -274,7 +309,7 @@ final class ControllerLink {
     }
 
     private void pause(String reason, long nowNs) {
-        lost(reason, true, "", nowNs);
+        lost(reason, "", nowNs);
         finder.holdOff(nowNs, REFUSED_PAUSE_NS);
     }
 
@@ -283,7 +318,7 @@ final class ControllerLink {
         if (!message.equals(lastProblem)) {
             LOG.warn("Broker {}: {}", me, message);
         }
-        lost(message, true, "", nowNs);
+        lost(message, "", nowNs);
     }
 
     /**
@@ -358,9 +393,13 @@ final class ControllerLink {
      * @return when that heartbeat was sent, or {@link Nanos#NEVER} if the confirmation is to be ignored
      */
     synchronized long confirmed(LeaseRenewal renewal, long nowNs) {
-        long sentAtNs = session.confirmed(renewal.getSequence(), nowNs);
+        long sentAtNs = session.confirmed(renewal.getSequence(), renewal.getLeaseMs() > 0, nowNs);
         if (sentAtNs != Nanos.NEVER) {
             finder.succeeded();
+            searchFromNs = nowNs + session.responseTimeoutNs();
+            if (!isRelayed()) {
+                probe.onDirectHeartbeat();
+            }
             session.pace(renewal.getHeartbeatIntervalMs());
             compareLease(renewal.getLeaseMs());
             checkAddress(renewal.getAddress());
@@ -381,7 +420,7 @@ final class ControllerLink {
     /** Tells the controller that this process owns nothing and never will again, and closes the session. */
     synchronized void leave() {
         session.farewell(brokerEpoch);
-        session.close(true);
+        close();
     }
 
     // ---- questions
@@ -403,6 +442,9 @@ final class ControllerLink {
 
     /** "host:port" of the controller of the open session; empty if there is none. */
     synchronized String controller() {
+        if (isRelayed()) {
+            return probe.endpoint();
+        }
         return isOpen() ? session.endpoint() : "";
     }
 

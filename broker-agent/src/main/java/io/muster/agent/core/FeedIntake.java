@@ -30,10 +30,9 @@ final class FeedIntake {
     /** This broker in the image. Cached, because every input of the agent needs it. */
     private @Nullable Broker self;
 
-    /** @param patienceNs how long the feed may stand still behind the controller */
-    FeedIntake(int me, long patienceNs) {
+    FeedIntake(int me, FeedWatch watch) {
         this.me = me;
-        this.watch = new FeedWatch(patienceNs);
+        this.watch = watch;
     }
 
     /**
@@ -76,11 +75,6 @@ final class FeedIntake {
     @Nullable
     Broker self() {
         return self;
-    }
-
-    /** Sets the {@link CrowdFactor}. */
-    void crowd(int factor, long leaseNs) {
-        watch.crowd(factor, leaseNs);
     }
 
     /** The controller has committed everything below {@code offset}. */

@@ -1,39 +1,40 @@
 package io.muster.agent.core;
 
+import java.util.random.RandomGenerator;
+
 /** Notices when the feed stops although the controller has committed more. Not thread-safe. */
 final class FeedWatch {
-    /** The wait grows to so many leases at most, which is less than the lag for which a broker is fenced. */
-    private static final int LONGEST_LEASES = 3;
+    /** The bounds of the timeout, in multiples of {@code broker.rpc.timeout.ms}. By default, both are below the lag that fences a broker. */
+    private static final int MIN_FACTOR = 4;
 
-    private final long patienceNs;
-    private long waitNs;
+    private static final int MAX_FACTOR = 12;
+
+    private final AdaptiveTimeout timeout;
     private long appliedOffset;
     private long committedOffset;
+    private long waitingSinceNs;
     private long deadlineNs = Nanos.NEVER;
 
-    /** @param patienceNs how long the feed may stand still behind the controller */
-    FeedWatch(long patienceNs) {
-        this.patienceNs = patienceNs;
-        this.waitNs = patienceNs;
-    }
-
-    /** Sets the {@link CrowdFactor}. */
-    void crowd(int factor, long leaseNs) {
-        waitNs = Math.max(patienceNs, Math.min(factor * patienceNs, LONGEST_LEASES * leaseNs));
+    FeedWatch(long rpcTimeoutNs, RandomGenerator random) {
+        this.timeout = new AdaptiveTimeout(MIN_FACTOR * rpcTimeoutNs, MAX_FACTOR * rpcTimeoutNs, random);
     }
 
     /** The controller has committed everything below {@code offset}. */
     void committed(long offset, long nowNs) {
         committedOffset = Math.max(committedOffset, offset);
-        if (appliedOffset < committedOffset && deadlineNs == Nanos.NEVER) {
-            deadlineNs = nowNs + waitNs;
+        if (deadlineNs == Nanos.NEVER) {
+            timeout.onResponse(0);
+            restart(nowNs);
         }
     }
 
     /** The feed has delivered everything below {@code offset}. */
     void progress(long offset, long nowNs) {
         appliedOffset = Math.max(appliedOffset, offset);
-        deadlineNs = appliedOffset < committedOffset ? nowNs + waitNs : Nanos.NEVER;
+        if (deadlineNs != Nanos.NEVER) {
+            timeout.onResponse(nowNs - waitingSinceNs);
+            restart(nowNs);
+        }
     }
 
     /** True once each time the feed has stood still for too long. */
@@ -41,8 +42,14 @@ final class FeedWatch {
         if (nowNs < deadlineNs) {
             return false;
         }
-        deadlineNs = nowNs + waitNs;
+        timeout.onTimeout();
+        restart(nowNs);
         return true;
+    }
+
+    private void restart(long nowNs) {
+        waitingSinceNs = nowNs;
+        deadlineNs = appliedOffset < committedOffset ? nowNs + timeout.nextNs() : Nanos.NEVER;
     }
 
     long committedOffset() {

@@ -7,11 +7,13 @@ import io.muster.rpc.v1.LeadReport;
 import io.muster.rpc.v1.Register;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SessionUp;
+import io.muster.task.PauseDetector;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntSupplier;
+import java.util.random.RandomGenerator;
 
 /**
  * The stream to the controller: at most one at a time, with its deadlines and the send time of each heartbeat. Events of earlier
@@ -23,13 +25,16 @@ final class Session {
     /** Most unanswered heartbeats that are remembered. A renewal for an older one would come too late anyway. */
     private static final int MAX_UNANSWERED = 1024;
 
-    /** A check that is this late shows that the process was paused. */
-    private static final long PAUSED_NS = 200_000_000L;
+    /** The limit of each timeout, in multiples of {@code broker.rpc.timeout.ms}. */
+    private static final int MAX_TIMEOUT_FACTOR = 8;
+    /** Lengthens the response timeout while no lease depends on this stream. Reconnecting would only add load to a slow controller. */
+    private static final int RELAXED_TIMEOUT_FACTOR = 3;
 
     private record Sent(long sequence, long atNs) {}
 
     private final AgentSettings settings;
     private final AgentOutputs outputs;
+    private final PauseDetector pauses = new PauseDetector(PauseDetector.DEFAULT_THRESHOLD_NS);
     private final Deque<Sent> unanswered = new ArrayDeque<>();
 
     /** Where clients reach the application now. */
@@ -37,33 +42,35 @@ final class Session {
 
     private SessionPhase phase = SessionPhase.CLOSED;
     private long stream;
+    private long lastStream;
     private String endpoint = "";
     private long deadlineNs = Nanos.NEVER;
-    private long extendedToNs = Nanos.NEVER;
     private volatile long intervalNs;
     private long sequence;
-    /** A heartbeat of this stream was confirmed. */
-    private boolean isConfirmed;
+    /** The last response on this stream renewed the lease, as responses do below format level 6. */
+    private boolean renewsLease;
 
     private long lastHeartbeatNs;
     private long nextHeartbeatNs = Nanos.NEVER;
     /** The newest generation of the quorum that this broker knows of. */
     private volatile long generation;
 
-    private final Patience patience;
-    /** When the current phase began. */
-    private long phaseSinceNs;
+    private final long maxTimeoutNs;
+    private final AdaptiveTimeout connectTimeout;
+    private final AdaptiveTimeout responseTimeout;
+    /** When the current stream began to connect. */
+    private long openedNs;
 
-    Session(AgentSettings settings, AgentOutputs outputs, IntSupplier crowd) {
+    Session(AgentSettings settings, AgentOutputs outputs, RandomGenerator random) {
         this.settings = settings;
         this.outputs = outputs;
         this.endpoints = settings.endpoints();
         this.generation = settings.generation();
         this.intervalNs = Nanos.ofMillis(settings.heartbeatIntervalMs());
-        this.patience = new Patience(
-                Nanos.ofMillis(settings.rpcTimeoutMs()),
-                settings.bootstrapServers().size(),
-                crowd);
+        long timeoutNs = Nanos.ofMillis(settings.rpcTimeoutMs());
+        this.maxTimeoutNs = MAX_TIMEOUT_FACTOR * timeoutNs;
+        this.connectTimeout = new AdaptiveTimeout(timeoutNs, maxTimeoutNs, random);
+        this.responseTimeout = new AdaptiveTimeout(timeoutNs, maxTimeoutNs, random);
     }
 
     Map<String, String> endpoints() {
@@ -94,23 +101,41 @@ final class Session {
         return phase != SessionPhase.CLOSED && otherStream == stream;
     }
 
-    void open(String newEndpoint, long nowNs) {
-        phase = SessionPhase.CONNECTING;
-        endpoint = newEndpoint;
-        stream++;
-        phaseSinceNs = nowNs;
-        deadlineNs = nowNs + patience.connectNs();
+    /** Returns an unused stream number. */
+    long newStream() {
+        return ++lastStream;
+    }
+
+    /** @param isReachable the endpoint was just heard, so a slow connection means load, and another attempt would add to it */
+    void open(String newEndpoint, boolean isReachable, long nowNs) {
+        adopt(newStream(), newEndpoint, nowNs);
+        if (isReachable) {
+            deadlineNs = nowNs + maxTimeoutNs;
+        }
         outputs.connect(stream, endpoint);
     }
 
-    /** The stream is open: asks to be registered. */
-    void connected(MetadataImage image, long nowNs) {
+    /** Like {@link #open}, for a stream that the caller has opened. */
+    void adopt(long newStream, String newEndpoint, long nowNs) {
+        phase = SessionPhase.CONNECTING;
+        endpoint = newEndpoint;
+        stream = newStream;
+        renewsLease = false;
+        openedNs = nowNs;
+        deadlineNs = nowNs + connectTimeout.nextNs();
+    }
+
+    /**
+     * The stream is open: asks to be registered.
+     *
+     * @param unreachable a follower relays the session if the controller is one of these
+     */
+    void connected(MetadataImage image, Collection<String> unreachable, long nowNs) {
         phase = SessionPhase.REGISTERING;
-        patience.answered(nowNs - phaseSinceNs);
-        phaseSinceNs = nowNs;
-        // Registering waits for a commit, and a cluster that just elected a controller registers everybody at once.
-        deadlineNs = nowNs + 4 * patience.answerNs();
+        connectTimeout.onResponse(nowNs - openedNs);
+        deadlineNs = nowNs + responseTimeoutNs();
         Register.Builder register = Register.newBuilder()
+                .addAllUnreachable(unreachable)
                 .setClusterId(settings.clusterId())
                 .setGeneration(generation)
                 .setEnforcesReleaseTimeout(true)
@@ -156,8 +181,6 @@ final class Session {
 
     void registered(long heartbeatIntervalMs, long nowNs) {
         phase = SessionPhase.OPEN;
-        patience.answered(nowNs - phaseSinceNs);
-        isConfirmed = false;
         if (heartbeatIntervalMs > 0) {
             intervalNs = Nanos.ofMillis(heartbeatIntervalMs);
         }
@@ -194,7 +217,7 @@ final class Session {
         lastHeartbeatNs = nowNs;
         nextHeartbeatNs = nowNs + intervalNs;
         if (deadlineNs == Nanos.NEVER) {
-            deadlineNs = nowNs + silence();
+            deadlineNs = nowNs + responseTimeoutNs();
         }
         outputs.send(
                 stream,
@@ -219,17 +242,18 @@ final class Session {
      *
      * @return when the confirmed heartbeat was sent, or {@link Nanos#NEVER} if that is unknown or it was confirmed before
      */
-    long confirmed(long confirmedSequence, long nowNs) {
+    long confirmed(long confirmedSequence, boolean hasLease, long nowNs) {
         long sentAtNs = Nanos.NEVER;
         while (!unanswered.isEmpty() && unanswered.getFirst().sequence() <= confirmedSequence) {
             Sent sent = unanswered.removeFirst();
             sentAtNs = sent.sequence() == confirmedSequence ? sent.atNs() : Nanos.NEVER;
         }
         if (sentAtNs != Nanos.NEVER) {
-            isConfirmed = true;
-            patience.confirmed(nowNs - sentAtNs);
+            renewsLease = hasLease;
+            responseTimeout.onResponse(nowNs - sentAtNs);
+            connectTimeout.onResponse(nowNs - sentAtNs); // connections are too rare to keep that estimate current
             Sent oldest = unanswered.peekFirst();
-            deadlineNs = oldest == null ? Nanos.NEVER : oldest.atNs() + silence();
+            deadlineNs = oldest == null ? Nanos.NEVER : oldest.atNs() + responseTimeoutNs();
         }
         return sentAtNs;
     }
@@ -243,25 +267,18 @@ final class Session {
                 .orElse(Nanos.NEVER);
     }
 
-    /** How long heartbeats may stay unanswered before the stream is given up; longer at first, when a new controller has to serve everybody. */
-    private long silence() {
-        return (isConfirmed ? 1 : 3) * patience.answerNs() + intervalNs;
+    /** How long a registration or a heartbeat may stay unanswered. It includes one heartbeat interval, for a barrier. */
+    long responseTimeoutNs() {
+        return intervalNs
+                + Math.min(maxTimeoutNs, (renewsLease ? 1 : RELAXED_TIMEOUT_FACTOR) * responseTimeout.nextNs());
     }
 
-    /**
-     * True if the deadline has passed. If it passed long ago, this process was not running, and the answer may be waiting in the socket:
-     * then it gets a little more time, once.
-     */
+    /** True if the deadline has passed. A pause of this process extends it, because the response may be waiting in the socket. */
     boolean isOverdue(long nowNs) {
-        if (nowNs < deadlineNs) {
-            return false;
+        if (pauses.excuses(Math.min(deadlineNs, nowNs), nowNs)) {
+            deadlineNs = nowNs + PauseDetector.DEFAULT_THRESHOLD_NS;
         }
-        if (nowNs - deadlineNs > PAUSED_NS && extendedToNs != deadlineNs) {
-            deadlineNs = nowNs + PAUSED_NS;
-            extendedToNs = deadlineNs;
-            return false;
-        }
-        return true;
+        return nowNs >= deadlineNs;
     }
 
     long deadlineNs() {
@@ -274,24 +291,26 @@ final class Session {
 
     /** The deadline has passed. Returns what was late, for the log. */
     String overdue() {
-        if (phase == SessionPhase.CONNECTING) {
-            patience.timedOut();
-        } else if (phase == SessionPhase.OPEN) {
-            patience.unconfirmed();
-        }
+        (phase == SessionPhase.CONNECTING ? connectTimeout : responseTimeout).onTimeout();
         return switch (phase) {
             case CLOSED -> "closed";
             case CONNECTING ->
-                "no connection to " + endpoint + " within " + (deadlineNs - phaseSinceNs) / 1_000_000L + " ms";
+                "no connection to " + endpoint + " within " + (deadlineNs - openedNs) / 1_000_000L + " ms";
             case REGISTERING -> endpoint + " did not respond to the registration";
             case OPEN ->
-                "the controller at " + endpoint + " did not respond to heartbeats for " + silence() / 1_000_000L
+                "the controller at " + endpoint + " did not respond to heartbeats for "
+                        + (deadlineNs
+                                        - unanswered.stream()
+                                                .mapToLong(Sent::atNs)
+                                                .findFirst()
+                                                .orElse(lastHeartbeatNs))
+                                / 1_000_000L
                         + " ms";
         };
     }
 
-    /** Gives up the stream. @param tell false if it has ended already */
-    void close(boolean tell) {
+    /** Gives up the stream. */
+    void close() {
         if (phase == SessionPhase.CLOSED) {
             return;
         }
@@ -300,8 +319,6 @@ final class Session {
         deadlineNs = Nanos.NEVER;
         nextHeartbeatNs = Nanos.NEVER;
         unanswered.clear();
-        if (tell) {
-            outputs.disconnect(stream);
-        }
+        outputs.disconnect(stream);
     }
 }

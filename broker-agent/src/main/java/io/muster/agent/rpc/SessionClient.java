@@ -9,11 +9,15 @@ import io.muster.client.transport.StreamFailure;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionServiceGrpc;
 import io.muster.rpc.v1.SessionUp;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session stream over gRPC, one at a time. The core decides whom to call and when. Thread-safe; events
+ * Session streams over gRPC. The caller decides whom to call, and disconnects each stream, even one that has failed. Thread-safe; events
  * come from gRPC's threads.
  */
 public final class SessionClient implements AutoCloseable {
@@ -28,7 +32,7 @@ public final class SessionClient implements AutoCloseable {
 
     private final Channels channels;
     private final Events events;
-    private @Nullable Stream current;
+    private final Map<Long, Stream> streams = new HashMap<>();
 
     public SessionClient(Channels channels, Events events) {
         this.channels = channels;
@@ -45,39 +49,46 @@ public final class SessionClient implements AutoCloseable {
                 .build();
     }
 
-    /** Opens a stream and closes the previous one. */
     public synchronized void connect(long stream, String endpoint) {
-        close();
         Stream opened = new Stream(stream, endpoint);
-        current = opened;
+        streams.put(stream, opened);
         opened.open();
     }
 
-    /** Closes the stream. The core ignores events that still come from it. */
+    /** Closes the stream. The caller must ignore events that still come from it. */
     public synchronized void disconnect(long stream) {
-        if (current != null && current.number == stream) {
-            close();
+        Stream open = streams.remove(stream);
+        if (open != null) {
+            open.end();
         }
     }
 
-    /** Sends up the stream, if it is still the current one. */
+    /** Sends up the stream, unless it was disconnected. */
     public synchronized void send(long stream, SessionUp message) {
-        if (current != null && current.number == stream) {
-            current.send(message);
+        Stream open = streams.get(stream);
+        if (open != null) {
+            open.send(message);
+        }
+    }
+
+    /** Runs {@code action} once the stream's send buffer has room. Only one action may wait at a time. */
+    public synchronized void whenWritable(long stream, Runnable action) {
+        Stream open = streams.get(stream);
+        if (open != null) {
+            open.onWritable.set(action);
+            open.notifyIfWritable();
         }
     }
 
     @Override
     public synchronized void close() {
-        if (current != null) {
-            current.end();
-            current = null;
-        }
+        List.copyOf(streams.keySet()).forEach(this::disconnect);
     }
 
     private final class Stream implements ClientResponseObserver<SessionUp, SessionDown> {
         private final long number;
         private final String endpoint;
+        private final AtomicReference<@Nullable Runnable> onWritable = new AtomicReference<>();
         private @Nullable ManagedChannel channel;
         private volatile @Nullable ClientCallStreamObserver<SessionUp> up;
         private volatile boolean announced;
@@ -105,7 +116,16 @@ public final class SessionClient implements AutoCloseable {
                     announced = true;
                     events.connected(number);
                 }
+                notifyIfWritable();
             });
+        }
+
+        void notifyIfWritable() {
+            ClientCallStreamObserver<SessionUp> requests = up;
+            Runnable action = requests != null && requests.isReady() ? onWritable.getAndSet(null) : null;
+            if (action != null) {
+                action.run();
+            }
         }
 
         void send(SessionUp message) {

@@ -62,6 +62,11 @@ record Outputs(
     }
 
     @Override
+    public void switchFeed(String endpoint) {
+        feed.switchTo(endpoint);
+    }
+
+    @Override
     public void reopenFeed(String because) {
         if (!inbox.hasFeedSteps()) { // otherwise the agent is behind, not the feed
             feed.reopen(because);

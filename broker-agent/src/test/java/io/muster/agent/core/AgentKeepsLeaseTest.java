@@ -56,26 +56,42 @@ class AgentKeepsLeaseTest {
             rig.core.disconnected(rig.stream, "connection refused", rig.nowNs);
             rig.tick();
         }
-        rig.pass(700);
+        rig.pass(990);
         assertThat(rig.connects).containsExactly(controller);
 
-        rig.pass(100);
+        rig.pass(120);
         assertThat(rig.connects).hasSize(2).doesNotHaveDuplicates();
     }
 
     @Test
-    void aNewControllerThatDoesNotAnswerIsTriedAgainBeforeTheLastOne() {
+    void votersWithoutALeaderAreAskedAtMostOncePerTimeout() {
+        rig.core.controllerAnnounced(rig.core.controller(), 1, rig.nowNs);
+        rig.connects.clear();
+
+        for (int step = 0; step < 1_000; step++) {
+            rig.core.connected(rig.stream, rig.nowNs);
+            rig.refuse(RefusalCode.NOT_CONTROLLER, "no leader", "");
+            rig.pass(10);
+        }
+
+        assertThat(rig.connects).hasSizeBetween(10, 20);
+    }
+
+    @Test
+    void aSlowConnectionToAnAnnouncedControllerIsNotCancelled() {
         rig.connects.clear();
         rig.core.controllerAnnounced("new:1", 2, rig.nowNs);
+        rig.pass(3_900);
+        assertThat(rig.connects).containsExactly("new:1");
+    }
+
+    @Test
+    void anAnnouncedControllerIsRetriedWhenAllBootstrapServersAreGone() {
+        rig.core.controllerAnnounced("new:1", 2, rig.nowNs);
         rig.tick();
-
-        rig.pass(1_600);
-
-        assertThat(rig.connects)
-                .hasSize(4)
-                .startsWith("new:1", "new:1", "new:1")
-                .last()
-                .isNotEqualTo("new:1");
+        rig.connects.clear();
+        rig.pass(20_000);
+        assertThat(rig.connects).contains("new:1");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
+import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.Registered;
 import io.muster.rpc.v1.SessionDown;
@@ -32,6 +33,8 @@ final class AgentRig implements AgentOutputs, AgentListener {
     final List<Callback> calls = new ArrayList<>();
     final List<OwnershipHandle> changed = new ArrayList<>();
     final List<String> reopened = new ArrayList<>();
+    final List<String> feedSwitches = new ArrayList<>();
+    final List<LeaseRequest> leaseRequests = new ArrayList<>();
     final List<String> states = new ArrayList<>();
     final List<ReleaseOutcome> outcomes = new ArrayList<>();
     int lapsed;
@@ -83,6 +86,11 @@ final class AgentRig implements AgentOutputs, AgentListener {
     }
 
     @Override
+    public void requestLease(LeaseRequest request) {
+        leaseRequests.add(request);
+    }
+
+    @Override
     public void run(Callback callback) {
         calls.add(callback);
     }
@@ -105,6 +113,11 @@ final class AgentRig implements AgentOutputs, AgentListener {
     @Override
     public void leaseResumed() {
         leaseEvents.add("resumed");
+    }
+
+    @Override
+    public void switchFeed(String endpoint) {
+        feedSwitches.add(endpoint);
     }
 
     @Override

@@ -143,7 +143,9 @@ class AgentSessionTest {
     void attemptThatHangsIsGivenUpAfterTheRpcTimeout() {
         rig.core.start(rig.nowNs);
         rig.tick();
-        rig.pass(510);
+        rig.pass(499);
+        assertThat(rig.closed).isEmpty();
+        rig.pass(102);
         assertThat(rig.connects).hasSize(2);
         assertThat(rig.closed).containsExactly(1L);
     }

@@ -124,6 +124,7 @@ class SessionClientTest {
         voters.start("b:1", new Controller());
         client.connect(1, "a:1");
         awaitEvent("connected 1");
+        client.disconnect(1);
         client.connect(2, "b:1");
         awaitEvent("connected 2");
         client.send(1, heartbeat(1));

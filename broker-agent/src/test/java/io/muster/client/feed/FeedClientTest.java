@@ -157,4 +157,17 @@ class FeedClientTest {
         awaitOffset(2);
         assertThat(feed.requests).hasSize(1);
     }
+
+    @Test
+    void switchesToAGivenVoterWhileTheCurrentOneIsSilent() {
+        voters.start("a:1", new ScriptedFeed(new LogScript(), true));
+        client.start();
+        awaitOffset(1);
+        log.register(1, "i");
+        voter("relay:1", false);
+
+        client.switchTo("relay:1");
+
+        awaitOffset(2);
+    }
 }

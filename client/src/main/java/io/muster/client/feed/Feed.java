@@ -11,6 +11,9 @@ public interface Feed extends AutoCloseable {
      */
     void reopen(String because);
 
+    /** The current source may be unreachable: follows the voter at {@code endpoint}, "host:port", from now on. */
+    default void switchTo(String endpoint) {}
+
     /** Stops the feed. The listener may receive one more step. */
     @Override
     void close();

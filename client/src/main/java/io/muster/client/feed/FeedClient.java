@@ -81,6 +81,17 @@ public final class FeedClient implements Feed {
         });
     }
 
+    @Override
+    public void switchTo(String endpoint) {
+        execute(() -> {
+            if (current == null || !current.endpoint.equals(endpoint)) {
+                lost(current, "switching to " + endpoint);
+                sources.prefer(endpoint);
+                follow();
+            }
+        });
+    }
+
     /** Where a node's feed comes from: the other voters, or that node itself if there is no other. */
     public static List<String> othersThan(String self, List<String> servers) {
         List<String> others =

@@ -33,6 +33,12 @@ final class FeedSources {
         next = order.size() - 1;
     }
 
+    /** Makes this voter the next one. */
+    void prefer(String endpoint) {
+        learn(endpoint);
+        next = order.indexOf(endpoint);
+    }
+
     /** The next voter to try. */
     String take() {
         String endpoint = order.get(next);

@@ -24,6 +24,7 @@ import io.muster.controller.session.ReportedCopies;
 import io.muster.controller.session.ReportedPositions;
 import io.muster.controller.session.SessionContext;
 import io.muster.controller.session.SessionPeer;
+import io.muster.controller.session.SessionRelays;
 import io.muster.controller.submit.Submitter;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
@@ -137,7 +138,8 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 new ReportBudget(),
                 this::observed,
                 positions,
-                copies);
+                copies,
+                new SessionRelays(this));
         this.watchers = new ControllerWatchers(
                 () -> voters.get().setControllerEpoch(epoch).build(), liveness.fins());
     }
@@ -247,6 +249,11 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     /** A stream was opened; the session speaks through {@code peer}. */
     public BrokerSession newSession(SessionPeer peer) {
         return new BrokerSession(sessions, peer);
+    }
+
+    /** The sessions that this voter forwards while it is a follower. */
+    public SessionRelays relays() {
+        return sessions.relays();
     }
 
     /** The brokers that watch this voter for a change of controller. */
@@ -397,6 +404,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     @Override
     public void onLeaderKnown(Leadership newLeadership) {
         leadership = newLeadership;
+        environment.loop().execute(relays()::onLeaderChanged);
         environment.loop().execute(watchers::announce); // a broker may not watch that voter yet
     }
 

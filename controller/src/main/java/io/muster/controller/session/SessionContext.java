@@ -20,7 +20,8 @@ public record SessionContext(
 
         Supplier<ObservedStatus> observed,
         ReportedPositions positions,
-        ReportedCopies copies) {
+        ReportedCopies copies,
+        SessionRelays relays) {
     SessionSettings settings() {
         return inForce.get();
     }

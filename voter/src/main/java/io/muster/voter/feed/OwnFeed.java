@@ -119,6 +119,16 @@ public final class OwnFeed implements Feed, LogListener {
         now.reopen(because);
     }
 
+    @Override
+    public synchronized void switchTo(String endpoint) {
+        if (other == null && !closed) {
+            followOther();
+        }
+        if (other != null) {
+            other.switchTo(endpoint);
+        }
+    }
+
     private void followOther() {
         otherOffset = UNHEARD;
         Feed made = others.apply(new FeedListener() {

@@ -23,6 +23,7 @@ import io.muster.rpc.v1.SessionUp;
 import io.muster.rpc.v1.WatchControllerRequest;
 import io.muster.security.Caller;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -51,21 +52,26 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
 
     @Override
     public StreamObserver<SessionUp> session(StreamObserver<SessionDown> down) {
+        ServerCallStreamObserver<SessionDown> call = (ServerCallStreamObserver<SessionDown>) down;
         Peer peer = new Peer(down, SocketPair.currentPath());
         BrokerSession session = controller.newSession(peer);
         SessionStream stream = SessionStream.CURRENT.get();
-        if (down instanceof ServerCallStreamObserver<SessionDown> call) {
-            call.setOnCancelHandler(() -> {});
-        }
+        call.setOnCancelHandler(() -> {});
+        call.disableAutoRequest();
+        Runnable readNext = () -> call.request(1);
+        readNext.run();
         return new StreamObserver<>() {
             @Override
             public void onNext(SessionUp message) {
-                int broker = message.getRegister().getBroker().getBrokerId();
-                if (message.hasRegister() && !Caller.maySpeakFor(broker)) {
-                    peer.fail(notOwn(broker));
+                Optional<StatusRuntimeException> denial =
+                        message.hasRegister() ? authorize(message.getRegister()) : Optional.empty();
+                if (denial.isPresent()) {
+                    peer.fail(denial.get());
+                    session.onClosed(SessionEnd.BY_THIS_NODE, nanoClock.getAsLong());
                     return;
                 }
                 session.onMessage(message, nanoClock.getAsLong());
+                session.whenReady(readNext);
                 if (message.hasRegister()) {
                     onRegister.accept(message.getRegister());
                 }
@@ -111,6 +117,20 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
                 .watchers()
                 .confirmDeath(request.getBrokerId(), request.getIncarnation(), nanoClock.getAsLong()));
         reply.onCompleted();
+    }
+
+    /** Returns the error if the caller may not send this. A relaying voter has checked the broker's certificate itself. */
+    private Optional<StatusRuntimeException> authorize(Register register) {
+        if (!register.hasRelayedBy()) {
+            int broker = register.getBroker().getBrokerId();
+            return Caller.maySpeakFor(broker) ? Optional.empty() : Optional.of(notOwn(broker));
+        }
+        int voter = register.getRelayedBy();
+        if (Caller.maySpeakForVoter(voter) && controller.isVoter(voter)) {
+            return Optional.empty();
+        }
+        String problem = "Only a voter may relay a session, and the caller is not voter " + voter + ".";
+        return Optional.of(ErrorStatus.of(new MusterException(ErrorCode.PERMISSION_DENIED, problem), ""));
     }
 
     /** A certificate is good for the session of its own node only; otherwise any node could take the place of another. */

@@ -25,20 +25,19 @@ import io.muster.testkit.sim.work.CallJournal;
 import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.work.SimWork;
 import io.muster.testkit.sim.work.WorkHost;
-import io.muster.testkit.sim.world.AddressBook;
 import io.muster.testkit.sim.world.Alarm;
-import io.muster.testkit.sim.world.Channel;
 import io.muster.testkit.sim.world.ConnectionEnd;
 import io.muster.testkit.sim.world.NodeClock;
 import io.muster.testkit.sim.world.SimMachine;
-import io.muster.testkit.sim.world.SimNetwork;
 import io.muster.testkit.sim.world.SimProcess;
 import io.muster.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -67,8 +66,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private final AgentCore core;
     private final SimFeed feed;
     private final List<SimLeaseStream> leaseStreams = new ArrayList<>();
-    private @Nullable Channel channel;
-    private long openStream = -1;
+    private final Map<Long, SimSessionClient> streams = new TreeMap<>();
     private final Alarm tick;
     private final BrokerWork work;
 
@@ -205,9 +203,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         process.after(patienceNs, () -> {
             if (bugs.closesPortBeforeTheLastGuard()) {
                 host.machine().closePort();
-                if (channel != null) {
-                    channel.lose(ConnectionEnd.FIN); // as a host does for a dead process
-                }
+                streams.values().forEach(stream -> stream.lose(ConnectionEnd.FIN)); // as for a dead process
             } else {
                 input(() -> core.quit(nowNs()));
             }
@@ -260,60 +256,23 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
 
     @Override
     public void connect(long stream, String endpoint) {
-        int target = AddressBook.nodeOf(endpoint.substring(0, endpoint.indexOf(':')));
-        SimNetwork network = world.network();
-        if (!network.connected(id(), target)) {
-            process.after(500 * MS, () -> input(() -> core.disconnected(stream, "no route", nowNs())));
-            return;
-        }
-        SimVoter voter = voters.running(target);
-        if (voter == null) {
-            process.after(
-                    network.delayNs(id(), target),
-                    () -> input(() -> core.disconnected(stream, "connection refused", nowNs())));
-            return;
-        }
-        openStream = stream;
-        SimSession[] session = new SimSession[1];
-        Channel opened = network.open(
-                process,
-                voter.process(),
-                () -> input(() -> core.disconnected(stream, "connection lost", nowNs())),
-                how -> {
-                    if (session[0] != null) {
-                        session[0].broken(how);
-                    }
-                });
-        channel = opened;
-        opened.up(() -> {
-            session[0] = new SimSession(
-                    shared, voter, opened, message -> input(() -> core.received(stream, message, nowNs())));
-            opened.down(() -> input(() -> core.connected(stream, nowNs())));
-        });
-        sessionOfStream = session;
+        SimSessionClient client = new SimSessionClient(shared, voters, process, world.queue()::nowNs);
+        streams.put(stream, client);
+        client.connect(
+                endpoint,
+                () -> input(() -> core.connected(stream, nowNs())),
+                message -> input(() -> core.received(stream, message, nowNs())),
+                reason -> input(() -> core.disconnected(stream, reason, nowNs())));
     }
-
-    private SimSession @Nullable [] sessionOfStream;
 
     @Override
     public void disconnect(long stream) {
-        if (stream == openStream && channel != null) {
-            channel.closeByClient();
-            channel = null;
-        }
+        Objects.requireNonNull(streams.remove(stream)).close();
     }
 
     @Override
     public void send(long stream, SessionUp message) {
-        SimSession @Nullable [] session = sessionOfStream;
-        if (stream == openStream && channel != null && session != null) {
-            long sentNs = world.queue().nowNs();
-            channel.upAtLeastOnce(() -> {
-                if (session[0] != null) {
-                    session[0].received(message, sentNs);
-                }
-            });
-        }
+        Objects.requireNonNull(streams.get(stream)).send(message);
     }
 
     // ---- the application
@@ -459,6 +418,11 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     }
 
     // ---- the feed
+
+    @Override
+    public void switchFeed(String endpoint) {
+        feed.switchTo(SimCluster.nodeOf(endpoint));
+    }
 
     @Override
     public void reopenFeed(String because) {

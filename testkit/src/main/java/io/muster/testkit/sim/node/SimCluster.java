@@ -424,6 +424,10 @@ public final class SimCluster {
         node(id).settings = differing;
     }
 
+    static int nodeOf(String endpoint) {
+        return AddressBook.nodeOf(endpoint.substring(0, endpoint.indexOf(':')));
+    }
+
     static String endpointOf(int node) {
         return AddressBook.nameOf(node) + ":" + PORT;
     }

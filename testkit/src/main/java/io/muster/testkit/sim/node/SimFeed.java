@@ -58,6 +58,14 @@ final class SimFeed implements FeedListener {
         open(because);
     }
 
+    void switchTo(int voter) {
+        int index = voters.ids().indexOf(voter);
+        if (index >= 0 && index != target % voters.ids().size()) {
+            target = index;
+            open("the session is relayed");
+        }
+    }
+
     void open(String because) {
         long mine = ++generation;
         int node = voters.ids().get(target % voters.ids().size());

@@ -53,6 +53,7 @@ final class SimSession implements SessionPeer {
         } else if (arrived.hasHeartbeat() && open) {
             voter.heartbeats().arrived(broker, this, sentNs);
         }
+        voter.messageSentNs = sentNs;
         session.onMessage(arrived, voter.nowNs());
         if (arrived.hasHeartbeat() && voter.unit().isActive() && confirmsAtOnce()) {
             answerAtOnce(arrived.getHeartbeat());

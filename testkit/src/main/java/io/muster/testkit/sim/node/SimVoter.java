@@ -30,6 +30,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
@@ -63,6 +64,8 @@ public final class SimVoter implements LogListener {
     private boolean tickScheduled;
     private boolean stalled;
     private long lagNs;
+    /** When the broker sent the session message that this voter is handling, in true time. */
+    long messageSentNs;
 
     SimVoter(
             Shared shared,
@@ -106,6 +109,8 @@ public final class SimVoter implements LogListener {
                     throw new InvariantBroken(2, "voter " + id() + " ends itself, " + reason);
                 });
         unit.collectReportsFrom(new SimReportSource(shared, voters, process));
+        unit.findEndpointsBy(node -> Optional.of(SimCluster.endpointOf(node)));
+        unit.relays().enable(process.node(), SimSessionClient.forRelays(shared, voters, process, () -> messageSentNs));
         this.summary = new StatusSummary(unit, nanoClock);
         this.heartbeats = new Heartbeats(world.queue(), clock);
     }
