@@ -7,6 +7,7 @@ import io.muster.controller.decide.membership.WithdrawLeases;
 import io.muster.metadata.image.ImageDelta.BrokerChange;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.task.PauseDetector;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,9 +37,9 @@ final class BrokerTracks {
 
     private volatile boolean wereClocksRestarted;
 
-    volatile long lastTickNs;
-    /** If the next tick comes later than this after the last one, the process was paused. */
-    volatile long longestGapNs;
+    /** Ticked by the liveness thread. */
+    volatile PauseDetector pauses;
+
     /** No check of an address is due before; only {@link AddressChecks} sets it, from several threads, and an early look is harmless. */
     volatile long nextCheckNs;
 
@@ -70,11 +71,10 @@ final class BrokerTracks {
         waiting = new ConfirmationQueue<>(appends, epoch, () -> settings.get().heartbeatIntervalNs() / 2, nowNs);
         pace = new FencingPace(nowNs);
         clockFloorNs = nowNs;
-        lastTickNs = nowNs;
         nextScanNs = nowNs;
         nextCheckNs = nowNs;
         long ownNs = settings.get().sessionTimeoutNs();
-        longestGapNs = ownNs / 2;
+        pauses = pauseDetector(settings.get(), nowNs);
         long longestNs = Math.max(ownNs, image.longestSessionTimeoutMs() * 1_000_000);
         long inheritedLeasesOverNs = nowNs + longestNs;
         for (Broker broker : image.brokers()) {
@@ -99,6 +99,13 @@ final class BrokerTracks {
     /** What there is while this voter does not lead: no broker is known. */
     static BrokerTracks none(Supplier<LivenessSettings> settings, Appends appends, ReportPoller poller) {
         return new BrokerTracks(0, MetadataImage.EMPTY, 0, settings, appends, poller);
+    }
+
+    /** For the next gap between two ticks; the settings may have changed since the last. */
+    static PauseDetector pauseDetector(LivenessSettings settings, long nowNs) {
+        PauseDetector detector = new PauseDetector(settings.sessionTimeoutNs() / 2);
+        detector.tick(nowNs);
+        return detector;
     }
 
     boolean isLeading() {

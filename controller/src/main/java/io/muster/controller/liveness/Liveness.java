@@ -154,16 +154,12 @@ public final class Liveness {
         if (!tracks.isLeading()) {
             return;
         }
-        long gapNs = nowNs - tracks.lastTickNs;
-        if (gapNs > tracks.longestGapNs) {
+        if (tracks.pauses.isOverdue(nowNs)) {
             LOG.warn(
-                    "This controller was paused for {} ms. Resetting all session timeouts, because unread heartbeats may be "
-                            + "queued.",
-                    gapNs / 1_000_000);
+                    "This controller was paused for over half a session timeout. Resetting all session timeouts, because unread heartbeats may be queued.");
             tracks.restartClocks(nowNs);
         }
-        tracks.longestGapNs = settings.get().sessionTimeoutNs() / 2;
-        tracks.lastTickNs = nowNs;
+        tracks.pauses = BrokerTracks.pauseDetector(settings.get(), nowNs);
         answers.sendConfirmed(tracks, nowNs);
         tracks.waiting.barrierIfNeeded(nowNs);
         prover.probe(tracks, nowNs);
