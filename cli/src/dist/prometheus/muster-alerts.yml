@@ -20,7 +20,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} nodes of {{ $labels.job }} report that they are the controller"
-          description: "A deposed controller cannot commit anything or renew leases, but it should notice within seconds that it no longer leads."
+          description: "A deposed controller cannot commit anything, but it should notice within seconds that it no longer leads."
           runbook: docs/runbooks/MusterSeveralControllers.md
 
   - name: muster-quorum
@@ -33,7 +33,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} has no controller"
-          description: "Leases are not renewed, so brokers stop owning partitions when their leases expire. There is no failover."
+          description: "Nothing can change or fail over. Brokers keep serving only while a majority of the voters renews their leases."
           runbook: docs/runbooks/MusterNoController.md
       - alert: MusterVoterBehind
         expr: max by (job) (muster_raft_high_watermark) - on (job) group_right muster_raft_high_watermark > 1000
@@ -59,7 +59,7 @@ groups:
           severity: warning
         annotations:
           summary: "Commits on {{ $labels.instance }} take {{ $value | humanizeDuration }}"
-          description: "A heartbeat is confirmed only by a commit, so slow commits shorten the leases and delay failover."
+          description: "Slow commits delay failover, hand-overs and every other change."
           runbook: docs/runbooks/MusterCommitsSlow.md
       - alert: MusterDecisionsWait
         expr: muster_event_queue_size > 500
@@ -123,7 +123,7 @@ groups:
           severity: warning
         annotations:
           summary: "The lease of broker {{ $labels.instance }} expired while it owned partitions"
-          description: "The broker stopped acting as their owner. Typical causes are a process pause, a network failure, or no controller."
+          description: "The broker stopped acting as their owner. Typical causes are a process pause, a network failure, or the loss of a majority of the voters."
           runbook: docs/runbooks/MusterLeasesLapse.md
       - alert: MusterLeaseRenewalsSlow
         expr: rate(muster_agent_heartbeat_confirmation_seconds_sum[5m]) / rate(muster_agent_heartbeat_confirmation_seconds_count[5m]) > 0.5
@@ -278,6 +278,24 @@ groups:
           summary: "{{ $labels.job }} loses its quorum if one more voter fails"
           description: "Without a majority, no lease is renewed and all work that requires a lease stops."
           runbook: docs/runbooks/MusterQuorumAtRisk.md
+      - alert: MusterLinksBroken
+        expr: muster_lease_links_broken > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} links between brokers and voters of {{ $labels.job }} are broken"
+          description: "These brokers tolerate fewer voter failures than intended. 'muster health' names both ends."
+          runbook: docs/runbooks/MusterLinksBroken.md
+      - alert: MusterVoterReportsMissing
+        expr: muster_lease_reports_missing > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Controller {{ $labels.instance }} receives no lease reports from {{ $value }} running voters"
+          description: "Without reports from a majority of the voters, a silent broker cannot fail over."
+          runbook: docs/runbooks/MusterVoterReportsMissing.md
       - alert: MusterNodeDown
         expr: up == 0 and on (job) last_over_time(muster_info[1h])
         for: 2m

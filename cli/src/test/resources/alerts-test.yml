@@ -166,3 +166,12 @@ tests:
     promql_expr_test:
       - {expr: 'count by (job) (ALERTS{alertname="MusterBrokersRefused",alertstate="firing"})', eval_time: 4m, exp_samples: [{labels: '{job="a"}', value: 1}]}
       - {expr: 'count by (job) (ALERTS{alertname="MusterBrokersRefused",alertstate="firing"})', eval_time: 7m, exp_samples: []}
+  - name: faults between running nodes, and a voter that merely restarts
+    interval: 5s
+    input_series:
+      - {series: 'muster_lease_links_broken{job="broken",instance="1"}', values: '1x60'}
+      - {series: 'muster_lease_reports_missing{job="broken",instance="1"}', values: '1x60'}
+      - {series: 'muster_lease_links_broken{job="restart",instance="1"}', values: '0x30 9x10 0x20'}
+      - {series: 'muster_lease_reports_missing{job="restart",instance="1"}', values: '0x30 1x10 0x20'}
+    promql_expr_test:
+      - {expr: 'count by (job) (ALERTS{alertname=~"MusterLinksBroken|MusterVoterReportsMissing",alertstate="firing"})', eval_time: 3m, exp_samples: [{labels: '{job="broken"}', value: 2}]}

@@ -74,14 +74,14 @@ final class NodeHealth {
         checks.add(new HealthCheck("storage", this::storageProblem));
         if (voter != null) {
             checks.add(new HealthCheck("log", voter::startProblem));
-            checks.add(new HealthCheck("leader", () -> voter.leaderProblem().filter(problem -> !needsNoQuorum())));
+            checks.add(new HealthCheck("leader", () -> voter.leaderProblem().filter(problem -> !isServing())));
             checks.add(new HealthCheck("caught_up", () -> voter.lagProblem(LAG_MAX)));
         }
         if (agent != null) {
             checks.add(new HealthCheck("broker_caught_up", () -> broker().flatMap(NodeHealth::feedProblem)));
             checks.add(new HealthCheck("broker_unfenced", () -> broker().flatMap(NodeHealth::ownershipProblem)));
             checks.add(HealthCheck.warning("advertised_address", () -> broker().flatMap(NodeHealth::addressProblem)));
-            checks.add(HealthCheck.warning("quorum", () -> broker().flatMap(NodeHealth::quorumNotice)));
+            checks.add(HealthCheck.warning("quorum", () -> broker().flatMap(this::quorumNotice)));
             checks.add(HealthCheck.warning("callbacks", () -> broker().flatMap(NodeHealth::callbacksProblem)));
         }
         if (removal != null) {
@@ -122,6 +122,7 @@ final class NodeHealth {
                 .setCallbacksDelayed(broker.callbacksDelayed())
                 .setPartitionsWithoutQuorum(
                         broker.state() == AgentState.NO_QUORUM ? broker.partitionsNeedingNoQuorum() : 0)
+                .setLeaseValid(broker.leaseLeftMs(System.nanoTime()) > 0)
                 .setPartitionsFailing(broker.partitionsFailing())
                 .setPartitionsWaiting(broker.partitionsWaiting())
                 .setUnreachable(addressProblem(broker).isPresent()));
@@ -134,12 +135,15 @@ final class NodeHealth {
                 .map(Agent::status);
     }
 
-    /** A node that serves partitions without a quorum must keep its clients, so a missing leader does not make it unready. */
-    private boolean needsNoQuorum() {
-        return broker().filter(status -> status.partitionsNeedingNoQuorum() > 0).isPresent();
+    /** A node that still serves must keep its clients, so a missing leader does not make it unready. */
+    private boolean isServing() {
+        return broker().filter(status -> ownershipProblem(status).isEmpty()).isPresent();
     }
 
-    private static Optional<String> quorumNotice(AgentStatus status) {
+    private Optional<String> quorumNotice(AgentStatus status) {
+        if (status.state() == AgentState.ACTIVE && voter != null) {
+            return voter.leaderProblem().map(problem -> problem + "; this broker serves while its lease is valid");
+        }
         return status.state() == AgentState.NO_QUORUM
                 ? Optional.of("no quorum, still serving " + status.partitionsNeedingNoQuorum()
                         + " token-fenced partitions; other partitions are not served")

@@ -77,7 +77,9 @@ class TakingNodesAwayTest {
             List<Integer> followers = start(cluster);
             int gone = followers.get(0);
             int other = followers.get(1);
-            assertThat(canStop(cluster, other).getCanStop()).isTrue();
+            await("all brokers have connected to the voters")
+                    .atMost(SOON)
+                    .until(() -> canStop(cluster, other).getCanStop());
 
             cluster.stop(gone);
             assertThat(failuresLeft(cluster)).as("after its exit").isZero();

@@ -50,17 +50,17 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
         this.registry = registry;
         confirmations = timer(
                         "muster.agent.heartbeat.confirmation",
-                        "Time from sending a heartbeat to its confirmation by a majority of the voters. Near the lease duration, "
+                        "Time from sending a lease request to its confirmation by a majority of the voters. Near the lease duration, "
                                 + "this broker is about to lose its partitions.")
                 .register(registry);
         renewals = Counter.builder("muster.agent.lease.renewals")
                 .description(
-                        "Confirmed heartbeats that renewed the lease. A broker without renewals loses its partitions.")
+                        "Renewals of the lease. A broker without renewals loses its partitions.")
                 .register(registry);
         refusals = Counter.builder("muster.agent.lease.refusals")
                 .description(
-                        "Confirmed heartbeats that did not renew the lease: this broker is fenced, or has not applied a revocation"
-                                + " in time.")
+                        "Answers that left this broker without a lease: it is fenced, has not applied a revocation in time,"
+ + " or does not reach a majority of the voters in time.")
                 .register(registry);
         suspensions = Counter.builder("muster.agent.lease.suspensions")
                 .description(

@@ -63,23 +63,17 @@ public final class Findings {
         if (failure != null && REFUSALS.contains(failure.code())) {
             findings.add(WARNING, String.valueOf(failure.getMessage()), "muster brokers list", "");
         } else if (failure != null) {
-            long served = report.getNodesList().stream()
-                    .mapToLong(NodeStatus::getPartitionsWithoutQuorum)
-                    .sum();
-            String consequence = served == 0
-                    ? "Without a controller, all work stops."
-                    : "Brokers still serve " + served
-                            + " token-fenced partitions without a quorum; all other work stops.";
             findings.add(
                     CRITICAL,
-                    outage(report) + " " + consequence
-                            + " Start a majority of the voters, and check that they reach each other.",
+                    outage(report) + " Nothing can change or fail over. " + remainingWork(report.getNodesList())
+                            + " Start a majority of the voters, and check their disks and that they reach each other.",
                     "muster nodes",
                     "MusterNoController");
         } else {
             findings.brokers(report.getCluster());
             findings.observed(report.getCluster());
             findings.voters(report.getCluster());
+            findings.found.addAll(LinkFindings.of(report.getCluster()));
             findings.quota(report.getCluster());
             findings.paused(report.getCluster().getPausedDurableResourcesList());
             report.getCluster()
@@ -108,6 +102,22 @@ public final class Findings {
         return voters.isEmpty() || report.getNodesCount() == 0 || 2 * up > voters.size()
                 ? "No controller responds."
                 : "Quorum lost: " + up + " of " + voters.size() + " voters up.";
+    }
+
+    /** Voters that cannot elect a controller may still renew leases. */
+    private static String remainingWork(List<NodeStatus> nodes) {
+        List<Integer> leased = nodes.stream()
+                .filter(NodeStatus::getLeaseValid)
+                .map(NodeStatus::getId)
+                .toList();
+        long withoutQuorum =
+                nodes.stream().mapToLong(NodeStatus::getPartitionsWithoutQuorum).sum();
+        String leases = leased.isEmpty()
+                ? "No broker is known to have a lease, and work that needs one stops."
+                : "Work continues under a valid lease on " + named("broker", leased) + ".";
+        return withoutQuorum == 0
+                ? leases
+                : leases + " Brokers still serve " + withoutQuorum + " token-fenced partitions without a quorum.";
     }
 
     private void brokers(ClusterStatus cluster) {

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /** The findings that follow from the observed status. A controller of an earlier release yields none. Pure. */
 final class ObservedFindings {
-    /** A controller failover may cause a single lapse. */
+    /** One long pause causes a single lapse. */
     private static final int LAPSES_MIN = 3;
 
     private static final int GIVE_UPS_MIN = 3;

@@ -1,5 +1,6 @@
 package io.muster.client.status;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.error.ErrorCode;
@@ -58,6 +59,42 @@ class FindingsTest {
 
         assertThat(judged.getHealth()).isEqualTo(Finding.Severity.WARNING);
         assertThat(judged.getFindings(0).getSentence()).startsWith("Durable resource orders is paused");
+    }
+
+    private String firstSentence() {
+        return Findings.judge(report.clone(), failure, NOW_MS).getFindings(0).getSentence();
+    }
+
+    @Test
+    void brokenLinksAreNamedByBothEndsAndSummarized() {
+        cluster.addBrokenLinksBuilder().setVoter(1).addBrokers(7);
+        assertThat(firstSentence()).startsWith("Broker 7 cannot reach voter 1. A broker");
+
+        cluster.addBrokenLinksBuilder().setVoter(2).addAllBrokers(IntStream.range(10, 310).boxed().toList());
+        cluster.addBrokenLinksBuilder().setVoter(3).addBrokers(7);
+        assertThat(firstSentence())
+                .startsWith("Broker 7 cannot reach voters 1, 3. Brokers 10, 11, 12, 13, 14 and 295 more cannot reach voter 2.");
+        assertThat(runbooks()).containsExactly("MusterLinksBroken");
+    }
+
+    @Test
+    void missingReportsBlockFailoverOnlyWithoutAMajority() {
+        cluster.addVotersWithoutReport(2).getQuorumBuilder().setLeaderId(1).setFailuresLeft(1);
+        assertThat(firstSentence()).contains("node 1", "voter 2").doesNotContain("cannot fail over");
+
+        cluster.addVotersWithoutReport(3);
+        assertThat(firstSentence()).contains("voters 2, 3", "cannot fail over");
+        assertThat(runbooks()).containsExactly("MusterVoterReportsMissing");
+    }
+
+    @Test
+    void workContinuesWithoutAControllerWhileLeasesAreValid() {
+        failure = new MusterException(ErrorCode.NOT_CONTROLLER, "none");
+        var broker = report.addNodesBuilder().setId(4).setLeaseValid(true);
+        assertThat(firstSentence()).contains("Work continues under a valid lease on broker 4").doesNotContain("stops");
+
+        broker.setLeaseValid(false);
+        assertThat(firstSentence()).contains("stops").doesNotContain("continues");
     }
 
     @Test

@@ -146,6 +146,16 @@ public final class VoterReports {
                 .map(report -> report.report().getVoterId());
     }
 
+    /** True if a majority has renewed the lease since then, according to the broker. */
+    public boolean isRenewedSince(int broker, long epoch, long sinceNs) {
+        return reports.stream().anyMatch(report -> report.renewedNs(broker, epoch).orElse(sinceNs) - sinceNs > 0);
+    }
+
+    /** The reports that have arrived since then. */
+    public List<ReceivedReport> since(long sinceNs) {
+        return reports.stream().filter(report -> report.atNs() - sinceNs >= 0).toList();
+    }
+
     private Stream<ReceivedReport> recent(long withinNs) {
         return reports.stream().filter(report -> own.atNs() - report.atNs() < withinNs);
     }

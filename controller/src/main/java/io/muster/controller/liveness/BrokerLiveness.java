@@ -7,12 +7,13 @@ import io.muster.rpc.v1.AddressState;
  *
  * @param lastContactMs milliseconds since its last heartbeat; -1 when this controller has heard none
  * @param leaseLeftMs milliseconds that its newest lease holds at most; 0 for none
+ * @param isLeaseConfirmed it has told a voter of a renewal that has not expired, so it may serve even without a session
  * @param hasSession its stream is open
  * @param address whether it is reachable at its advertised address; unspecified while that is not known
  * @param version the version of its software; empty without a session
  */
 public record BrokerLiveness(
-        long lastContactMs, long leaseLeftMs, boolean hasSession, AddressState address, String version) {
+        long lastContactMs, long leaseLeftMs, boolean isLeaseConfirmed, boolean hasSession, AddressState address, String version) {
     public static final BrokerLiveness UNKNOWN =
-            new BrokerLiveness(-1, 0, false, AddressState.ADDRESS_STATE_UNSPECIFIED, "");
+            new BrokerLiveness(-1, 0, false, false, AddressState.ADDRESS_STATE_UNSPECIFIED, "");
 }

@@ -5,6 +5,7 @@ import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.FencingLimits;
 import io.muster.controller.lease.BrokenLink;
 import io.muster.controller.lease.LeaseQuorum;
+import io.muster.controller.lease.ReceivedReport;
 import io.muster.controller.lease.VoterReports;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
@@ -196,7 +197,10 @@ public final class Liveness {
             long lease = track.isLive() ? Math.max(0, (tracks.leases().endNs(track) - nowNs) / 1_000_000) : 0;
             AddressState address = track.sink == null ? AddressState.ADDRESS_STATE_UNSPECIFIED : track.address.told;
             String version = track.sink == null ? "" : track.sink.version();
-            return new BrokerLiveness(contact, lease, track.sink != null, address, version);
+            boolean isConfirmed = tracks.poller.reports()
+                    .filter(reports -> reports.isRenewedSince(broker, track.epoch, nowNs - settings.get().leaseNs()))
+                    .isPresent();
+            return new BrokerLiveness(contact, lease, isConfirmed, track.sink != null, address, version);
         }
     }
 
@@ -217,6 +221,20 @@ public final class Liveness {
                                 .map(voter -> new BrokenLink(voter, track.id)))
                 .sorted(Comparator.comparingInt(BrokenLink::broker).thenComparingInt(BrokenLink::voter))
                 .toList();
+    }
+
+    /** Asks the voters for their reports without waiting for the next poll. */
+    public void refreshReports() {
+        term.tracks().poller.pollNow();
+    }
+
+    /** The voters' reports that have arrived since {@code sinceNs}. */
+    public List<ReceivedReport> reportsSince(long sinceNs) {
+        return term.tracks()
+                .poller
+                .reports()
+                .map(reports -> reports.since(sinceNs))
+                .orElse(List.of());
     }
 
     /** The Raft ids of the voters from which this controller has had no report for a session timeout. */

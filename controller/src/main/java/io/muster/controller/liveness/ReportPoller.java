@@ -28,6 +28,7 @@ final class ReportPoller {
     private final long startNs;
     private final Map<String, ReceivedReport> others = new ConcurrentHashMap<>();
     private final AtomicBoolean hasNews = new AtomicBoolean();
+    private final AtomicBoolean isPollRequested = new AtomicBoolean();
     private volatile @Nullable VoterReports reports;
     private OptionalLong polledNs = OptionalLong.empty();
     private boolean isUrgent = true;
@@ -65,6 +66,12 @@ final class ReportPoller {
         wake.run();
     }
 
+    /** Any thread. */
+    void pollNow() {
+        isPollRequested.set(true);
+        wake.run();
+    }
+
     long nextNs(LivenessSettings settings, long nowNs) {
         return polledNs.isEmpty()
                 ? nowNs
@@ -73,7 +80,7 @@ final class ReportPoller {
 
     /** Returns true if the failure scan is due. */
     boolean tick(BrokerTracks tracks, LivenessSettings settings, long nowNs) {
-        boolean isDue = nowNs - nextNs(settings, nowNs) >= 0;
+        boolean isDue = isPollRequested.getAndSet(false) || nowNs - nextNs(settings, nowNs) >= 0;
         if (isDue) {
             // Also below the format level, so that the connections are ready.
             polledNs = OptionalLong.of(nowNs);

@@ -123,6 +123,16 @@ public final class ControllerMetrics implements ControllerEvents {
                         + "detecting their death takes the full session timeout",
                 controller,
                 u -> u.liveness().unreachableAddresses());
+        gauge(
+                "muster.lease.links.broken",
+                "Pairs of a running broker and a running voter that its lease requests do not reach; 0 except on the controller",
+                controller,
+                u -> u.liveness().brokenLinks(System.nanoTime()).size());
+        gauge(
+                "muster.lease.reports.missing",
+                "Running voters whose lease reports do not reach the controller; 0 except on the controller",
+                controller,
+                u -> u.runningVotersWithoutReport(System.nanoTime()).size());
         counter(
                 "muster.heartbeats",
                 "Heartbeats received",
@@ -130,7 +140,7 @@ public final class ControllerMetrics implements ControllerEvents {
                 u -> u.liveness().heartbeats());
         counter(
                 "muster.lease.renewals",
-                "Leases granted",
+                "Lease requests that this voter granted; below format level 6, only the controller grants them",
                 controller,
                 u -> u.liveness().leaseRenewals());
         counter(

@@ -11,7 +11,7 @@ import io.muster.rpc.v1.ReplicaStatus.State;
  * @param report its last report to this controller, which is outdated unless it {@code isHeard}
  * @param isHeard it has sent a heartbeat within the lease duration
  * @param isSilent it has sent none for that long; a new controller finds a broker neither heard nor silent
- * @param mayHaveLease by the controller's clock; false proves that it has none
+ * @param mayHaveLease false if its lease has ended by the controller's clock, or if it is silent and no voter knows of a renewal
  */
 record ObservedBroker(
         int id,
@@ -28,7 +28,7 @@ record ObservedBroker(
     }
 
     boolean lacksLease() {
-        return !mayHaveLease || isSilent || (isHeard && report.leaseLostNs().isPresent());
+        return !mayHaveLease || (isHeard && report.leaseLostNs().isPresent());
     }
 
     BrokerConditions conditions() {

@@ -163,7 +163,7 @@ public final class ObservedStatus {
                 hasReported && !isSilent,
                 isSilent,
                 life.hasSession(),
-                grants == null || life.leaseLeftMs() > 0,
+                grants == null || (life.leaseLeftMs() > 0 && (!isSilent || life.isLeaseConfirmed())),
                 new ConditionsCursor());
     }
 }

@@ -5,6 +5,7 @@ import io.muster.controller.confirm.StrictReads;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.MetadataQuota;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.duties.Duties;
 import io.muster.controller.lease.LeaseQuorum;
@@ -33,12 +34,14 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.MetadataLog;
+import io.muster.metadata.log.VoterSeat;
 import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -244,6 +247,22 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     /** Says how the controller reaches the other voters for their reports. */
     public void collectReportsFrom(ReportSource source) {
         otherVoters = source;
+    }
+
+    /** The node ids of the voters that have responded over Raft long after their last lease report, in order. */
+    public List<Integer> runningVotersWithoutReport(long nowNs) {
+        List<String> raftIds = liveness.votersWithoutReport(nowNs);
+        if (raftIds.isEmpty()) {
+            return List.of();
+        }
+        long recentMs = settings().liveness().sessionTimeoutNs() / 1_000_000 / 2;
+        Set<Integer> running = Voters.of(log.replication().voters(), recentMs).running();
+        return log.seats().stream()
+                .filter(seat -> raftIds.contains(seat.raftId()))
+                .map(VoterSeat::nodeId)
+                .filter(running::contains)
+                .sorted()
+                .toList();
     }
 
     /** A stream was opened; the session speaks through {@code peer}. */

@@ -118,7 +118,7 @@ final class HealingCluster {
 
     void failOver() {
         observed = ObservedStatus.begin(
-                (id, nowNs) -> new BrokerLiveness(0, 2_000, true, AddressState.ADDRESS_STATE_UNSPECIFIED, ""),
+                (id, nowNs) -> new BrokerLiveness(0, 2_000, true, true, AddressState.ADDRESS_STATE_UNSPECIFIED, ""),
                 () -> 2_000_000_000L,
                 decider.image(),
                 nowNs());

@@ -129,8 +129,8 @@ public final class BrokersCommand extends GroupCommand {
             description = {
                 "List all brokers with their state, how long they have been in it, and why. Fenced brokers are "
                         + "included.",
-                "LEASE is the time left on the newest lease that this controller granted. HEARD is the time since "
-                        + "its last heartbeat from the broker. Both are reset when another controller takes over.",
+                "LEASE is the controller's estimate of the time left on the lease. HEARD is the time since "
+                        + "its last heartbeat from the broker. It is reset when another controller takes over.",
                 "PROBLEMS counts failing and stuck replicas, lease lapses in the last 5 minutes, and ownership overlaps in the last 24 hours."
             })
     static final class ListAll extends ReadCommand<ListBrokersReply> implements Listing {

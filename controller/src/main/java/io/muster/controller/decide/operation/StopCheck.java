@@ -136,7 +136,8 @@ public final class StopCheck {
         return !stopping.contains(id) && evidence.isResponding(id) && brokers.mayLead(state, id);
     }
 
-    private void object(String reason) {
+    /** Adds a reason, a clause. */
+    public void object(String reason) {
         count++;
         if (reasons.size() < TOLD) {
             reasons.add(reason);

@@ -17,9 +17,11 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.log.ReplicationStatus;
 import io.muster.rpc.v1.BrokerInfo;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -87,16 +89,30 @@ final class AdminReads {
 
     /** Continues in the caller's context once it is known whether the quorum can do without {@code nodes}. */
     void withVoters(Collection<Integer> nodes, StreamObserver<?> reply, Consumer<Voters> use) {
+        when(runningVoters.before(nodes), reply, use);
+    }
+
+    /** Like {@link #withVoters}, and also passes the reason why leases would expire without {@code nodes}. */
+    void withVotersAndLeases(
+            Collection<Integer> nodes, StreamObserver<?> reply, BiConsumer<Voters, Optional<String>> use) {
+        withVoters(
+                nodes,
+                reply,
+                voters -> when(
+                        runningVoters.leaseObjection(voters, nodes, nanoClock.getAsLong()),
+                        reply,
+                        objection -> use.accept(voters, objection)));
+    }
+
+    private <T> void when(CompletableFuture<T> pending, StreamObserver<?> reply, Consumer<T> use) {
         Context caller = Context.current();
-        var unused = runningVoters
-                .before(nodes)
-                .whenComplete((voters, error) -> caller.run(() -> {
-                    if (error == null) {
-                        useImage(reply, image -> use.accept(voters));
-                    } else {
-                        replies.refuse(reply, error);
-                    }
-                }));
+        var unused = pending.whenComplete((result, error) -> caller.run(() -> {
+            if (error == null) {
+                useImage(reply, image -> use.accept(result));
+            } else {
+                replies.refuse(reply, error);
+            }
+        }));
     }
 
     static void checkSize(String what, int partitions) {

@@ -71,11 +71,12 @@ final class BrokerQueries {
             if (nodes.isEmpty()) {
                 throw new MusterException(ErrorCode.INVALID_ARGUMENT, "The request names no broker.");
             }
-            reads.withVoters(
+            reads.withVotersAndLeases(
                     nodes,
                     reply,
-                    voters -> reads.read(false, reply, image -> {
+                    (voters, leaseObjection) -> reads.read(false, reply, image -> {
                         StopCheck check = new StopCheck(image, voters, nodes, reads.observe(image));
+                        leaseObjection.ifPresent(check::object);
                         return CanStopReply.newBuilder()
                                 .setCanStop(check.count() == 0)
                                 .addAllReasons(check.reasons())

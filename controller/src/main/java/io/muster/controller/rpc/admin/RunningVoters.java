@@ -2,12 +2,15 @@ package io.muster.controller.rpc.admin;
 
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.cluster.Reconfiguration;
+import io.muster.controller.lease.VoterStop;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Finds out which voters are running before nodes are taken away. Only an answer after the request counts: a voter that crashed a moment
@@ -41,7 +44,39 @@ final class RunningVoters {
         if (isFirst) {
             var unused = controller.confirm(); // an append, which every running voter answers
         }
-        return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS))
-                .thenCompose(nothing -> poll(nodes, askedNs, false));
+        return pause().thenCompose(nothing -> poll(nodes, askedNs, false));
+    }
+
+    /**
+     * Completes with the reason why leases would expire without {@code nodes}, although the quorum can do without them.
+     *
+     * @param nowNs by the controller's clock
+     */
+    CompletableFuture<Optional<String>> leaseObjection(Voters voters, Collection<Integer> nodes, long nowNs) {
+        if (!controller.image().leases().areRenewedByMajority()
+                || voters.among(nodes).isEmpty()
+                || voters.objectionToLosing(nodes).isPresent()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        controller.liveness().refreshReports();
+        return awaitReports(
+                () -> new VoterStop(
+                        controller.image(),
+                        voters.all(),
+                        nodes,
+                        controller.liveness().reportsSince(nowNs)),
+                Reconfiguration.RESPONSE_TIMEOUT_MS);
+    }
+
+    private static CompletableFuture<Optional<String>> awaitReports(Supplier<VoterStop> check, long leftMs) {
+        VoterStop stop = check.get();
+        Optional<String> objection = stop.objection();
+        return objection.isEmpty() || stop.isComplete() || leftMs <= 0
+                ? CompletableFuture.completedFuture(objection)
+                : pause().thenCompose(nothing -> awaitReports(check, leftMs - POLL_MS));
+    }
+
+    private static CompletableFuture<Void> pause() {
+        return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS));
     }
 }

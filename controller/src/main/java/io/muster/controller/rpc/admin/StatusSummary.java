@@ -2,6 +2,7 @@ package io.muster.controller.rpc.admin;
 
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.explain.ReplicaShortage;
+import io.muster.controller.lease.BrokenLink;
 import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.controller.liveness.LivenessSettings;
 import io.muster.controller.observed.Observation;
@@ -19,6 +20,7 @@ import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.ReplicationStatus;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
+import io.muster.rpc.v1.BrokenLinks;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.PartitionTrouble;
@@ -31,6 +33,7 @@ import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -97,6 +100,7 @@ public final class StatusSummary implements LogListener {
                 .setSessionTimeoutMs(TimeUnit.NANOSECONDS.toMillis(liveness.sessionTimeoutNs()));
         controller.quota().warning(image).ifPresent(status::setMetadataQuotaWarning);
         addNodes(observation, status);
+        addLinks(status);
         addResources(observation, status);
         addMoves(image, status);
         addTroubles(observation, status);
@@ -124,6 +128,18 @@ public final class StatusSummary implements LogListener {
                     .clearIncarnation()
                     .clearDirectoryId());
         }
+    }
+
+    private void addLinks(ClusterStatus.Builder status) {
+        long nowNs = nanoClock.getAsLong();
+        Map<Integer, BrokenLinks.Builder> byVoter = new TreeMap<>();
+        for (BrokenLink link : controller.liveness().brokenLinks(nowNs)) {
+            byVoter.computeIfAbsent(
+                            link.voter(), voter -> BrokenLinks.newBuilder().setVoter(voter))
+                    .addBrokers(link.broker());
+        }
+        byVoter.values().forEach(status::addBrokenLinks);
+        status.addAllVotersWithoutReport(controller.runningVotersWithoutReport(nowNs));
     }
 
     private static void addResources(Observation observation, ClusterStatus.Builder status) {

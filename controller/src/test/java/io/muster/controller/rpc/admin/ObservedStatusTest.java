@@ -1,5 +1,6 @@
 package io.muster.controller.rpc.admin;
 
+import io.muster.controller.lease.Promises;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.client.status.Findings;
@@ -130,6 +131,22 @@ class ObservedStatusTest {
 
     private StatusReport health() {
         return Findings.judge(StatusReport.newBuilder().setCluster(summary.describe(rig.log.image())), null, 0);
+    }
+
+    @Test
+    void aLeaderThatRenewsItsLeaseWithoutASessionMayBeServing() {
+        long epoch = Objects.requireNonNull(brokers.remove(3)).epoch;
+        Promises.Stream renewals = rig.controller.promises().open(promise -> {});
+        for (int i = 0; i < 12; i++) {
+            renewals.onRequest(Rig.leaseRequest(3, epoch).setLeaseAgeMs(500).build());
+            pass(500);
+        }
+        assertThat(counts().getUnserved()).isZero();
+        assertThat(counts().getUnknown()).isEqualTo(2);
+        assertThat(health().getHealth()).isEqualTo(Finding.Severity.WARNING);
+
+        pass(1_500);
+        assertThat(counts().getUnserved()).isEqualTo(2);
     }
 
     private List<String> runbooks() {

@@ -1,5 +1,6 @@
 package io.muster.metadata.log.memory;
 
+import io.muster.metadata.log.VoterSeat;
 import io.muster.log.v1.LogEntry;
 import io.muster.metadata.image.InvariantViolation;
 import io.muster.metadata.image.MetadataImage;
@@ -97,6 +98,11 @@ public final class InMemoryMetadataLog implements MetadataLog {
     @Override
     public Leadership leadership() {
         return leadership;
+    }
+
+    @Override
+    public List<VoterSeat> seats() {
+        return quorum.seats(applied);
     }
 
     @Override

@@ -456,6 +456,14 @@ public final class InMemoryQuorum {
                 true));
     }
 
+    List<VoterSeat> seats(int applied) {
+        List<String> raftIds = voterSets.between(applied, applied).get(0);
+        return disks.keySet().stream()
+                .map(id -> new VoterSeat(voterSets.raftId(id), id, "memory:" + id))
+                .filter(seat -> raftIds.contains(seat.raftId()))
+                .toList();
+    }
+
     QuorumDriver driver() {
         return driver;
     }
