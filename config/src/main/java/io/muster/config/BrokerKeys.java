@@ -61,7 +61,7 @@ public final class BrokerKeys {
             KeyTypes.millis(10, 60_000),
             "500",
             Role.ALL,
-            "The interval between a broker's heartbeats. A registered broker uses the controller's value. Change this "
+            "The interval between a broker's heartbeats, and between its lease requests. A registered broker uses the controller's value. Change this "
                     + "and the other lease timings with `muster settings set`, without a restart.");
 
     public static final ConfigKey<Long> RPC_TIMEOUT_MS = withDefault(
@@ -78,9 +78,9 @@ public final class BrokerKeys {
             "two thirds of `broker.session.timeout.ms`",
             settings -> settings.find(BrokerKeys.SESSION_TIMEOUT_MS).map(session -> session * 2 / 3),
             Role.ALL,
-            "The lease duration. A lease starts when the broker sends a heartbeat, and is valid once the controller "
-                    + "has acknowledged that heartbeat. When it expires, the broker stops acting as owner without being told. "
-                    + "The lease must outlast one lost heartbeat (2 × `broker.heartbeat.interval.ms` + `broker.rpc.timeout.ms` <"
+            "The lease duration. A lease starts when the broker sends a request, and is valid once a majority of the voters "
+                    + "has granted it. When it expires, the broker stops acting as owner without being told. "
+                    + "The lease must outlast one lost request (2 × `broker.heartbeat.interval.ms` + `broker.rpc.timeout.ms` <"
                     + " `broker.lease.ms`) and expire before the session (`broker.lease.ms` + `broker.clock.drift.margin.ms` < "
                     + "`broker.session.timeout.ms`).");
 
@@ -98,7 +98,7 @@ public final class BrokerKeys {
             KeyTypes.millis(50, HOUR_MS),
             "3000",
             Role.ALL,
-            "How long the controller waits for a heartbeat before it fences the broker and moves its partitions. Use "
+            "How long a broker may go unheard by a majority of the voters before the controller fences it and moves its partitions. Use "
                     + "the same value in every voter's config file. A cluster-wide value from `muster settings set` overrides "
                     + "it.");
 

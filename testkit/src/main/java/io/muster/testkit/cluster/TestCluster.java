@@ -182,14 +182,14 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Cuts a member off from the controller, until {@link #heal}. Its lease expires after a second or two, and its guards refuse. Others take over
+     * Cuts a member off from all voters, until {@link #heal}. Its lease expires after a second or two, and its guards refuse. Others take over
      * when the session timeout has passed, since a member that still runs is not proved dead. To the others, a long pause looks the same.
      */
     public void cut(int id) {
         running(id).muster().cutOff(true);
     }
 
-    /** Reconnects a member to the controller. */
+    /** Reconnects a member to the voters. */
     public void heal(int id) {
         running(id).muster().cutOff(false);
     }

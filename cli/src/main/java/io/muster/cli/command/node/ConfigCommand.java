@@ -1,5 +1,6 @@
 package io.muster.cli.command.node;
 
+import io.muster.metadata.record.Feature;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.muster.cli.command.GroupCommand;
@@ -13,7 +14,7 @@ import io.muster.node.LocalFiles;
 import io.muster.node.config.EffectiveValue;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.config.NodeConfigReader;
-import io.muster.node.config.RoundTrips;
+import io.muster.node.config.Tolerances;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,10 +68,10 @@ public final class ConfigCommand extends GroupCommand {
                         .text("VALUE", EffectiveValue::value)
                         .text("SOURCE", EffectiveValue::source)
                         .print(out, config.effective());
-                out.println(
-                        "With these values, leases survive one lost heartbeat if the round trip between hosts is "
-                                + "at most " + RoundTrips.bearableMs(config)
-                                + " ms. With a longer round trip, one lost heartbeat costs the broker the ownership of all its partitions.");
+                Tolerances tolerated = Tolerances.of(config);
+                out.println("These timeouts tolerate a round trip of at most " + tolerated.roundTripMs() + " ms, and a broker pause of "
+                        + tolerated.pauseMs() + " ms minus one round trip.");
+                out.println("A cluster below format level " + Feature.MAJORITY_LEASES.level() + " tolerates less; see docs/sizing.md#timeouts.");
             }
             out.flush();
             return ExitCodes.OK;
@@ -88,7 +89,9 @@ public final class ConfigCommand extends GroupCommand {
             JsonObject answer = new JsonObject();
             answer.addProperty("file", file.toString());
             answer.addProperty("nodeId", config.nodeId());
-            answer.addProperty("bearsRoundTripMs", RoundTrips.bearableMs(config));
+            Tolerances tolerated = Tolerances.of(config);
+answer.addProperty("bearsRoundTripMs", tolerated.roundTripMs());
+answer.addProperty("longestPauseMs", tolerated.pauseMs());
             answer.add("values", values);
             return answer;
         }
