@@ -50,24 +50,30 @@ class TimersTableTest {
     }
 
     private Map<String, String> printed(String settings) throws IOException {
-        JsonObject broker = check(settings + "process.roles=broker\ncontroller.quorum.bootstrap.servers=127.0.0.1:9091\n");
-        JsonObject voter = check(settings + "process.roles=controller,broker\ncontroller.quorum.voters=1@127.0.0.1:9190\n");
+        JsonObject broker =
+                check(settings + "process.roles=broker\ncontroller.quorum.bootstrap.servers=127.0.0.1:9091\n");
+        JsonObject voter =
+                check(settings + "process.roles=controller,broker\ncontroller.quorum.voters=1@127.0.0.1:9190\n");
         Map<String, String> figures = new HashMap<>();
         for (JsonElement element : voter.getAsJsonArray("values")) {
             JsonObject setting = element.getAsJsonObject();
             figures.put(setting.get("key").getAsString(), setting.get("value").getAsString());
         }
         figures.put("longest pause", broker.get("longestPauseMs").getAsString());
-        figures.put("longest round trip of a broker", broker.get("bearsRoundTripMs").getAsString());
-        figures.put("longest round trip of a voter", voter.get("bearsRoundTripMs").getAsString());
+        figures.put(
+                "longest round trip of a broker", broker.get("bearsRoundTripMs").getAsString());
+        figures.put(
+                "longest round trip of a voter", voter.get("bearsRoundTripMs").getAsString());
         return figures;
     }
 
     private JsonObject check(String settings) throws IOException {
-        Path file = Files.writeString(dir.resolve("node.properties"), "node.id=1\nlistener=127.0.0.1:9090\nlog.dir=data\n" + settings);
+        Path file = Files.writeString(
+                dir.resolve("node.properties"), "node.id=1\nlistener=127.0.0.1:9090\nlog.dir=data\n" + settings);
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int exitCode = Main.run(new PrintWriter(out), new PrintWriter(err), "config", "check", "-o", "json", file.toString());
+        int exitCode =
+                Main.run(new PrintWriter(out), new PrintWriter(err), "config", "check", "-o", "json", file.toString());
         assertThat(exitCode).as("%s", err).isZero();
         return JsonParser.parseString(out.toString()).getAsJsonObject();
     }

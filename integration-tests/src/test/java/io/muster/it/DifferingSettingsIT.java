@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The session timeout is lowered by a rolling restart, and a broker stands still while the last voter with the old value goes. */
 @Tag("leases")
 class DifferingSettingsIT {
-    private static final long OLD_LEASE_MS = 8000;
+    private static final Duration NEW_SESSION = Duration.ofMillis(1500);
 
     @TempDir
     Path dir;
@@ -50,13 +50,18 @@ class DifferingSettingsIT {
                 return false;
             }
 
-            long pausedNs = System.nanoTime();
+            cluster.awaitCanStop(first);
+            long askedNs = System.nanoTime();
+            long leaseLeftNs = (long) (1e9 * cluster.node(4).metric("muster_agent_lease_left_seconds"));
             cluster.node(4).pause();
+            assertThat(Duration.ofNanos(leaseLeftNs))
+                    .as("the followers promise the lease of the log, not of their files")
+                    .isGreaterThan(NEW_SESSION);
             cluster.node(first).stop();
             cluster.awaitThat("another node is the controller", () -> cluster.controllerId() != first);
             cluster.awaitState(BrokerState.FENCED, 4);
             // By its own timeout the new controller would have fenced broker 4 sooner. Load can only add time.
-            assertThat(Duration.ofNanos(System.nanoTime() - pausedNs)).isGreaterThan(Duration.ofMillis(OLD_LEASE_MS));
+            assertThat(System.nanoTime() - askedNs).isGreaterThan(leaseLeftNs);
             cluster.node(4).resume();
             cluster.awaitUnfenced(4);
             cluster.awaitLeads(4);
@@ -68,7 +73,10 @@ class DifferingSettingsIT {
     private static void lower(Path config) throws IOException {
         ProcessCluster.write(
                 config,
-                Files.readString(config).replace("broker.session.timeout.ms=12000", "broker.session.timeout.ms=1500")
+                Files.readString(config)
+                                .replace(
+                                        "broker.session.timeout.ms=12000",
+                                        "broker.session.timeout.ms=" + NEW_SESSION.toMillis())
                         + "broker.heartbeat.interval.ms=200\nbroker.rpc.timeout.ms=300\n");
     }
 }

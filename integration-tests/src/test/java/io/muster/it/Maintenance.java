@@ -7,14 +7,11 @@ import java.util.Optional;
 
 /** Faults that come from operators: a certificate is revoked by mistake, an upgrade is stopped half-way. Used by the nemesis's lane of processes. */
 final class Maintenance {
-    /** Then the upgrade is finished, so that the faults of the new format level follow in the same run. */
-    private static final int VERSION_CHANGES = 4;
-
     private final ProcessCluster cluster;
     private final Nemesis nemesis;
     private final Optional<Path> earlier;
     private volatile boolean isFinal;
-    private int versionChanges;
+    private volatile long finishFromNanos;
 
     /** @param earlier the distribution of an earlier version, if nodes change between it and this one */
     Maintenance(ProcessCluster cluster, Nemesis nemesis, Optional<Path> earlier) {
@@ -25,6 +22,15 @@ final class Maintenance {
 
     boolean changesVersions() {
         return earlier.isPresent() && !isFinal;
+    }
+
+    /** From then on, the remaining nodes are upgraded and the format level is finalized, while the network faults continue. */
+    void finishUpgradeFrom(long nanos) {
+        finishFromNanos = nanos;
+    }
+
+    boolean isFinishingUpgrade() {
+        return changesVersions() && System.nanoTime() - finishFromNanos >= 0;
     }
 
     /** Everybody refuses the node meanwhile, also if it is the controller. It must come back by itself. */
@@ -44,10 +50,11 @@ final class Maintenance {
                 .build()));
     }
 
-    /** From this version to the earlier one, or back. */
+    /** From this version to the earlier one, or back; or finishes the upgrade if that is due. */
     void changeVersion(NodeProcess node) {
-        restartWithTheOther(node);
-        if (++versionChanges == VERSION_CHANGES) {
+        if (!isFinishingUpgrade()) {
+            restartWithTheOther(node);
+        } else {
             cluster.nodes().stream()
                     .filter(old -> !old.home().equals(Distribution.home()))
                     .forEach(this::restartWithTheOther);
@@ -61,9 +68,11 @@ final class Maintenance {
         nemesis.expectAlive(node);
         boolean isNew = node.home().equals(Distribution.home());
         nemesis.note("node " + node.id() + " restarts with " + (isNew ? "the earlier" : "this") + " version");
-        node.stop();
-        node.setHome(isNew ? earlier.orElseThrow() : Distribution.home());
-        node.start();
-        nemesis.awaitListening(node);
+        nemesis.whileDown(FaultKind.VERSION, node, () -> {
+            node.stop();
+            node.setHome(isNew ? earlier.orElseThrow() : Distribution.home());
+            node.start();
+            nemesis.awaitListening(node);
+        });
     }
 }

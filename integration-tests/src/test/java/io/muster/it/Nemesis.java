@@ -150,8 +150,9 @@ final class Nemesis {
         return hasFailed;
     }
 
-    void start() {
+    void start(Duration planned) {
         startNanos = System.nanoTime();
+        maintenance.finishUpgradeFrom(startNanos + planned.toNanos() / 3);
         lane("nemesis-processes", TO_PROCESSES, true, new Random(seed));
         lane("nemesis-network", TO_NETWORK, false, new Random(seed + 1));
         lane("nemesis-application", TO_APPLICATION, false, new Random(seed + 2));
@@ -164,6 +165,9 @@ final class Nemesis {
                         FaultKind kind = changesVoters && turn % VOTER_CHANGE_EVERY == 0
                                 ? FaultKind.CHANGE_VOTERS
                                 : kinds.get(random.nextInt(kinds.size()));
+                        if (changesVoters && maintenance.isFinishingUpgrade()) {
+                            kind = FaultKind.VERSION;
+                        }
                         if (isPossible(kind)) {
                             runFault(kind, random);
                         }
@@ -313,8 +317,7 @@ final class Nemesis {
     /** The nodes that may be unable to vote during a fault. */
     private Set<Integer> impaired(FaultKind kind, int id) {
         return switch (kind) {
-            // the last change of version restarts all nodes
-            case KILL_ALL, VERSION -> Set.copyOf(ids());
+            case KILL_ALL -> Set.copyOf(ids());
             case KILL,
                     RESTART,
                     PAUSE,

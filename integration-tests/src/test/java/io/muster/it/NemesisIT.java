@@ -63,7 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
  * last fault has healed the cluster must converge without help; then the histories are judged against the log on the voters' disks.
  *
  * <p>{@code -Dmuster.nemesis.seed=} selects other harm (an even seed adds a grace period), {@code -Dmuster.nemesis.seconds=} does
- * more of it; {@code -Dmuster.nemesis.upgrade=true} has nodes change between an earlier version and this one.
+ * more of it; {@code -Dmuster.nemesis.upgrade=true} starts on the last release, and upgrades during the first half of the run.
  * A failed run keeps its directory, with the logs of the nodes.
  */
 @Tag("nemesis")
@@ -102,7 +102,7 @@ class NemesisIT {
         String impossible = NetworkLab.impossible().orElse("");
         Skip.unless(impossible.isEmpty(), impossible);
         System.out.println("nemesis: seed " + seed + "; again with -Dmuster.nemesis.seed=" + seed);
-        Optional<Path> earlier = upgrades ? Optional.of(EarlierVersion.LEVEL_2.distributionOrSkip()) : Optional.empty();
+        Optional<Path> earlier = upgrades ? Optional.of(EarlierVersion.LEVEL_5.distributionOrSkip()) : Optional.empty();
         try (NetworkLab lab = NetworkLab.create(BROKERS)) {
             run(lab, earlier);
         } finally {
@@ -292,7 +292,7 @@ class NemesisIT {
             loads.values().forEach(Thread::start);
             operating.start();
             recorder.begin();
-            nemesis.start();
+            nemesis.start(Duration.ofSeconds(seconds));
             long began = System.nanoTime();
             while (!nemesis.hasFailed()
                     && (secondsSince(began) < seconds
@@ -328,11 +328,9 @@ class NemesisIT {
 
     private List<Violation> checkSize(Nemesis nemesis) {
         List<Violation> violations = new ArrayList<>(new RunSize(recorder.operations(), nemesis.faults()).check());
-        // The store and the voter changes begin when the upgrade is final, which a short run does not reach.
-        if (!nemesis.changesVersions()) {
-            violations.addAll(dataSize().check());
-            violations.addAll(voterChangeCount(nemesis).check());
-        }
+        // The store and the voter changes begin when the upgrade is final, so no run passes without that.
+        violations.addAll(dataSize().check());
+        violations.addAll(voterChangeCount(nemesis).check());
         return violations;
     }
 

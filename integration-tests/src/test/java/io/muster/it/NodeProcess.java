@@ -193,6 +193,19 @@ final class NodeProcess extends ManagedProcess {
         return "--- last lines of node " + id() + "\n" + String.join("\n", lastLines(30));
     }
 
+    /** Its log lines about an expired lease, of all its processes. */
+    List<String> lapses() {
+        return output().lines()
+                .filter(line -> line.contains("the lease has expired"))
+                .toList();
+    }
+
+    /** The value of a metric without labels. */
+    double metric(String name) throws IOException {
+        return Double.parseDouble(
+                Script.found("(?m)^" + name + " (.*)", metrics()).get(0));
+    }
+
     /** The response of {@code /metrics}. */
     String metrics() throws IOException {
         try (InputStream in = URI.create("http://" + host() + ":" + httpPort() + "/metrics")

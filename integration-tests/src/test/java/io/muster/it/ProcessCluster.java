@@ -1,5 +1,6 @@
 package io.muster.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
@@ -11,6 +12,8 @@ import io.muster.config.ports.FreePorts;
 import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.CanStopReply;
+import io.muster.rpc.v1.CanStopRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
@@ -420,6 +423,27 @@ final class ProcessCluster implements AutoCloseable {
                                 && all.stream()
                                         .allMatch(p -> IntStream.of(brokers).anyMatch(b -> b == p.getLeader())))
                         .orElse(false));
+    }
+
+    void awaitCanStop(int node) {
+        CanStopRequest question =
+                CanStopRequest.newBuilder().addBrokers(node).setStrict(true).build();
+        awaitThat(
+                "node " + node + " can stop without harm",
+                () -> tryController(stub -> stub.canStop(question))
+                        .filter(CanStopReply::getCanStop)
+                        .isPresent());
+    }
+
+    /** Waits until the node has renewed its lease so many more times. Fails as soon as any node has logged a lapse. */
+    void awaitRenewalsWithoutLapse(NodeProcess node, int count) throws IOException {
+        String renewals = "muster_agent_lease_renewals_total";
+        double wanted = node.metric(renewals) + count;
+        awaitThat("node " + node.id() + " renews its lease " + count + " times", () -> {
+            boolean isDone = node.metric(renewals) >= wanted;
+            assertThat(nodes).flatMap(NodeProcess::lapses).isEmpty();
+            return isDone;
+        });
     }
 
     /** Waits until {@code broker} leads something. */

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.client.transport.Channels;
 import io.muster.log.v1.BrokerState;
-import io.muster.rpc.v1.CanStopReply;
-import io.muster.rpc.v1.CanStopRequest;
 import io.muster.security.Identity;
 import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
@@ -150,15 +148,7 @@ class TlsIT {
     /** Gives each node in turn other lines about security; the cluster must take a change after each restart. */
     private static void restartEach(ProcessCluster cluster, String... lines) {
         for (NodeProcess node : cluster.nodes()) {
-            CanStopRequest question = CanStopRequest.newBuilder()
-                    .addBrokers(node.id())
-                    .setStrict(true)
-                    .build();
-            cluster.awaitThat(
-                    "node " + node.id() + " can stop without harm",
-                    () -> cluster.tryController(stub -> stub.canStop(question))
-                            .filter(CanStopReply::getCanStop)
-                            .isPresent());
+            cluster.awaitCanStop(node.id());
             node.stop();
             rewrite(node.config(), lines);
             node.start();

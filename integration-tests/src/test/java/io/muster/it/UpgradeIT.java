@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.client.MusterClient;
 import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
-import io.muster.rpc.v1.CanStopReply;
-import io.muster.rpc.v1.CanStopRequest;
 import io.muster.rpc.v1.DescribeFeaturesRequest;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,13 +109,7 @@ class UpgradeIT {
 
     /** Restarts a node with another version. The cluster must take a change before and after. */
     private void replace(ProcessCluster cluster, int id, Path version, boolean isKilled) {
-        CanStopRequest question =
-                CanStopRequest.newBuilder().addBrokers(id).setStrict(true).build();
-        cluster.awaitThat(
-                "node " + id + " can stop without harm",
-                () -> cluster.tryController(stub -> stub.canStop(question))
-                        .filter(CanStopReply::getCanStop)
-                        .isPresent());
+        cluster.awaitCanStop(id);
         NodeProcess node = cluster.node(id);
         if (isKilled) {
             node.kill();

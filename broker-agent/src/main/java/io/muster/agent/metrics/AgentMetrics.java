@@ -54,13 +54,12 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
                                 + "this broker is about to lose its partitions.")
                 .register(registry);
         renewals = Counter.builder("muster.agent.lease.renewals")
-                .description(
-                        "Renewals of the lease. A broker without renewals loses its partitions.")
+                .description("Renewals of the lease. A broker without renewals loses its partitions.")
                 .register(registry);
         refusals = Counter.builder("muster.agent.lease.refusals")
                 .description(
                         "Answers that left this broker without a lease: it is fenced, has not applied a revocation in time,"
- + " or does not reach a majority of the voters in time.")
+                                + " or does not reach a majority of the voters in time.")
                 .register(registry);
         suspensions = Counter.builder("muster.agent.lease.suspensions")
                 .description(

@@ -1,6 +1,5 @@
 package io.muster.client.status;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.error.ErrorCode;
@@ -13,6 +12,7 @@ import io.muster.rpc.v1.PartitionTrouble;
 import io.muster.rpc.v1.StatusReport;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -70,10 +70,13 @@ class FindingsTest {
         cluster.addBrokenLinksBuilder().setVoter(1).addBrokers(7);
         assertThat(firstSentence()).startsWith("Broker 7 cannot reach voter 1. A broker");
 
-        cluster.addBrokenLinksBuilder().setVoter(2).addAllBrokers(IntStream.range(10, 310).boxed().toList());
+        cluster.addBrokenLinksBuilder()
+                .setVoter(2)
+                .addAllBrokers(IntStream.range(10, 310).boxed().toList());
         cluster.addBrokenLinksBuilder().setVoter(3).addBrokers(7);
         assertThat(firstSentence())
-                .startsWith("Broker 7 cannot reach voters 1, 3. Brokers 10, 11, 12, 13, 14 and 295 more cannot reach voter 2.");
+                .startsWith(
+                        "Broker 7 cannot reach voters 1, 3. Brokers 10, 11, 12, 13, 14 and 295 more cannot reach voter 2.");
         assertThat(runbooks()).containsExactly("MusterLinksBroken");
     }
 
@@ -91,7 +94,9 @@ class FindingsTest {
     void workContinuesWithoutAControllerWhileLeasesAreValid() {
         failure = new MusterException(ErrorCode.NOT_CONTROLLER, "none");
         var broker = report.addNodesBuilder().setId(4).setLeaseValid(true);
-        assertThat(firstSentence()).contains("Work continues under a valid lease on broker 4").doesNotContain("stops");
+        assertThat(firstSentence())
+                .contains("Work continues under a valid lease on broker 4")
+                .doesNotContain("stops");
 
         broker.setLeaseValid(false);
         assertThat(firstSentence()).contains("stops").doesNotContain("continues");

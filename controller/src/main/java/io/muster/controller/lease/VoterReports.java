@@ -148,7 +148,8 @@ public final class VoterReports {
 
     /** True if a majority has renewed the lease since then, according to the broker. */
     public boolean isRenewedSince(int broker, long epoch, long sinceNs) {
-        return reports.stream().anyMatch(report -> report.renewedNs(broker, epoch).orElse(sinceNs) - sinceNs > 0);
+        return reports.stream()
+                .anyMatch(report -> report.renewedNs(broker, epoch).orElse(sinceNs) - sinceNs > 0);
     }
 
     /** The reports that have arrived since then. */

@@ -13,7 +13,12 @@ import io.muster.rpc.v1.AddressState;
  * @param version the version of its software; empty without a session
  */
 public record BrokerLiveness(
-        long lastContactMs, long leaseLeftMs, boolean isLeaseConfirmed, boolean hasSession, AddressState address, String version) {
+        long lastContactMs,
+        long leaseLeftMs,
+        boolean isLeaseConfirmed,
+        boolean hasSession,
+        AddressState address,
+        String version) {
     public static final BrokerLiveness UNKNOWN =
             new BrokerLiveness(-1, 0, false, false, AddressState.ADDRESS_STATE_UNSPECIFIED, "");
 }

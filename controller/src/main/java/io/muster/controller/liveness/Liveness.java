@@ -197,8 +197,10 @@ public final class Liveness {
             long lease = track.isLive() ? Math.max(0, (tracks.leases().endNs(track) - nowNs) / 1_000_000) : 0;
             AddressState address = track.sink == null ? AddressState.ADDRESS_STATE_UNSPECIFIED : track.address.told;
             String version = track.sink == null ? "" : track.sink.version();
-            boolean isConfirmed = tracks.poller.reports()
-                    .filter(reports -> reports.isRenewedSince(broker, track.epoch, nowNs - settings.get().leaseNs()))
+            boolean isConfirmed = tracks.poller
+                    .reports()
+                    .filter(reports -> reports.isRenewedSince(
+                            broker, track.epoch, nowNs - settings.get().leaseNs()))
                     .isPresent();
             return new BrokerLiveness(contact, lease, isConfirmed, track.sink != null, address, version);
         }

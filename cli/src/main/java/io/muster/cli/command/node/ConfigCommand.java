@@ -1,6 +1,5 @@
 package io.muster.cli.command.node;
 
-import io.muster.metadata.record.Feature;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.muster.cli.command.GroupCommand;
@@ -10,6 +9,7 @@ import io.muster.cli.output.OutputOption;
 import io.muster.cli.output.Table;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.metadata.record.Feature;
 import io.muster.node.LocalFiles;
 import io.muster.node.config.EffectiveValue;
 import io.muster.node.config.NodeConfig;
@@ -69,9 +69,10 @@ public final class ConfigCommand extends GroupCommand {
                         .text("SOURCE", EffectiveValue::source)
                         .print(out, config.effective());
                 Tolerances tolerated = Tolerances.of(config);
-                out.println("These timeouts tolerate a round trip of at most " + tolerated.roundTripMs() + " ms, and a broker pause of "
-                        + tolerated.pauseMs() + " ms minus one round trip.");
-                out.println("A cluster below format level " + Feature.MAJORITY_LEASES.level() + " tolerates less; see docs/sizing.md#timeouts.");
+                out.println("These timeouts tolerate a round trip of at most " + tolerated.roundTripMs()
+                        + " ms, and a broker pause of " + tolerated.pauseMs() + " ms minus one round trip.");
+                out.println("A cluster below format level " + Feature.MAJORITY_LEASES.level()
+                        + " tolerates less; see docs/sizing.md#timeouts.");
             }
             out.flush();
             return ExitCodes.OK;
@@ -90,8 +91,8 @@ public final class ConfigCommand extends GroupCommand {
             answer.addProperty("file", file.toString());
             answer.addProperty("nodeId", config.nodeId());
             Tolerances tolerated = Tolerances.of(config);
-answer.addProperty("bearsRoundTripMs", tolerated.roundTripMs());
-answer.addProperty("longestPauseMs", tolerated.pauseMs());
+            answer.addProperty("bearsRoundTripMs", tolerated.roundTripMs());
+            answer.addProperty("longestPauseMs", tolerated.pauseMs());
             answer.add("values", values);
             return answer;
         }

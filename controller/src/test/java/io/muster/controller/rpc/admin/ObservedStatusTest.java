@@ -1,12 +1,12 @@
 package io.muster.controller.rpc.admin;
 
-import io.muster.controller.lease.Promises;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.client.status.Findings;
 import io.muster.controller.Rig;
 import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.lease.Promises;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.observed.UnservedTime;

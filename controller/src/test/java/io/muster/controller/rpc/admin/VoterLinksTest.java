@@ -1,18 +1,18 @@
 package io.muster.controller.rpc.admin;
 
-import io.muster.rpc.v1.Heartbeat;
-import io.muster.controller.lease.Promises;
-import io.muster.controller.runtime.ControllerEvents;
-import io.muster.controller.runtime.ControllerSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.Rig;
 import io.muster.controller.decide.Voters;
+import io.muster.controller.lease.Promises;
 import io.muster.controller.lease.VoterStop;
+import io.muster.controller.runtime.ControllerEvents;
+import io.muster.controller.runtime.ControllerSettings;
 import io.muster.metadata.log.memory.InMemoryQuorum;
 import io.muster.metadata.log.memory.QuorumDriver;
 import io.muster.rpc.v1.BrokenLinks;
 import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.Heartbeat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -55,7 +55,9 @@ class VoterLinksTest {
     private void pass(long ms) {
         for (long left = ms; left > 0; left -= 250) {
             broker.beatWithoutLeaseRequest(Heartbeat.newBuilder().setWantsUnfenced(true));
-            reachedByBroker.forEach(id -> promises(id).open(promise -> {}).onRequest(Rig.leaseRequest(7, broker.epoch).build()));
+            reachedByBroker.forEach(id -> promises(id)
+                    .open(promise -> {})
+                    .onRequest(Rig.leaseRequest(7, broker.epoch).build()));
             leader.pass(250, () -> voters.forEach(voter -> voter.nowNs = leader.nowNs));
         }
     }
@@ -66,7 +68,8 @@ class VoterLinksTest {
 
     private Optional<String> objection(Integer... nodes) {
         leader.nowNs++;
-        var answer = new RunningVoters(leader.controller).leaseObjection(new Voters(ALL, ALL), List.of(nodes), leader.nowNs);
+        var answer =
+                new RunningVoters(leader.controller).leaseObjection(new Voters(ALL, ALL), List.of(nodes), leader.nowNs);
         leader.settle();
         return answer.join();
     }
@@ -76,7 +79,9 @@ class VoterLinksTest {
         reachedByBroker.remove(2);
         pass(4_000);
 
-        assertThat(status().getBrokenLinksList()).containsExactly(BrokenLinks.newBuilder().setVoter(2).addBrokers(7).build());
+        assertThat(status().getBrokenLinksList())
+                .containsExactly(
+                        BrokenLinks.newBuilder().setVoter(2).addBrokers(7).build());
         assertThat(objection(3)).contains("broker 7 would lose its lease, which is not renewed by voter 2");
         assertThat(objection(2)).isEmpty();
         assertThat(objection(3, 7)).isEmpty();
@@ -102,7 +107,11 @@ class VoterLinksTest {
         long askedNs = leader.nowNs + 1;
         pass(500);
 
-        var stop = new VoterStop(leader.log.image(), ALL, List.of(3), leader.controller.liveness().reportsSince(askedNs));
+        var stop = new VoterStop(
+                leader.log.image(),
+                ALL,
+                List.of(3),
+                leader.controller.liveness().reportsSince(askedNs));
         assertThat(stop.isComplete()).isFalse();
         assertThat(stop.objection()).contains("the controller has no lease report from voter 2");
     }

@@ -1,6 +1,5 @@
 package io.muster.metadata.log.memory;
 
-import io.muster.metadata.log.VoterSeat;
 import io.muster.log.v1.LogEntry;
 import io.muster.metadata.image.InvariantViolation;
 import io.muster.metadata.image.MetadataImage;
@@ -12,6 +11,7 @@ import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.MetadataLog;
 import io.muster.metadata.log.Replica;
 import io.muster.metadata.log.ReplicationStatus;
+import io.muster.metadata.log.VoterSeat;
 import io.muster.metadata.log.VoterView;
 import io.muster.metadata.record.LogCodec;
 import java.nio.ByteBuffer;
