@@ -33,17 +33,24 @@ final class SimLeaseStream {
             }
             connection = new Connection(voter);
         }
-        Promises.Stream stream = connection.stream;
-        connection.channel.upAtLeastOnce(() -> stream.onRequest(request));
+        Connection open = connection;
+        open.channel.upAtLeastOnce(() -> open.receive(request));
     }
 
     private final class Connection {
         final Promises.Stream stream;
         final Channel channel;
+        final Arrivals arrivals;
 
         Connection(SimVoter voter) {
+            arrivals = voter.leaseRequests();
             stream = voter.unit().promises().open(this::answer);
             channel = shared.world().network().open(process, voter.process(), () -> {}, how -> stream.close());
+        }
+
+        void receive(LeaseRequest request) {
+            arrivals.add(request.getIncarnation());
+            stream.onRequest(request);
         }
 
         private void answer(LeasePromise promise) {

@@ -17,9 +17,11 @@ final class SimReportSource implements ReportSource {
     private final SimNetwork network;
     private final Voters voters;
     private final SimProcess process;
+    private final Arrivals arrivals;
     private final Map<Integer, Long> retryAtNs = new HashMap<>();
 
-    SimReportSource(Shared shared, Voters voters, SimProcess process) {
+    SimReportSource(Shared shared, Voters voters, SimProcess process, Arrivals arrivals) {
+        this.arrivals = arrivals;
         this.shared = shared;
         this.network = shared.world().network();
         this.voters = voters;
@@ -44,6 +46,9 @@ final class SimReportSource implements ReportSource {
         if (network.canCall(process.node(), voter.id())) {
             process.after(network.delayNs(voter.id(), process.node()), () -> {
                 retryAtNs.remove(voter.id());
+                if (report.getAppliedOffset() > 0) {
+                    arrivals.add(report.getRaftId());
+                }
                 onReport.accept(report);
             });
         }

@@ -59,6 +59,8 @@ public final class SimVoter implements LogListener {
     private final Alarm poll;
     private final Alarm tick;
     private final StatusSummary summary;
+    private final Arrivals leaseRequests;
+    private final Arrivals reports;
     private Heartbeats heartbeats;
     private boolean loopScheduled;
     private boolean tickScheduled;
@@ -108,7 +110,9 @@ public final class SimVoter implements LogListener {
                 (reason, cause) -> {
                     throw new InvariantBroken(2, "voter " + id() + " ends itself, " + reason);
                 });
-        unit.collectReportsFrom(new SimReportSource(shared, voters, process));
+        this.leaseRequests = new Arrivals(world.queue());
+        this.reports = new Arrivals(world.queue());
+        unit.collectReportsFrom(new SimReportSource(shared, voters, process, reports));
         unit.findEndpointsBy(node -> Optional.of(SimCluster.endpointOf(node)));
         unit.relays().enable(process.node(), SimSessionClient.forRelays(shared, voters, process, () -> messageSentNs));
         this.summary = new StatusSummary(unit, nanoClock);
@@ -141,6 +145,21 @@ public final class SimVoter implements LogListener {
     /** The reply to {@code DescribeStatus}. */
     public ClusterStatus status() {
         return summary.describe(image());
+    }
+
+    /** By the broker's incarnation. */
+    public Arrivals leaseRequests() {
+        return leaseRequests;
+    }
+
+    /** The reports of the other voters that have applied any entry, by Raft id. */
+    public Arrivals reports() {
+        return reports;
+    }
+
+    /** True if a voter has reported that the broker holds a lease. */
+    public boolean isLeaseConfirmed(int broker) {
+        return unit.liveness().view(broker, nanoClock.getAsLong()).isLeaseConfirmed();
     }
 
     /** A new object for each term. */

@@ -256,7 +256,8 @@ final class GroundTruth {
                 && isSteady
                 && leader != null
                 && !leader.registered().isFencing();
-        boolean isKnown = leader == null || isSteady || leader.isSilent();
+        boolean isKnown =
+                leader == null || isSteady || (leader.isSilent() && !controller.isLeaseConfirmed(state.leader()));
         facts.unservedNs = facts.unserved.sample(
                 isWanted && !serves && isKnown
                         ? Objects.<Object>requireNonNullElse(version, state.leaderEpoch())

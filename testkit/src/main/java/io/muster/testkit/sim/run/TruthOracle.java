@@ -47,6 +47,7 @@ final class TruthOracle {
     private final SimCluster cluster;
     private @Nullable Heartbeats term;
     private @Nullable GroundTruth truth;
+    private @Nullable LinkOracle links;
     private int samples;
 
     TruthOracle(SimCluster cluster) {
@@ -67,6 +68,7 @@ final class TruthOracle {
         if (truth == null || term != controller.heartbeats()) {
             term = controller.heartbeats();
             truth = new GroundTruth(cluster, controller);
+            links = new LinkOracle(cluster, controller);
         }
         check(controller, truth);
     }
@@ -79,6 +81,7 @@ final class TruthOracle {
         cluster.features().useIf(!status.getFencingHold().isEmpty(), SimFeature.FENCING_HOLD);
         world.partitions().forEach(partition -> checkPartition(partition, observation, report));
         checkCounts(world, status.getObserved());
+        Objects.requireNonNull(links).check(status);
         world.brokers().forEach(broker -> checkBroker(broker, report));
         require(
                 !controller.heartbeats().hasRejected(REJECTION_NS) || has(report, "MusterBrokersRefused"),
@@ -234,6 +237,7 @@ final class TruthOracle {
             case "MusterVotersDown", "MusterQuorumAtRisk" ->
                 cluster.voterIds().stream().anyMatch(id -> cluster.node(id).voter() == null);
             case "MusterBrokersRefused" -> Objects.requireNonNull(term).hasRefused();
+            case "MusterLinksBroken", "MusterVoterReportsMissing" -> true; // LinkOracle checks each one
             case "MusterMetadataQuota" -> isOverQuota;
             case "MusterOwnershipOverlap", "MusterDiskFull" -> false;
             default -> partitions.anyMatch(facts -> !facts.isHealthy() || facts.state.isMoving());

@@ -98,6 +98,24 @@ class OracleSimulationTest {
     }
 
     @Test
+    void linksAreMisreported() {
+        Mix cuts = mix(DURABLE, FaultKind.BROKER_VOTER_CUT);
+        assertCaught("21: health omits the broken link", cuts, status(ClusterStatus.Builder::clearBrokenLinks));
+        assertCaught(
+                "21: health invents a broken link",
+                cuts,
+                status(status -> status.addBrokenLinksBuilder().setVoter(1).addBrokers(4)));
+    }
+
+    @Test
+    void reportsAreMisreported() {
+        Mix cuts = mix(DURABLE, FaultKind.CUT);
+        assertCaught(
+                "21: health omits the missing reports", cuts, status(ClusterStatus.Builder::clearVotersWithoutReport));
+        assertCaught("21: health misses the reports", cuts, status(status -> status.addVotersWithoutReport(1)));
+    }
+
+    @Test
     void lostCopiesAreNotCounted() {
         assertCaught(
                 "21: the count of under-replicated",

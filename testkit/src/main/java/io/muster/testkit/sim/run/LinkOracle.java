@@ -1,0 +1,85 @@
+package io.muster.testkit.sim.run;
+
+import io.muster.controller.liveness.LivenessSettings;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.log.VoterSeat;
+import io.muster.rpc.v1.ClusterStatus;
+import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.node.SimVoter;
+import io.muster.testkit.sim.run.GroundTruth.Lasting;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * The part of invariant 21 that compares broken links and missing reports with the messages that the network has delivered. One instance
+ * lasts as long as one undisturbed controller. Not thread-safe.
+ */
+final class LinkOracle {
+    private final SimCluster cluster;
+    private final SimVoter controller;
+    private final Lasting quorum = new Lasting();
+    /** For how long a voter's image has had a broker's registration, by their node ids. */
+    private final Map<List<Integer>, Lasting> registrations = new HashMap<>();
+
+    LinkOracle(SimCluster cluster, SimVoter controller) {
+        this.cluster = cluster;
+        this.controller = controller;
+    }
+
+    void check(ClusterStatus status) {
+        if (!controller.image().leases().areRenewedByMajority()) {
+            return;
+        }
+        LivenessSettings settings = controller.unit().settings().liveness();
+        List<VoterSeat> seats = controller.unit().log().seats();
+        long lastingNs = settings.sessionTimeoutNs() + 2 * GroundTruth.REPORTED_NS;
+        if (quorum.sample(List.of(seats, settings), cluster.queue().nowNs()) < lastingNs) {
+            return;
+        }
+        for (VoterSeat seat : seats) {
+            SimVoter voter = cluster.node(seat.nodeId()).voter();
+            if (voter == null) {
+                continue;
+            }
+            boolean isShown = status.getVotersWithoutReportList().contains(voter.id());
+            if (voter == controller || controller.reports().isSteady(seat.raftId(), lastingNs)) {
+                controller.image().brokers().forEach(broker -> checkLink(status, voter, broker, lastingNs));
+                require(!isShown, () -> "health misses the reports of voter " + voter.id() + ", which arrive");
+            } else if (controller.reports().isSilent(seat.raftId(), lastingNs)) {
+                require(isShown, () -> "health omits the missing reports of voter " + voter.id());
+            }
+        }
+    }
+
+    private void checkLink(ClusterStatus status, SimVoter voter, Broker broker, long lastingNs) {
+        boolean isShown = status.getBrokenLinksList().stream()
+                .anyMatch(links ->
+                        links.getVoter() == voter.id() && links.getBrokersList().contains(broker.id()));
+        Long knownEpoch = voter.image()
+                .broker(broker.id())
+                .map(Broker::epoch)
+                .filter(epoch -> epoch == broker.epoch())
+                .orElse(null);
+        Lasting known = registrations.computeIfAbsent(List.of(voter.id(), broker.id()), link -> new Lasting());
+        if (known.sample(knownEpoch, cluster.queue().nowNs()) < lastingNs) {
+            return;
+        }
+        long leaseNs = controller.unit().settings().liveness().leaseNs();
+        if (voter.leaseRequests().isSteady(broker.incarnation(), lastingNs)) {
+            require(
+                    !isShown,
+                    () -> "health invents a broken link from broker " + broker.id() + " to voter " + voter.id());
+        } else if (voter.leaseRequests().isSilent(broker.incarnation(), lastingNs)
+                && controller.heartbeats().isSteady(broker.id(), GroundTruth.REPORTED_NS, leaseNs / 2)) {
+            require(
+                    isShown,
+                    () -> "health omits the broken link from broker " + broker.id() + " to voter " + voter.id());
+        }
+    }
+
+    private void require(boolean holds, Supplier<String> otherwise) {
+        cluster.invariants().judge(21, holds, otherwise);
+    }
+}
