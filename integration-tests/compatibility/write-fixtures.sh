@@ -125,7 +125,16 @@ if ((level >= 5)); then
     admin settings set broker.forget.after.ms=1000
     await is_forgotten 100000
 fi
+if ((level >= 6)); then
+    kill -STOP "${pids[3]}" # its lease is withdrawn before it is fenced
+    await unfenced 1
+    kill -CONT "${pids[3]}"
+    await unfenced 2
+fi
 touch changed
+if ((level >= 6)); then
+    java -XX:TieredStopAtLevel=1 -cp "$home/lib/*" "$here/programs/StrictReader.java" $bootstrap 110
+fi
 await has_new_snapshot
 
 # These follow the snapshot. Without brokers the state no longer changes, so the answers describe the files exactly.

@@ -117,6 +117,23 @@ class EarlierClientsTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void commandsReadAHistoryWithLeaseWithdrawals(EarlierVersion version) throws Exception {
+        LoadedRelease release = LoadedRelease.of(version, dir);
+        new Fixture(6).unpack(dir);
+        try (Nodes nodes = new Nodes(dir)) {
+            nodes.start(Fixture.voter(nodes));
+            assertThat(nodes.ask("history --kind lease_withdrawal")).contains("LEASE_WITHDRAWAL");
+
+            assertPrints(release, nodes, "history --limit 0", "Lease renewal was stopped");
+            assertPrints(release, nodes, "routes list", "orders");
+            assertThat(muster(release, nodes, "what-if --replay --set broker.session.timeout.ms=60000"))
+                    .startsWith("exit 0");
+            assertThat(muster(release, nodes, "health -o json")).contains("\"findings\"");
+        }
+    }
+
     private static void assertPrints(LoadedRelease release, Nodes nodes, String command, String text) {
         for (String format : List.of("table", "json")) {
             assertThat(muster(release, nodes, command, "-o", format))

@@ -49,6 +49,7 @@ public final class DownConverter {
             return batch;
         }
         Batch.Builder converted = batch.toBuilder().clearRecords();
+        steps.forEach(step -> step.batch(converted));
         for (Record record : batch.getRecordsList()) {
             Record.Builder edited = record.toBuilder();
             steps.forEach(step -> step.record(edited));

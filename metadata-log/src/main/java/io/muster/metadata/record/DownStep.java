@@ -1,5 +1,7 @@
 package io.muster.metadata.record;
 
+import io.muster.log.v1.Batch;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.PartitionChangesRecord;
 import io.muster.log.v1.Record;
@@ -98,6 +100,13 @@ enum DownStep {
         void chunk(SnapshotChunk.Builder chunk) {
             chunk.clearLeases();
         }
+
+        @Override
+        void batch(Batch.Builder batch) {
+            if (batch.getCause().getKind() == CauseKind.LEASE_WITHDRAWAL) {
+                batch.getCauseBuilder().setKind(CauseKind.TIMING);
+            }
+        }
     };
 
     static DownStep from(int level) {
@@ -115,6 +124,9 @@ enum DownStep {
     abstract void chunk(SnapshotChunk.Builder chunk);
 
     void header(SnapshotHeader.Builder header) {}
+
+    /** Rewrites everything except the records. */
+    void batch(Batch.Builder batch) {}
 
     private static Optional<FailurePolicy.Builder> failures(Record.Builder record) {
         if (record.getResource().hasFailures()) {

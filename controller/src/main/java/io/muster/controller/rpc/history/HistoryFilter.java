@@ -85,6 +85,10 @@ final class HistoryFilter {
             if (record.hasOperation() && Operations.concerns(operation, id)) {
                 effects.add(operation.getKind() + " is " + operation.getState());
             }
+            if (record.hasLeaseWithdrawal() && record.getLeaseWithdrawal().getBrokerId() == id) {
+                effects.add(
+                        record.getLeaseWithdrawal().getWithdrawn() ? "lease renewal stopped" : "lease renewal resumed");
+            }
         }
         int led = 0;
         int lost = 0;

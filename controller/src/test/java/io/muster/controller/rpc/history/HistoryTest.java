@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.muster.controller.decide.balance.ReportLoads;
+import io.muster.controller.decide.membership.WithdrawLeases;
 import io.muster.controller.rpc.LocalVoter;
 import io.muster.controller.rpc.RpcLimits;
 import io.muster.log.v1.BrokerTraitsRecord;
@@ -286,5 +287,20 @@ class HistoryTest {
                 .setPartition(partition)
                 .setChanges(changes)
                 .build()));
+    }
+
+    @Test
+    void aWithdrawalIsInTheHistoryOfItsBroker() {
+        long epoch = voter.rig.log.image().broker(2).orElseThrow().epoch();
+        var change = new WithdrawLeases.Change(2, epoch, WithdrawLeases.Reason.SILENT);
+        voter.on(() -> voter.rig.controller.submit(new WithdrawLeases(List.of(change))))
+                .toCompletableFuture()
+                .join();
+
+        assertThat(read(all().setBroker(2).addKinds(CauseKind.LEASE_WITHDRAWAL)))
+                .flatExtracting(HistoryChange::getEffectsList)
+                .startsWith("lease renewal stopped");
+        assertThat(read(all().setBroker(1).addKinds(CauseKind.LEASE_WITHDRAWAL)))
+                .isEmpty();
     }
 }
