@@ -51,7 +51,10 @@ class OldGenerationTest {
         cluster.node(1).start();
         cluster.awaitUnfenced(1);
         Cli.ok("backup create --bootstrap " + cluster.bootstrap(), dir.resolve("backup"));
+        cluster.node(1).kill();
         Cli.ok("storage restore -c", spare.config(), "--from", dir.resolve("backup"));
+        cluster.node(1).start();
+        cluster.awaitUnfenced(1);
         return spare;
     }
 
@@ -92,6 +95,45 @@ class OldGenerationTest {
     }
 
     @Test
+    void aRecoveryIsRejectedWhileAVoterWithoutALeaderRuns() {
+        try (Nodes cluster = Nodes.prepare(dir, 2, 0, SHORT_SESSION).startAll()) {
+            cluster.node(1).kill();
+
+            Cli recovery = Cli.of(
+                    "quorum",
+                    "recover",
+                    "--i-accept-that-changes-may-be-lost",
+                    "-c",
+                    cluster.node(1).config().toString());
+
+            assertThat(recovery.err())
+                    .contains("still running: node 2 at " + cluster.node(2).endpoint());
+            assertThat(cluster.node(1).dir().resolve("generation")).doesNotExist();
+        }
+    }
+
+    @Test
+    void aVoterWithoutALeaderLearnsOfANewerGenerationFromAnUnfencedBroker() {
+        try (Nodes cluster = Nodes.prepare(dir, 2, 1, SHORT_SESSION).startAll()) {
+            JvmNode broker = cluster.node(3);
+            cluster.create("applied-everywhere", 1, 1);
+            cluster.node(2).kill();
+            broker.kill();
+            noteGeneration7(broker);
+            broker.configure(Map.of(SERVERS, cluster.freeAddress())); // it does not register with the old voter
+            broker.start();
+
+            assertThat(cluster.node(1).awaitFailure()).contains("node 3 at", "reports generation 7");
+        }
+    }
+
+    private static void noteGeneration7(JvmNode stopped) {
+        try (StorageDirectory storage = StorageDirectory.open(stopped.dir(), stopped.id())) {
+            storage.noteGeneration(7);
+        }
+    }
+
+    @Test
     void aRecreatedClusterIgnoresTheGenerationsOfItsPredecessor() {
         try (Nodes cluster = Nodes.prepare(dir, 1, 0, SHORT_SESSION)) {
             JvmNode voter = cluster.node(1);
@@ -126,10 +168,7 @@ class OldGenerationTest {
             assertThat(cluster.node(1).dir().resolve("generation")).doesNotExist();
 
             cluster.node(2).kill();
-            try (StorageDirectory storage =
-                    StorageDirectory.open(cluster.node(2).dir(), 2)) {
-                storage.noteGeneration(7);
-            }
+            noteGeneration7(cluster.node(2));
             cluster.node(2).start();
             assertThat(cluster.node(1).awaitFailure()).contains("reports generation 7");
         }

@@ -51,6 +51,9 @@ public final class QuorumHarness implements AutoCloseable {
     static final String CLUSTER = StorageIdentity.randomUuid();
     public static final Duration PATIENCE = Duration.ofSeconds(20);
 
+    /** Recent, so that the history does not expire. */
+    private static final long START_MS = System.currentTimeMillis();
+
     private static final FreePorts PORTS = new FreePorts(new Random());
 
     private final Path root;
@@ -298,7 +301,7 @@ public final class QuorumHarness implements AutoCloseable {
         return Batch.newBuilder()
                 .setControllerEpoch(epoch)
                 .setBaseOffset(offset)
-                .setTimestampMs(1000 + offset)
+                .setTimestampMs(START_MS + offset)
                 .addAllRecords(List.of(records))
                 .build();
     }

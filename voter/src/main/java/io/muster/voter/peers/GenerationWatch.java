@@ -17,18 +17,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Looks for evidence of a newer generation while a voter runs. It sees broker registrations and the replies of the other voters, and polls
- * only the nodes that those do not cover. So it sends nothing if all bootstrap servers are running voters and no broker is fenced.
+ * only the nodes that those do not cover. So it sends nothing if all bootstrap servers are running voters and no broker is missing.
  * Thread-safe.
  */
 public final class GenerationWatch implements AutoCloseable {
     /** Interval at which {@link #poll} should be called. */
     public static final long ROUND_MS = 5_000;
 
-    /** Rounds between two requests to a fenced broker, or to a bootstrap server that has answered. */
+    /** Rounds between two requests to a missing broker, or to a bootstrap server that has answered. */
     static final int PAUSE_ROUNDS = 6;
 
     static final int BROKERS_PER_ROUND = 4;
@@ -73,25 +74,25 @@ public final class GenerationWatch implements AutoCloseable {
     /**
      * Asks the nodes that are due. Does not wait for them.
      *
-     * @param led the image if this voter leads, and otherwise an empty one. A broker that follows another generation is fenced in it.
+     * @param isMissing selects the brokers that may follow another generation
      */
-    public void poll(MetadataImage led) {
+    public void poll(MetadataImage image, Predicate<Broker> isMissing) {
         evidence.inStorage().ifPresent(this::found);
-        for (HostPort address : nextRound(led)) {
+        for (HostPort address : nextRound(image, isMissing)) {
             var unused = ask.apply(address).thenAccept(reply -> reply.ifPresent(node -> onReply(address, node)));
         }
     }
 
-    private synchronized List<HostPort> nextRound(MetadataImage led) {
+    private synchronized List<HostPort> nextRound(MetadataImage image, Predicate<Broker> isMissing) {
         round++;
-        Set<HostPort> fenced = new HashSet<>();
-        for (Broker broker : led.brokers()) {
-            if (broker.isFenced()) {
-                address(broker).filter(at -> !servers.contains(at)).ifPresent(fenced::add);
+        Set<HostPort> missing = new HashSet<>();
+        for (Broker broker : image.brokers()) {
+            if (isMissing.test(broker)) {
+                address(broker).filter(at -> !servers.contains(at)).ifPresent(missing::add);
             }
         }
-        dueRounds.keySet().removeIf(address -> !fenced.contains(address) && !servers.contains(address));
-        List<HostPort> brokers = fenced.stream()
+        dueRounds.keySet().removeIf(address -> !missing.contains(address) && !servers.contains(address));
+        List<HostPort> brokers = missing.stream()
                 .filter(this::isDue)
                 .sorted(Comparator.comparingLong(this::dueRound))
                 .limit(BROKERS_PER_ROUND)

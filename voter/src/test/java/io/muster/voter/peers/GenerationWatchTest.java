@@ -9,6 +9,7 @@ import io.muster.log.v1.BrokerStateRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.net.HostPort;
 import io.muster.quorum.admission.NewerGeneration;
@@ -96,27 +97,27 @@ class GenerationWatchTest {
 
     @Test
     void aBootstrapServerIsAskedEveryRoundUntilItHasLoadedItsLog() {
-        watch.poll(image);
+        watch.poll(image, Broker::isFenced);
         running.put(SERVER, node(2, 7).clearAppliedOffset().build());
-        watch.poll(image);
+        watch.poll(image, Broker::isFenced);
         assertThat(found).isEmpty();
         running.put(SERVER, node(2, 7).build());
-        watch.poll(image);
-        watch.poll(image);
+        watch.poll(image, Broker::isFenced);
+        watch.poll(image, Broker::isFenced);
         assertThat(found).containsExactly(new NewerGeneration(7, "node 2 at host:2"));
     }
 
     @Test
     void aFencedBrokerIsEvidenceEvenAfterItsRestart() {
         running.put(BROKER, node(3, 7).clearAppliedOffset().build());
-        watch.poll(image);
+        watch.poll(image, Broker::isFenced);
         assertThat(found).containsExactly(new NewerGeneration(7, "node 3 at host:3"));
     }
 
     @Test
     void theOwnBrokerIsEvidence() {
         storage.noteGeneration(7);
-        watch.poll(image);
+        watch.poll(image, Broker::isFenced);
         assertThat(found).extracting(NewerGeneration::generation).containsExactly(7L);
     }
 
@@ -147,7 +148,7 @@ class GenerationWatchTest {
     @Test
     void anotherNodeAtTheAddressOfAFencedBrokerIsNoEvidence() {
         running.put(BROKER, node(9, 7).setAdvertisedListener("host:3").build());
-        watch.poll(image);
+        watch.poll(image, Broker::isFenced);
         assertThat(asked).contains(BROKER);
         assertThat(found).isEmpty();
     }
@@ -175,7 +176,7 @@ class GenerationWatchTest {
                 .setBrokerState(BrokerStateRecord.newBuilder().setBrokerId(3).setState(BrokerState.UNFENCED)));
         for (int i = 0; i < 3 * GenerationWatch.PAUSE_ROUNDS; i++) {
             watch.onReply(SERVER, node(2, 5).build());
-            watch.poll(image);
+            watch.poll(image, Broker::isFenced);
         }
         assertThat(asked).isEmpty();
     }
@@ -185,7 +186,7 @@ class GenerationWatchTest {
         int rounds = 2 * GenerationWatch.PAUSE_ROUNDS;
         IntStream.range(4, 100).forEach(this::addBroker);
         running.put(SERVER, node(2, 5).build());
-        IntStream.range(0, rounds).forEach(i -> watch.poll(image));
+        IntStream.range(0, rounds).forEach(i -> watch.poll(image, Broker::isFenced));
         assertThat(asked).filteredOn(SERVER::equals).hasSize(2);
         assertThat(asked)
                 .filteredOn(address -> !address.equals(SERVER))

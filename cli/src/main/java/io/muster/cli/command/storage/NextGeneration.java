@@ -1,7 +1,5 @@
 package io.muster.cli.command.storage;
 
-import io.muster.client.locate.NodeQuestions;
-import io.muster.client.transport.Channels;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.Generation;
@@ -9,18 +7,11 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
 import io.muster.rpc.v1.DescribeNodeReply;
-import io.muster.security.Refusals;
-import io.muster.security.TransportSecurity;
-import io.muster.task.Threads;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.time.Instant;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -29,8 +20,6 @@ import picocli.CommandLine.Option;
  * the backup or the disk has never seen. So it takes the newest generation from every source, and warns if a source is missing.
  */
 final class NextGeneration {
-    private static final long ASK_TIMEOUT_MS = 3_000;
-    private static final int ASKED_AT_ONCE = 256;
 
     @Option(
             names = "--after-generation",
@@ -67,8 +56,8 @@ final class NextGeneration {
      */
     long choose(NodeConfig config, MetadataImage image, long recorded, PrintWriter err) {
         long known = Math.max(given(), Math.max(recorded, Generation.of(image.nextOffset())));
-        List<HostPort> others = others(config, image);
-        List<DescribeNodeReply> answers = ask(config, others).stream()
+        List<HostPort> others = OldNodes.addresses(config, image);
+        List<DescribeNodeReply> answers = OldNodes.ask(config, others).stream()
                 .filter(node -> node.getClusterId().equals(image.clusterId()))
                 .filter(node -> node.getAppliedOffset() > 0 || node.getNewestGeneration() > 0) // not a blank disk
                 .toList();
@@ -111,23 +100,5 @@ final class NextGeneration {
                     ErrorCode.INVALID_ARGUMENT, "Generation " + known + " is the highest possible generation.");
         }
         return next;
-    }
-
-    /** The bootstrap servers and the brokers, without this node. */
-    private static List<HostPort> others(NodeConfig config, MetadataImage image) {
-        Set<HostPort> nodes = new LinkedHashSet<>(config.otherServers());
-        image.brokers().forEach(broker -> nodes.add(HostPort.parse(broker.endpoint())));
-        nodes.remove(config.advertisedListener());
-        return List.copyOf(nodes);
-    }
-
-    private static List<DescribeNodeReply> ask(NodeConfig config, List<HostPort> nodes) {
-        ExecutorService threads = Executors.newFixedThreadPool(ASKED_AT_ONCE, Threads.daemons("muster-ask-generation"));
-        try (TransportSecurity security =
-                TransportSecurity.of(config.settings(), List.of(), new Refusals((kind, method) -> {}))) {
-            return new NodeQuestions(Channels.of(security)).askAll(nodes, ASK_TIMEOUT_MS, threads);
-        } finally {
-            threads.shutdownNow();
-        }
     }
 }

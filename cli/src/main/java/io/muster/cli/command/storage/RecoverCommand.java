@@ -120,7 +120,8 @@ public final class RecoverCommand {
             description = {
                 "Recover the quorum from the disk of one stopped voter, after a majority of the voters is permanently "
                         + "lost.",
-                "Changes stored only on the lost voters are lost. Stop all other voters first. Afterwards start this node,"
+                "Changes stored only on the lost voters are lost. The processes of all other voters must have ended, because "
+                        + "they renew leases even without a leader. Afterwards start this node,"
                         + " and add voters with 'muster quorum add-voter'. The runbook is docs/lost-majority.md."
             })
     public static final class Recover implements Callable<Integer> {
@@ -180,17 +181,21 @@ public final class RecoverCommand {
      *
      * @param file the config file of this node
      * @param image what is left of the old quorum
-     * @throws MusterException FAILED_PRECONDITION if it still works; another if that cannot be asked
+     * @throws MusterException FAILED_PRECONDITION if it still works or one of its voters runs; another if that cannot be asked
      */
     static void awaitItsEnd(ConfigFile file, MetadataImage image, PrintWriter out) {
         NodeConfig config = file.read();
         out.println(refuseIfItWorks(file));
-        // The lost controller may have granted a lease that this disk knows nothing of.
+        OldNodes.requireVotersStopped(config, image);
+        out.println(
+                "The processes of all old voters must have ended. A paused or unreachable voter cannot be detected, and may still renew leases.");
+        // The lost quorum may have granted a lease that this disk knows nothing of.
         long waitMs = Math.max(image.longestSessionTimeoutMs(), config.get(BrokerKeys.SESSION_TIMEOUT_MS));
         out.println("Waiting for " + waitMs + " ms, until all leases granted by the lost quorum have expired.");
         out.flush();
         Waits.uninterruptibly(new CountDownLatch(1), Waits.deadlineNs(Duration.ofMillis(waitMs)));
         refuseIfItWorks(file); // somebody may have been starting
+        OldNodes.requireVotersStopped(config, image);
     }
 
     /** Returns why nobody leads it, a sentence. */

@@ -161,7 +161,8 @@ public final class StorageCommand extends GroupCommand {
             description = {
                 "Restore a cluster from a backup, into the empty storage directory of one voter.",
                 "That node becomes the only voter. Start it, then add the others with 'muster quorum add-voter'. Changes "
-                        + "made after the backup are lost. The nodes of the old cluster must no longer run as voters."
+                        + "made after the backup are lost. The processes of all old voters must have ended, because they renew "
+                        + "leases even without a leader."
             })
     static final class Restore extends ShowIdentity {
         @Option(
