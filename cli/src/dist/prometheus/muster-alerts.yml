@@ -36,7 +36,7 @@ groups:
           description: "Nothing can change or fail over. Brokers keep serving only while a majority of the voters renews their leases."
           runbook: docs/runbooks/MusterNoController.md
       - alert: MusterVoterBehind
-        expr: max by (job) (muster_raft_high_watermark) - on (job) group_right muster_raft_high_watermark > 1000
+        expr: max by (job) (muster_raft_high_watermark) - on (job) group_right muster_raft_high_watermark > 1000 or (max by (job) (muster_raft_high_watermark) - on (job) group_right muster_raft_high_watermark > 0 and changes(muster_raft_high_watermark[2m]) == 0)
         for: 2m
         labels:
           severity: warning

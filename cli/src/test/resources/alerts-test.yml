@@ -10,7 +10,7 @@ tests:
       - {series: 'muster_ownership_overlap_total{job="a",instance="1"}', values: '0x400'}
       - {series: 'muster_partitions{job="a",instance="1",state="leaderless"}', values: '0x400'}
       - {series: 'muster_raft_high_watermark{job="a",instance="1"}', values: '5000x400'}
-      - {series: 'muster_raft_high_watermark{job="a",instance="2"}', values: '4990x400'}
+      - {series: 'muster_raft_high_watermark{job="a",instance="2"}', values: '4990x10 5000x390'}
     alert_rule_test:
       - {eval_time: 20m, alertname: MusterNoController, exp_alerts: []}
       - {eval_time: 20m, alertname: MusterSeveralControllers, exp_alerts: []}
@@ -64,6 +64,15 @@ tests:
       - {series: 'muster_raft_high_watermark{job="a",instance="2"}', values: '0x100'}
     promql_expr_test:
       - {expr: 'ALERTS{alertname="MusterVoterBehind",alertstate="firing"}', eval_time: 5m, exp_samples: [{labels: 'ALERTS{alertname="MusterVoterBehind",alertstate="firing",job="a",instance="2",severity="warning"}', value: 1}]}
+  - name: a voter that is stuck in a quiet cluster
+    interval: 5s
+    input_series:
+      - {series: 'muster_raft_high_watermark{job="a",instance="1"}', values: '12x100'}
+      - {series: 'muster_raft_high_watermark{job="a",instance="2"}', values: '10x100'}
+      - {series: 'muster_raft_high_watermark{job="busy",instance="3"}', values: '12+5x100'}
+      - {series: 'muster_raft_high_watermark{job="busy",instance="4"}', values: '10+5x100'}
+    promql_expr_test:
+      - {expr: 'count by (instance) (ALERTS{alertname="MusterVoterBehind",alertstate="firing"})', eval_time: 5m, exp_samples: [{labels: '{instance="2"}', value: 1}]}
   - name: dead voters
     interval: 5s
     input_series:

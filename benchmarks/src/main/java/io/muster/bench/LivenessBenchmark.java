@@ -79,7 +79,7 @@ public class LivenessBenchmark {
                 new Appends(log),
                 DeathSigns.NONE,
                 new LeaseQuorum(
-                        new Promises(Optional::empty, System::nanoTime),
+                        new Promises(Optional::empty, () -> 0, System::nanoTime),
                         ReportSource.NONE,
                         voter -> {},
                         () -> {},

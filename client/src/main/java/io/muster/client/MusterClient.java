@@ -139,7 +139,8 @@ public final class MusterClient implements RouteSource, AutoCloseable {
 
     /**
      * An upper bound on the staleness of the routes: they include every change acknowledged longer ago than this. The controller is polled once
-     * a second, so it is usually below one second. It grows while no controller is reachable. Before the first response, it is 292 years.
+     * a second, so it is usually below one second plus the heartbeat interval. It grows while no controller is reachable.
+     * Before the first response, it is 292 years.
      */
     public Duration age() {
         return age.age();

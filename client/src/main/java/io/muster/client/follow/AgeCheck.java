@@ -18,7 +18,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the controller once a second for its offset, with a strict read, and so proves how old the routes are at most. If the followed
+ * Asks the controller once a second for a confirmed offset, and so proves how old the routes are at most. If the followed
  * voter is behind for long, because it is cut off from the others, the feed changes to another one. Thread-safe; has one thread.
  */
 public final class AgeCheck implements AutoCloseable {
@@ -56,8 +56,10 @@ public final class AgeCheck implements AutoCloseable {
         long askedNs = System.nanoTime();
         try {
             DescribeQuorumReply quorum = new ControllerCall(cluster, PATIENCE)
-                    .ask(admin -> admin.describeQuorum(
-                            DescribeQuorumRequest.newBuilder().setStrict(true).build()));
+                    .ask(admin -> admin.describeQuorum(DescribeQuorumRequest.newBuilder()
+                            .setStrict(true)
+                            .setAllowRecentConfirmation(true)
+                            .build()));
             take(quorum, askedNs);
         } catch (MusterException e) {
             LOG.debug("Cannot confirm that the routes are current: {}", e.getMessage());
@@ -87,7 +89,10 @@ public final class AgeCheck implements AutoCloseable {
             if (image.isOfOtherLog(quorum.getLogId())) {
                 age.discardPending();
             } else {
-                age.proved(askedNs, quorum.getMetadataOffset());
+                age.proved(
+                        askedNs,
+                        quorum.getMetadataOffset(),
+                        TimeUnit.MILLISECONDS.toNanos(quorum.getConfirmationAgeMs()));
             }
         }
         lastCluster = quorum.getClusterId();

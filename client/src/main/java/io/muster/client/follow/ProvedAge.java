@@ -16,17 +16,18 @@ public final class ProvedAge {
      *
      * @param askedNs when it was asked
      * @param offset what routes need to be as new as that
+     * @param staleNs how old that offset may already have been
      */
-    private record Proof(long askedNs, long offset) {}
+    private record Proof(long askedNs, long offset, long staleNs) {}
 
     private @Nullable Proof reached;
     /** The routes are not there yet. It stays until they are, or else a feed that is always a bit behind would prove nothing. */
     private @Nullable Proof awaited;
 
-    /** The controller has said, after {@code askedNs}, that its next offset is {@code offset}. */
-    public synchronized void proved(long askedNs, long offset) {
+    /** The controller has said, after {@code askedNs}, that its next offset is {@code offset}, confirmed {@code staleNs} earlier. */
+    public synchronized void proved(long askedNs, long offset, long staleNs) {
         if (awaited == null) {
-            awaited = new Proof(askedNs, offset);
+            awaited = new Proof(askedNs, offset, staleNs);
         }
     }
 
@@ -41,7 +42,7 @@ public final class ProvedAge {
             reached = awaited;
             awaited = null;
         }
-        return reached == null ? UNKNOWN : Duration.ofNanos(Math.max(0, nowNs - reached.askedNs()));
+        return reached == null ? UNKNOWN : Duration.ofNanos(Math.max(0, nowNs - reached.askedNs()) + reached.staleNs());
     }
 
     /** For how long routes of {@code offset} have been behind what the controller had; zero if they are not. */

@@ -24,6 +24,7 @@ public final class Promises {
     private static final long MS = 1_000_000;
 
     private final Supplier<Optional<VoterView>> views;
+    private final LongSupplier term;
     private final LongSupplier nanoClock;
 
     /** Only brokers of the image have an entry. */
@@ -58,8 +59,12 @@ public final class Promises {
         }
     }
 
-    /** @param views empty while this voter must neither promise nor report */
-    public Promises(Supplier<Optional<VoterView>> views, LongSupplier nanoClock) {
+    /**
+     * @param views empty while this voter must neither promise nor report
+     * @param term its current Raft term
+     */
+    public Promises(Supplier<Optional<VoterView>> views, LongSupplier term, LongSupplier nanoClock) {
+        this.term = term;
         this.views = views;
         this.nanoClock = nanoClock;
         this.assumedEndNs = nanoClock.getAsLong();
@@ -178,6 +183,7 @@ public final class Promises {
         PromiseReport.Builder report = PromiseReport.newBuilder()
                 .setRaftId(view.raftId())
                 .setVoterId(view.nodeId())
+                .setTerm(term.getAsLong())
                 .setLogId(image.logId())
                 .setAppliedOffset(image.nextOffset())
                 .setVoters(template.getVoterSets(0))

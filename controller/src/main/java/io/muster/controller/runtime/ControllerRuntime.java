@@ -2,6 +2,7 @@ package io.muster.controller.runtime;
 
 import io.muster.controller.confirm.Appends;
 import io.muster.controller.confirm.StrictReads;
+import io.muster.controller.confirm.TermConfirmations;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.MetadataQuota;
@@ -37,14 +38,18 @@ import io.muster.metadata.log.MetadataLog;
 import io.muster.metadata.log.VoterSeat;
 import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.ElectLeaderRequest;
+import io.muster.rpc.v1.PromiseReport;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +62,9 @@ import org.jspecify.annotations.Nullable;
  * reports reaches liveness at once, on the log's thread, and the decision loop through its queue.
  */
 public final class ControllerRuntime implements LogListener, Submitter, ControllerStatus {
+    /** Heartbeat intervals for which a round of reports counts as recent. */
+    private static final int RECENT_HEARTBEATS = 3;
+
     private final SettingsInForce settings;
     private final MetadataLog log;
     private final Environment environment;
@@ -65,6 +73,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     private final Promises promises;
     private final Liveness liveness;
     private final StrictReads strictReads;
+    private final TermConfirmations confirmations = new TermConfirmations();
     private final DecisionLoop loop;
     private final SessionContext sessions;
     private final ControllerWatchers watchers;
@@ -98,18 +107,16 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         this.environment = environment;
         this.onFailure = onFailure;
         this.appends = new Appends(log);
-        this.promises = new Promises(() -> isSuperseded ? Optional.empty() : log.voterView(), environment.nanoClock());
+        this.promises = new Promises(
+                () -> isSuperseded ? Optional.empty() : log.voterView(),
+                () -> log.leadership().epoch(),
+                environment.nanoClock());
         this.liveness = new Liveness(
                 () -> inForce.now().liveness(),
                 () -> inForce.now().lossLimits(),
                 appends,
                 signs,
-                new LeaseQuorum(
-                        promises,
-                        onReport -> otherVoters.askAll(onReport),
-                        log::transferTo,
-                        log::resign,
-                        environment.nanoClock()),
+                new LeaseQuorum(promises, this::askVoters, log::transferTo, log::resign, environment.nanoClock()),
                 environment.wakeLiveness(),
                 environment.wakeLoop());
         this.observed = ObservedStatus.none(liveness::view);
@@ -145,6 +152,14 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 new SessionRelays(this));
         this.watchers = new ControllerWatchers(
                 () -> voters.get().setControllerEpoch(epoch).build(), liveness.fins());
+    }
+
+    private void askVoters(Consumer<PromiseReport> onReport) {
+        long askedNs = environment.nanoClock().getAsLong();
+        otherVoters.askAll(report -> {
+            confirmations.add(report, askedNs);
+            onReport.accept(report);
+        });
     }
 
     private DecisionContext decisionContext(MetadataImage image, long clockMs, int pieceBytes) {
@@ -211,6 +226,19 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
      */
     public CompletionStage<@Nullable Void> confirm() {
         return strictReads.confirm(environment.nanoClock().getAsLong());
+    }
+
+    /** {@link #image} holds every change that was acknowledged this long ago. Empty unless a majority has recently confirmed this controller. */
+    public OptionalLong confirmationAgeMs() {
+        long nowNs = environment.nanoClock().getAsLong();
+        Leadership current = log.leadership();
+        long ageNs = log.voterView()
+                .filter(view -> current.isLocal())
+                .map(view -> confirmations.ageNs(view, current.epoch(), nowNs))
+                .orElse(Long.MAX_VALUE);
+        return ageNs <= RECENT_HEARTBEATS * settings.now().liveness().heartbeatIntervalNs()
+                ? OptionalLong.of(TimeUnit.NANOSECONDS.toMillis(ageNs) + 1)
+                : OptionalLong.empty();
     }
 
     /** What is in force now: what this node is configured with, and the cluster's settings over it. */

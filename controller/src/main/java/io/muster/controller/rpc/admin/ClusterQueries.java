@@ -29,6 +29,7 @@ import io.muster.rpc.v1.ListRevocationsRequest;
 import io.muster.rpc.v1.ListSettingsReply;
 import io.muster.rpc.v1.ListSettingsRequest;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -47,12 +48,14 @@ final class ClusterQueries {
     }
 
     void describeQuorum(DescribeQuorumRequest request, StreamObserver<DescribeQuorumReply> reply) {
-        reads.read(
-                request.getStrict(),
-                reply,
-                image -> View.quorum(image, controller.log().replication()).toBuilder()
-                        .addAllDifferences(others.differences())
-                        .build());
+        OptionalLong ageMs =
+                request.getAllowRecentConfirmation() ? controller.confirmationAgeMs() : OptionalLong.empty();
+        reads.read(request.getStrict() && ageMs.isEmpty(), reply, image -> {
+            DescribeQuorumReply.Builder quorum =
+                    View.quorum(image, controller.log().replication()).toBuilder();
+            ageMs.ifPresent(quorum::setConfirmationAgeMs);
+            return quorum.addAllDifferences(others.differences()).build();
+        });
     }
 
     void describeFeatures(DescribeFeaturesRequest request, StreamObserver<DescribeFeaturesReply> reply) {
