@@ -68,8 +68,24 @@ public final class QuorumKeys {
             KeyTypes.count(100, 100_000),
             "20000",
             Role.VOTERS,
-            "The number of log entries between two snapshots. A restart replays at most about this many. The log is "
-                    + "kept for two more snapshots; that is how far back `muster history` goes.");
+            "The number of log entries between two snapshots. A restart replays at most about this many. The Raft log is "
+                    + "kept for two more snapshots, whatever the history retention is.");
+
+    public static final ConfigKey<Long> HISTORY_RETENTION_MS = withDefault(
+            "history.retention.ms",
+            KeyTypes.millis(0, 3_650L * 24 * 3_600_000),
+            "604800000",
+            Role.VOTERS,
+            "How long a voter keeps changes for `muster history`, `muster what-if --replay` and `muster log dump`, unless "
+                    + "`history.retention.bytes` is reached first. Whole files are deleted, so older changes may remain.");
+
+    public static final ConfigKey<Long> HISTORY_RETENTION_BYTES = withDefault(
+            "history.retention.bytes",
+            KeyTypes.bytes(0, 1L << 40),
+            "268435456",
+            Role.VOTERS,
+            "The most disk space that a voter uses for history, in addition to the Raft log and its snapshots. The oldest "
+                    + "changes are deleted first. `0` keeps only the Raft log.");
 
     /** In the order of the reference page. */
     static final List<ConfigKey<?>> ALL = List.of(
@@ -79,7 +95,9 @@ public final class QuorumKeys {
             AUTO_JOIN,
             REPLACE_AFTER_MS,
             ELECTION_TIMEOUT_MS,
-            SNAPSHOT_INTERVAL_BATCHES);
+            SNAPSHOT_INTERVAL_BATCHES,
+            HISTORY_RETENTION_MS,
+            HISTORY_RETENTION_BYTES);
 
     private QuorumKeys() {}
 }

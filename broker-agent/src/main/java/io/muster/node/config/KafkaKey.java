@@ -103,6 +103,8 @@ record KafkaKey(List<String> names, Answer answer, String clause) {
                     "counted in log entries",
                     "metadata.log.max.record.bytes.between.snapshots",
                     "metadata.log.max.snapshot.interval.ms"),
+            renamed(QuorumKeys.HISTORY_RETENTION_MS, "", "metadata.max.retention.ms"),
+            renamed(QuorumKeys.HISTORY_RETENTION_BYTES, "", "metadata.max.retention.bytes"),
             notNeeded(
                     "the metadata log is trimmed after each snapshot, and the rest of its timing is fixed",
                     "metadata.log.*",

@@ -100,6 +100,16 @@ public interface MetadataLog extends AutoCloseable {
      */
     void readHistory(HistoryReader reader);
 
+    /** Like {@link #readHistory(HistoryReader)}, but may skip batches before {@code fromOffset}. */
+    default void readHistory(long fromOffset, HistoryReader reader) {
+        readHistory(reader);
+    }
+
+    /** The points from which the history can be replayed, oldest first. Never empty. Blocks. */
+    default List<HistoryStart> historyStarts() {
+        return List.of(HistoryStart.ORIGIN);
+    }
+
     /** Takes a snapshot now, on another thread than the one that applies entries; completes with its next offset. */
     CompletionStage<Long> takeSnapshot();
 

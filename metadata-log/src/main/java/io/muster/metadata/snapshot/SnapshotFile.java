@@ -1,9 +1,11 @@
 package io.muster.metadata.snapshot;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.SnapshotFooter;
+import io.muster.log.v1.SnapshotHeader;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.storage.DurableFiles;
 import java.io.BufferedOutputStream;
@@ -88,6 +90,27 @@ public final class SnapshotFile {
     public static void verify(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             verify(channel, "Snapshot " + file);
+        }
+    }
+
+    /**
+     * Reads only the header, without verifying the checksum.
+     *
+     * @throws MusterException CORRUPT if there is no header
+     */
+    public static SnapshotHeader header(FileChannel channel, Path file) throws IOException {
+        long position = SnapshotFormat.magic().length;
+        ByteBuffer prefix = ByteBuffer.wrap(readAt(channel, position, SnapshotFormat.PREFIX_BYTES));
+        int length = prefix.remaining() == SnapshotFormat.PREFIX_BYTES && prefix.get() == SnapshotFormat.HEADER
+                ? prefix.getInt()
+                : -1;
+        if (length < 0 || length > BUFFER_BYTES) {
+            throw corrupt("Snapshot " + file, "has no header");
+        }
+        try {
+            return SnapshotHeader.parseFrom(readAt(channel, position + SnapshotFormat.PREFIX_BYTES, length));
+        } catch (InvalidProtocolBufferException e) {
+            throw corrupt("Snapshot " + file, "has a damaged header");
         }
     }
 

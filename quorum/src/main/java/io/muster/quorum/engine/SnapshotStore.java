@@ -29,13 +29,18 @@ final class SnapshotStore extends SimpleStateMachineStorage {
     private static final SafeLogger LOG = SafeLogger.of(SnapshotStore.class);
 
     private final int kept;
+    private final Runnable beforePurge;
     private @Nullable Path directory;
     private @Nullable Path temporaryRoot;
     private @Nullable Path logDirectory;
     private volatile @Nullable SingleFileSnapshotInfo latest;
 
-    /** @param kept number of snapshots to keep */
-    SnapshotStore(int kept) {
+    /**
+     * @param kept number of snapshots to keep
+     * @param beforePurge run when a new snapshot is on disk, before the files that it replaces can be deleted
+     */
+    SnapshotStore(int kept, Runnable beforePurge) {
+        this.beforePurge = beforePurge;
         this.kept = kept;
     }
 
@@ -74,6 +79,7 @@ final class SnapshotStore extends SimpleStateMachineStorage {
         MD5FileUtil.saveMD5File(file, digest);
         syncConfiguration();
         DurableFiles.publish(temporary, file.toPath());
+        beforePurge.run();
         var info = new SingleFileSnapshotInfo(
                 new FileInfo(file.toPath(), digest), position.getTerm(), position.getIndex());
         updateLatestSnapshot(info);

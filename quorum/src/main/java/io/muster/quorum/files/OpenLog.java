@@ -1,5 +1,7 @@
 package io.muster.quorum.files;
 
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
@@ -72,6 +74,32 @@ final class OpenLog implements AutoCloseable {
 
     FileChannel channel(Path file) {
         return Objects.requireNonNull(channels.get(file));
+    }
+
+    interface Reading<T> {
+        T from(FileChannel channel) throws IOException;
+    }
+
+    /** Reads one of these files, or one of the history archive. Those are too many to hold open. */
+    <T> T read(Path file, Reading<T> reading) throws IOException {
+        if (channels.containsKey(file)) {
+            return reading.from(channel(file));
+        }
+        try (FileChannel archived = FileChannel.open(file, StandardOpenOption.READ)) {
+            return reading.from(archived);
+        } catch (NoSuchFileException e) {
+            throw new MusterException(
+                    ErrorCode.UNAVAILABLE, "The history file " + file + " expired during the read; retry.", e);
+        } catch (MusterException e) {
+            if (e.code() != ErrorCode.CORRUPT) {
+                throw e;
+            }
+            throw new MusterException(
+                    ErrorCode.CORRUPT,
+                    "The history file " + file
+                            + " is damaged or from a newer version. Raft does not need it: delete it, and the history begins later.",
+                    e);
+        }
     }
 
     @Override

@@ -24,8 +24,12 @@ public final class RaftFiles {
 
     private RaftFiles() {}
 
-    /** A log segment; {@code open} is true if Ratis still appends to it. */
-    public record Segment(Path file, long firstIndex, boolean open) {}
+    /** A log segment; {@code lastIndex} is {@link Long#MAX_VALUE} while Ratis appends to it. */
+    public record Segment(Path file, long firstIndex, long lastIndex) {
+        public boolean open() {
+            return lastIndex == Long.MAX_VALUE;
+        }
+    }
 
     /** A snapshot of the state after {@code index}; its checksum file exists. */
     public record Snapshot(Path file, long term, long index) {}
@@ -39,9 +43,9 @@ public final class RaftFiles {
                 Matcher closed = CLOSED.matcher(name);
                 Matcher open = OPEN.matcher(name);
                 if (closed.matches()) {
-                    found.add(new Segment(file, Long.parseLong(closed.group(1)), false));
+                    found.add(new Segment(file, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2))));
                 } else if (open.matches()) {
-                    found.add(new Segment(file, Long.parseLong(open.group(1)), true));
+                    found.add(new Segment(file, Long.parseLong(open.group(1)), Long.MAX_VALUE));
                 }
             }
         }

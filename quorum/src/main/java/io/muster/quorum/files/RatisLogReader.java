@@ -4,6 +4,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.LogEntry;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.log.HistoryStart;
 import io.muster.metadata.snapshot.SnapshotFile;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.quorum.wire.ProtobufBridge;
@@ -68,8 +69,49 @@ public final class RatisLogReader {
 
     /** Like {@link #readWhile}, for the directory in which Ratis keeps the log. */
     public static void readLogWhile(Path raftDirectory, Predicate<Item> out) {
+        readUntilRejected(all -> readAll(raftDirectory, all), out);
+    }
+
+    /** Like {@link #readLogWhile}, including the history archive. May skip batches before {@code fromOffset}. */
+    public static void readHistoryWhile(Path raftDirectory, long fromOffset, Predicate<Item> out) {
+        readUntilRejected(all -> readRetained(raftDirectory, fromOffset, all), out);
+    }
+
+    /** The points from which {@link #readHistoryWhile} can begin, oldest first. Never empty. */
+    public static List<HistoryStart> historyStarts(Path raftDirectory) {
+        try (OpenLog open = OpenLog.of(raftDirectory)) {
+            List<RetainedLog.Start> starts = new RetainedLog(raftDirectory, open).starts();
+            return starts.isEmpty()
+                    ? List.of(HistoryStart.ORIGIN)
+                    : starts.stream().map(RetainedLog.Start::point).toList();
+        } catch (IOException e) {
+            throw unreadable(raftDirectory, e);
+        }
+    }
+
+    private static void readRetained(Path raftDirectory, long fromOffset, Consumer<Item> out) {
+        try (OpenLog open = OpenLog.of(raftDirectory)) {
+            var log = new RetainedLog(raftDirectory, open);
+            RetainedLog.Start start = log.starts().stream()
+                    .reduce((older, newer) -> newer.point().offset() <= fromOffset ? newer : older)
+                    .orElse(null);
+            if (start == null) {
+                readAll(raftDirectory, out); // blank, or it reports the damage
+                return;
+            }
+            RaftFiles.Snapshot snapshot = start.snapshot();
+            if (snapshot != null) {
+                out.accept(load(open, snapshot));
+            }
+            readSegments(open, log.segmentsAfter(start), start.index(), out);
+        } catch (IOException e) {
+            throw unreadable(raftDirectory, e);
+        }
+    }
+
+    private static void readUntilRejected(Consumer<Consumer<Item>> source, Predicate<Item> out) {
         try {
-            readAll(raftDirectory, item -> {
+            source.accept(item -> {
                 if (!out.test(item)) {
                     throw new Enough();
                 }
@@ -85,28 +127,40 @@ public final class RatisLogReader {
                     ? Long.MAX_VALUE
                     : open.segments().get(0).firstIndex();
             long after = from > 0 ? snapshot(raftDirectory, open, from, out) : -1;
-            long expected = -1;
-            for (RaftFiles.Segment segment : open.segments()) {
-                if (expected >= 0 && segment.firstIndex() != expected) {
-                    throw LogSegmentReader.damaged(
-                            segment.file(),
-                            0,
-                            "starts at index " + segment.firstIndex() + " and " + expected + " is missing");
-                }
-                var sink = new Sink(out, after, segment);
-                LogSegmentReader.End end =
-                        LogSegmentReader.read(open.channel(segment.file()), segment.file(), segment.open(), sink);
-                expected = sink.next;
-                if (end == LogSegmentReader.End.UNFINISHED) {
-                    out.accept(new Item.UnfinishedTail(segment.file()));
-                }
-            }
+            readSegments(open, open.segments(), after, out);
         } catch (IOException e) {
-            throw new MusterException(
-                    ErrorCode.CORRUPT,
-                    "The log in " + raftDirectory + " cannot be read (" + e + "); check the disk.",
-                    e);
+            throw unreadable(raftDirectory, e);
         }
+    }
+
+    private static void readSegments(OpenLog open, List<RaftFiles.Segment> segments, long after, Consumer<Item> out)
+            throws IOException {
+        long expected = -1;
+        for (RaftFiles.Segment segment : segments) {
+            if (expected >= 0 && segment.firstIndex() != expected) {
+                throw LogSegmentReader.damaged(
+                        segment.file(),
+                        0,
+                        "starts at index " + segment.firstIndex() + " and " + expected + " is missing");
+            }
+            var sink = new Sink(out, after, segment);
+            LogSegmentReader.End end = open.read(
+                    segment.file(), channel -> LogSegmentReader.read(channel, segment.file(), segment.open(), sink));
+            expected = sink.next;
+            if (end == LogSegmentReader.End.UNFINISHED) {
+                out.accept(new Item.UnfinishedTail(segment.file()));
+            }
+        }
+    }
+
+    private static MusterException unreadable(Path raftDirectory, IOException e) {
+        return new MusterException(
+                ErrorCode.CORRUPT, "The log in " + raftDirectory + " cannot be read (" + e + "); check the disk.", e);
+    }
+
+    private static Item.Snapshot load(OpenLog open, RaftFiles.Snapshot snapshot) throws IOException {
+        MetadataImage image = open.read(snapshot.file(), channel -> SnapshotFile.read(channel, snapshot.file()));
+        return new Item.Snapshot(snapshot.index(), snapshot.term(), image, snapshot.file());
     }
 
     /**
@@ -171,8 +225,7 @@ public final class RatisLogReader {
             throws IOException {
         for (RaftFiles.Snapshot snapshot : open.snapshots()) {
             if (firstIndex == Long.MAX_VALUE || snapshot.index() >= firstIndex - 1) {
-                MetadataImage image = SnapshotFile.read(open.channel(snapshot.file()), snapshot.file());
-                out.accept(new Item.Snapshot(snapshot.index(), snapshot.term(), image, snapshot.file()));
+                out.accept(load(open, snapshot));
                 return snapshot.index();
             }
         }

@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.log.HistoryReader;
+import io.muster.quorum.HistoryRetention;
 import io.muster.quorum.engine.QuorumHarness.Node;
+import io.muster.quorum.files.HistoryArchive;
 import io.muster.quorum.files.RaftFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,7 +64,7 @@ class RatisHistoryTest {
     }
 
     @Test
-    void afterPurgingItSaysWhereItBeginsAndReachesBehindTheNewestSnapshot() throws Exception {
+    void theHistoryOutlivesAPurgeAndARestartUntilItExpires() throws Exception {
         try (var quorum = new QuorumHarness(
                 dir, 1, settings -> settings.withSnapshots(100, 200).withSegmentBytes(1 << 16))) {
             Node node = quorum.start(1);
@@ -71,11 +74,24 @@ class RatisHistoryTest {
                 return RaftFiles.segments(node.storage.raftDirectory()).get(0).firstIndex() > 0;
             });
             long next = node.log.image().nextOffset();
+            node.log.takeSnapshot().toCompletableFuture().join();
+            quorum.stop(1);
+            RatisMetadataLog restarted = quorum.start(1).log;
+            quorum.awaitLeader();
 
+            var retained = new Offsets(Integer.MAX_VALUE);
+            restarted.readHistory(retained);
+            assertThat(retained.heard)
+                    .isEqualTo(LongStream.range(0, next).boxed().toList());
+            var newest = new Offsets(Integer.MAX_VALUE);
+            restarted.readHistory(next - 1, newest);
+            assertThat(newest.first).isPositive();
+            assertThat(newest.heard).endsWith(next - 1);
+
+            new HistoryArchive(node.storage.raftDirectory(), new HistoryRetention(0, 0)).update(0);
             var all = new Offsets(Integer.MAX_VALUE);
-            node.log.readHistory(all);
-
-            assertThat(all.first).isPositive().isLessThanOrEqualTo(next - 100);
+            restarted.readHistory(all);
+            assertThat(all.first).isPositive().isLessThan(next);
             assertThat(all.heard)
                     .hasSize((int) (next - all.first))
                     .startsWith(all.first)

@@ -77,7 +77,7 @@ class RatisStorageTest {
     void cleanupKeepsTheDigestOfASnapshotThatIsBeingWritten() throws Exception {
         try (RaftStorage storage = ratisStorage(0)) {
             storage.initialize();
-            var store = new SnapshotStore(1);
+            var store = new SnapshotStore(1, () -> {});
             store.init(storage);
             Path digest = Files.createFile(Path.of(store.getSnapshotFile(1, 40) + ".md5"));
 

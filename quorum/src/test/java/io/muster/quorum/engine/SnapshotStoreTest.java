@@ -12,7 +12,7 @@ class SnapshotStoreTest {
     /** Ratis lists the directory, finds nothing, and reports that when the first snapshot is there. Its exception ended the voter. */
     @Test
     void aSearchThatTheFirstSnapshotOvertakesDoesNoHarm() {
-        SnapshotStore store = new SnapshotStore(2);
+        SnapshotStore store = new SnapshotStore(2, () -> {});
         var first = new SingleFileSnapshotInfo(new FileInfo(Path.of("snapshot.1_40"), null), 1, 40);
         store.updateLatestSnapshot(first);
 

@@ -182,7 +182,8 @@ public final class PartitionsCommand extends GroupCommand {
                 reply.getChangesList().forEach(change -> HistoryPrinter.line(change, out));
             }
             if (reply.getChangesCount() < CHANGES && reply.getFirstOffset() > 0) {
-                out.println("Changes before offset " + reply.getFirstOffset() + " are no longer kept in the log.");
+                out.println("Changes before offset " + reply.getFirstOffset()
+                        + " were not searched; see 'muster history --partition'.");
             }
         }
 

@@ -5,6 +5,7 @@ import io.muster.cli.command.GroupCommand;
 import io.muster.cli.output.ExitCodes;
 import io.muster.cli.output.Json;
 import io.muster.cli.output.OutputOption;
+import io.muster.metadata.storage.StorageDirectory;
 import io.muster.quorum.files.RatisLogReader;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -50,7 +51,11 @@ public final class LogCommand extends GroupCommand {
             PrintWriter out = spec.commandLine().getOut();
             try (LogPrinter printer =
                     output.isJson() ? new LogPrinter.AsJson(out, from, all) : new LogPrinter.AsText(out, from, all)) {
-                RatisLogReader.read(dir, printer);
+                StorageDirectory.read(dir);
+                RatisLogReader.readHistoryWhile(StorageDirectory.raftDirectory(dir), 0, item -> {
+                    printer.accept(item);
+                    return true;
+                });
                 printer.finish(spec.commandLine().getErr());
             }
             return ExitCodes.OK;

@@ -71,8 +71,10 @@ final class HistoryQueries {
             Hindsight replay =
                     new Hindsight(request, image, controller.settings().node(), isLate);
             enqueue(reply, () -> {
-                history.replay(replay);
-                replies.answer(reply, replay.end(AdminReads.clockMs(replay.newest())));
+                long firstOffset = history.replaySince(request.getSinceMs(), replay);
+                ReplayHistoryReply result = replay.end(AdminReads.clockMs(replay.newest()));
+                replies.answer(
+                        reply, result.toBuilder().setFirstOffset(firstOffset).build());
             });
         });
     }

@@ -3,6 +3,7 @@ package io.muster.controller.rpc.history;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.muster.controller.decide.MetadataQuota;
+import io.muster.controller.rpc.Replies;
 import io.muster.controller.rpc.RpcLimits;
 import io.muster.controller.rpc.SerialExecutor;
 import io.muster.controller.rpc.View;
@@ -15,6 +16,7 @@ import io.muster.metadata.log.MetadataLog;
 import io.muster.rpc.v1.DescribePartitionReply;
 import io.muster.rpc.v1.ReadHistoryReply;
 import io.muster.rpc.v1.ReadHistoryRequest;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -30,6 +32,9 @@ public final class HistoryHandler {
     private static final long SLOW_READER_TOTAL_MS = 3_000;
 
     private static final long POLL_NS = 5_000_000;
+
+    /** The description of a partition searches from so many snapshots back. */
+    private static final int DESCRIBED_SNAPSHOTS = 3;
 
     private final MetadataLog log;
     private final SerialExecutor thread = new SerialExecutor("muster-history", "history requests");
@@ -68,10 +73,16 @@ public final class HistoryHandler {
     /** Reads and sends; on the desk's thread. The call is completed, unless this throws. */
     public void send(ReadHistoryRequest request, MetadataImage image, StreamObserver<ReadHistoryReply> reply) {
         Pace pace = new Pace(reply, thread::hasMore);
-        HistoryListing listing = new HistoryListing(request, image.nextOffset(), pace::send);
-        replay(listing);
+        HistoryRange range = HistoryRange.of(log.historyStarts(), request.getFromOffset(), request.getSinceMs());
+        var offsets = (request.getLimit() == 0 ? List.of(range.fromOffset()) : range.searchOffsets()).iterator();
+        BooleanSupplier isCancelled = () -> Replies.isCancelled(reply);
+        HistoryListing listing;
+        do { // with a limit, a listing sends nothing before it is finished
+            listing = new HistoryListing(request, range.firstOffset(), image.nextOffset(), isCancelled, pace::send);
+            replay(offsets.next(), listing);
+        } while (listing.matches() < request.getLimit() && offsets.hasNext() && !isCancelled.getAsBoolean());
         if (listing.matches() == 0) {
-            refuseUnknown(request, image, listing.firstOffset());
+            refuseUnknown(request, image, range.firstOffset());
         }
         listing.finish();
         pace.complete();
@@ -79,19 +90,27 @@ public final class HistoryHandler {
 
     /** The last changes of a partition, added to {@code described}; on the desk's thread. */
     public void addChanges(ReadHistoryRequest request, MetadataImage image, DescribePartitionReply.Builder described) {
-        HistoryListing listing = new HistoryListing(request, image.nextOffset(), piece -> {
+        long fromOffset = HistoryRange.of(log.historyStarts(), 0, 0).fromNewest(DESCRIBED_SNAPSHOTS);
+        HistoryListing listing = new HistoryListing(request, fromOffset, image.nextOffset(), () -> false, piece -> {
             described.addAllChanges(piece.getChangesList());
             return true;
         });
-        replay(listing);
+        replay(fromOffset, listing);
         listing.finish();
-        described.setFirstOffset(listing.firstOffset());
+        described.setFirstOffset(fromOffset);
+    }
+
+    /** Replays at least the batches since {@code sinceMs}, and returns the oldest retained offset. */
+    public long replaySince(long sinceMs, HistoryReader reader) {
+        HistoryRange range = HistoryRange.of(log.historyStarts(), 0, sinceMs);
+        replay(range.fromOffset(), reader);
+        return range.firstOffset();
     }
 
     /** Replays the log from the disk, if this voter has the memory for it. */
-    public void replay(HistoryReader reader) {
+    private void replay(long fromOffset, HistoryReader reader) {
         MetadataQuota.checkReplay(log.image(), Runtime.getRuntime().maxMemory());
-        log.readHistory(reader);
+        log.readHistory(fromOffset, reader);
     }
 
     /** Nothing matched: a name that nobody knows is likely a slip of the pen, and an empty answer would hide it. */

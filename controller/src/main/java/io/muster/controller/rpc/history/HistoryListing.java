@@ -11,6 +11,7 @@ import io.muster.rpc.v1.ReadHistoryReply;
 import io.muster.rpc.v1.ReadHistoryRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -25,16 +26,25 @@ final class HistoryListing implements HistoryReader {
     private final long endOffset;
     private final Deque<HistoryChange> held = new ArrayDeque<>();
     private long heldBytes;
-    private long firstOffset;
+    private final long firstOffset;
+    private final BooleanSupplier isCancelled;
     private long matches;
     private boolean wanted = true;
     private boolean sentAny;
 
     /**
+     * @param firstOffset the offset to report as the beginning of the history
      * @param endOffset the next offset of the image that is asked
      * @param out takes a piece; false if nobody wants more
      */
-    HistoryListing(ReadHistoryRequest request, long endOffset, Predicate<ReadHistoryReply> out) {
+    HistoryListing(
+            ReadHistoryRequest request,
+            long firstOffset,
+            long endOffset,
+            BooleanSupplier isCancelled,
+            Predicate<ReadHistoryReply> out) {
+        this.firstOffset = firstOffset;
+        this.isCancelled = isCancelled;
         this.filter = new HistoryFilter(request);
         this.limit = request.getLimit();
         this.endOffset = endOffset;
@@ -42,14 +52,12 @@ final class HistoryListing implements HistoryReader {
     }
 
     @Override
-    public void begins(MetadataImage image) {
-        firstOffset = image.nextOffset();
-    }
+    public void begins(MetadataImage image) {}
 
     @Override
     public boolean next(Applied applied) {
         filter.match(applied).ifPresent(this::hold);
-        return wanted;
+        return wanted && !isCancelled.getAsBoolean();
     }
 
     private void hold(HistoryChange change) {
@@ -101,10 +109,5 @@ final class HistoryListing implements HistoryReader {
     /** Changes that matched, sent or not. */
     long matches() {
         return matches;
-    }
-
-    /** Changes before this offset are no longer kept. */
-    long firstOffset() {
-        return firstOffset;
     }
 }
