@@ -38,17 +38,20 @@ public final class ProvedAge {
 
     /** The age at most of routes of {@code offset}. */
     public synchronized Duration at(long nowNs, long offset) {
-        if (awaited != null && offset >= awaited.offset()) {
-            reached = awaited;
-            awaited = null;
-        }
+        advance(offset);
         return reached == null ? UNKNOWN : Duration.ofNanos(Math.max(0, nowNs - reached.askedNs()) + reached.staleNs());
     }
 
     /** For how long routes of {@code offset} have been behind what the controller had; zero if they are not. */
     public synchronized Duration behind(long nowNs, long offset) {
-        return awaited == null || offset >= awaited.offset()
-                ? Duration.ZERO
-                : Duration.ofNanos(nowNs - awaited.askedNs());
+        advance(offset);
+        return awaited == null ? Duration.ZERO : Duration.ofNanos(nowNs - awaited.askedNs());
+    }
+
+    private void advance(long offset) {
+        if (awaited != null && offset >= awaited.offset()) {
+            reached = awaited;
+            awaited = null;
+        }
     }
 }

@@ -39,4 +39,12 @@ class ProvedAgeTest {
         assertThat(age.behind(1_100, 6)).isEqualTo(Duration.ofNanos(100));
         assertThat(age.at(1_100, 7)).isEqualTo(Duration.ofNanos(500));
     }
+
+    @Test
+    void aStallIsNoticedAlthoughNobodyReadsTheAge() {
+        age.proved(1_000, 7, 0);
+        assertThat(age.behind(1_000, 7)).isZero();
+        age.proved(2_000, 8, 0);
+        assertThat(age.behind(5_000, 7)).isEqualTo(Duration.ofNanos(3_000));
+    }
 }
