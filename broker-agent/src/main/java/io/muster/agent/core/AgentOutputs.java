@@ -21,7 +21,7 @@ public interface AgentOutputs {
     void send(long stream, SessionUp message);
 
     /** Send this request to every voter, and pass each answer to {@link AgentCore#promised}. Requests may be lost. */
-    default void requestLease(LeaseRequest request) {}
+    void requestLease(LeaseRequest request);
 
     /** Make this call into the application and answer with {@link AgentCore#callbackReturned}. */
     void run(Callback callback);

@@ -29,7 +29,9 @@ final class ReconnectingStream<C extends VoterCall<?, ?>> {
 
     private static final ExponentialBackoff REFUSED_RETRY_NS = new ExponentialBackoff(1_000 * MS, 10_000 * MS);
 
+    private final String endpoint;
     private final Channels channels;
+    private final ReconnectThrottle throttle;
     private final Supplier<C> newCall;
     private final RandomGenerator random;
 
@@ -39,6 +41,7 @@ final class ReconnectingStream<C extends VoterCall<?, ?>> {
     /** Those that were opened with certificates that have since changed. */
     private final Set<C> outdated = new HashSet<>();
 
+    private boolean hasTried;
     private int attempts;
     private long sinceAttemptNs;
     private long retryNs;
@@ -50,8 +53,15 @@ final class ReconnectingStream<C extends VoterCall<?, ?>> {
     private boolean isDown;
     private int voterId = -1;
 
-    ReconnectingStream(Channels channels, Supplier<C> newCall, RandomGenerator random) {
+    ReconnectingStream(
+            String endpoint,
+            Channels channels,
+            ReconnectThrottle throttle,
+            Supplier<C> newCall,
+            RandomGenerator random) {
+        this.endpoint = endpoint;
         this.channels = channels;
+        this.throttle = throttle;
         this.newCall = newCall;
         this.random = random;
     }
@@ -71,7 +81,7 @@ final class ReconnectingStream<C extends VoterCall<?, ?>> {
     }
 
     /** Takes note of the answers and failures of the last {@code stepNs}. */
-    void elapse(long stepNs) {
+    void elapse(long stepNs, long nowNs) {
         sinceAttemptNs += stepNs;
         latencyNs -= latencyNs / 64;
         voterId = -1;
@@ -79,6 +89,9 @@ final class ReconnectingStream<C extends VoterCall<?, ?>> {
         for (C call : calls) {
             latencyNs = Math.max(latencyNs, call.elapse(stepNs));
             if (call.hasEnded()) {
+                if (call.wasRefused()) {
+                    throttle.reached(endpoint, nowNs);
+                }
                 isDown = !call.wasRefused() && call.voterId() < 0;
                 retryNs = (call.wasRefused() ? REFUSED_RETRY_NS : RETRY_NS).delay(attempts, random);
                 drop(call);
@@ -89,6 +102,9 @@ final class ReconnectingStream<C extends VoterCall<?, ?>> {
         }
         isDown &= voterId < 0;
         if (working != null) {
+            if (attempts > 0 && working == calls.get(calls.size() - 1)) {
+                throttle.reached(endpoint, nowNs);
+            }
             attempts = 0;
             for (C call : calls) {
                 if (call != working) {
@@ -99,7 +115,7 @@ final class ReconnectingStream<C extends VoterCall<?, ?>> {
     }
 
     /** Opens a call if none is usable. Latency and failed attempts lengthen {@code timeoutNs}. */
-    void connectIfDue(long timeoutNs) {
+    void connectIfDue(long timeoutNs, long nowNs) {
         long backedOffNs = new ExponentialBackoff(timeoutNs, TIMEOUT_NS).delay(attempts + 1);
         double limitNs = jitter * Math.min(Math.max(backedOffNs, 3 * latencyNs), TIMEOUT_NS_MAX);
         C newest = calls.isEmpty() ? null : calls.get(calls.size() - 1);
@@ -107,6 +123,10 @@ final class ReconnectingStream<C extends VoterCall<?, ?>> {
         if (isUsable || sinceAttemptNs < retryNs) {
             return;
         }
+        if (hasTried && !throttle.tryAcquire(endpoint, calls.stream().anyMatch(VoterCall::isConnected), nowNs)) {
+            return;
+        }
+        hasTried = true;
         if (calls.size() == 2) {
             drop(calls.get(calls.get(0).silentNs() > LINGER_NS ? 0 : 1));
         }

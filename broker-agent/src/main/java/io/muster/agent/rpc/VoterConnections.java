@@ -31,6 +31,7 @@ public final class VoterConnections implements AutoCloseable {
     private record Sent(LeaseRequest request, long atNs) {}
 
     private final Channels channels;
+    private final ReconnectThrottle throttle;
     private final WatchControllerRequest broker;
     private final ObjLongConsumer<String> onController;
     private final Consumer<LeasePromise> onAnswer;
@@ -56,11 +57,13 @@ public final class VoterConnections implements AutoCloseable {
      */
     public VoterConnections(
             Channels channels,
+            ReconnectThrottle throttle,
             WatchControllerRequest broker,
             List<String> bootstrap,
             ObjLongConsumer<String> onController,
             Consumer<LeasePromise> onAnswer) {
         this.channels = channels;
+        this.throttle = throttle;
         this.broker = broker;
         this.voters = new KnownVoters(bootstrap);
         this.onController = onController;
@@ -103,27 +106,27 @@ public final class VoterConnections implements AutoCloseable {
         }
         long stepNs = Math.max(0, Math.min(nowNs - maintainedNs, STEP_NS_MAX));
         maintainedNs = nowNs;
-        leases.values().forEach(stream -> stream.elapse(stepNs));
-        voters.update(readWatches(stepNs), stepNs);
+        leases.values().forEach(stream -> stream.elapse(stepNs, nowNs));
+        voters.update(readWatches(stepNs, nowNs), stepNs);
         follow(leases, endpoint -> new LeaseCall(endpoint, broker.getClusterId(), this::newestRequest, this::answered));
         follow(watches, endpoint -> new ControllerWatch(endpoint, broker, onController));
         long timeoutNs = leaseTimeoutNs(stepNs);
-        leases.values().forEach(stream -> stream.connectIfDue(timeoutNs));
+        leases.values().forEach(stream -> stream.connectIfDue(timeoutNs, nowNs));
         watches.forEach((endpoint, watch) -> {
             ReconnectingStream<LeaseCall> lease = leases.get(endpoint);
             if (lease != null && lease.isDown()) {
                 watch.retryNow(); // one stream is enough to poll a voter that is down; this one follows it
             } else {
-                watch.connectIfDue(ReconnectingStream.TIMEOUT_NS);
+                watch.connectIfDue(ReconnectingStream.TIMEOUT_NS, nowNs);
             }
         });
     }
 
-    private List<ControllerNotice> readWatches(long stepNs) {
+    private List<ControllerNotice> readWatches(long stepNs, long nowNs) {
         List<ControllerNotice> notices = new ArrayList<>();
         watches.forEach((endpoint, watch) -> {
             boolean wasLost = watch.voterId() < 0;
-            watch.elapse(stepNs);
+            watch.elapse(stepNs, nowNs);
             ReconnectingStream<LeaseCall> lease = leases.get(endpoint);
             if (wasLost && watch.voterId() >= 0 && lease != null) {
                 lease.retryNow(); // the voter may have been upgraded
@@ -150,7 +153,7 @@ public final class VoterConnections implements AutoCloseable {
         streams.keySet().retainAll(wanted);
         for (String endpoint : wanted) {
             streams.computeIfAbsent(
-                    endpoint, at -> new ReconnectingStream<>(channels, () -> newCall.apply(at), random));
+                    endpoint, at -> new ReconnectingStream<>(at, channels, throttle, () -> newCall.apply(at), random));
         }
     }
 

@@ -10,6 +10,7 @@ import io.muster.agent.core.AgentState;
 import io.muster.agent.core.LeaseClock;
 import io.muster.agent.core.ReplicaCounts;
 import io.muster.agent.core.SuspendAwareClock;
+import io.muster.agent.rpc.ReconnectThrottle;
 import io.muster.agent.rpc.SessionClient;
 import io.muster.agent.rpc.VoterConnections;
 import io.muster.agent.work.Application;
@@ -38,6 +39,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,9 @@ public final class Agent implements AutoCloseable {
     /** One for all agents, because it reads a file several times a second. */
     private static final LeaseClock CLOCK =
             new SuspendAwareClock(System::nanoTime, System::currentTimeMillis, new BootTime());
+
+    private static final long WALL_OFFSET_NS =
+            TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - CLOCK.getAsLong();
 
     private final AgentSettings settings;
     private final Inbox inbox = new Inbox(ComputeSlots.SHARED);
@@ -126,7 +131,12 @@ public final class Agent implements AutoCloseable {
                 .setIncarnation(settings.incarnation())
                 .build();
         VoterConnections voters = new VoterConnections(
-                channels, watching, settings.bootstrapServers(), inbox::controllerAnnounced, this::promised);
+                channels,
+                ReconnectThrottle.SHARED,
+                watching,
+                settings.bootstrapServers(),
+                inbox::controllerAnnounced,
+                this::promised);
         this.session = new SessionClient(channels, inbox);
         this.leaseEvents = new LeaseNotifier(application);
         this.feed = feeds.choose(inbox, this::follow);
@@ -202,7 +212,8 @@ public final class Agent implements AutoCloseable {
     }
 
     private void turn() throws InterruptedException {
-        long sleepNs = Math.min(core.nextTickNs() - CLOCK.getAsLong(), LONGEST_SLEEP_NS);
+        long wakeNs = Math.min(core.nextTickNs(), core.alignedRenewalNs(WALL_OFFSET_NS));
+        long sleepNs = Math.min(wakeNs - CLOCK.getAsLong(), LONGEST_SLEEP_NS);
         Inbox.Input input = inbox.take(Math.max(0, sleepNs));
         timer.turnBegins();
         long beganNs = System.nanoTime();
@@ -213,6 +224,9 @@ public final class Agent implements AutoCloseable {
         long nowNs = CLOCK.getAsLong();
         core.health(health.unhealthyReason(), nowNs);
         core.tick(nowNs);
+        if (nowNs >= core.alignedRenewalNs(WALL_OFFSET_NS)) {
+            core.renewEarly(nowNs);
+        }
         if (core.brokerEpoch() >= 0) {
             marks.told();
         }

@@ -60,6 +60,20 @@ class AgentMajorityLeaseTest {
     }
 
     @Test
+    void alignedRenewalsAreNeverLateAndDoNotDrift() {
+        long offsetNs = 37 * MS;
+        long firstNs = rig.core.alignedRenewalNs(offsetNs);
+        assertThat(firstNs - sentNs).isBetween(400 * MS, 500 * MS);
+        assertThat((firstNs + offsetNs) % (100 * MS)).isZero();
+        rig.leaseRequests.clear();
+
+        rig.core.renewEarly(firstNs + 3 * MS);
+
+        assertThat(rig.leaseRequests).hasSize(1);
+        assertThat(rig.core.alignedRenewalNs(offsetNs)).isEqualTo(firstNs + 500 * MS);
+    }
+
+    @Test
     void ignoresRefusalsAndOtherLogsAndGenerations() {
         for (String voter : List.of("b:abc", "c:abc")) {
             deliver(

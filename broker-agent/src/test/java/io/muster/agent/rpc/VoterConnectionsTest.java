@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.Test;
 class VoterConnectionsTest {
     private static final Map<Integer, String> ABC = Map.of(1, "a:1", 2, "b:1", 3, "c:1");
 
+    private final ReconnectThrottle throttle = new ReconnectThrottle();
+    private final List<VoterConnections> neighbours = new ArrayList<>();
     private final String prefix = UUID.randomUUID().toString();
     private final List<Voter> started = new ArrayList<>();
     private final Map<String, Supplier<String>> names = new HashMap<>();
@@ -62,6 +65,7 @@ class VoterConnectionsTest {
         };
         return new VoterConnections(
                 channels,
+                throttle,
                 WatchControllerRequest.newBuilder().setClusterId("ours").build(),
                 List.of(bootstrap),
                 (endpoint, epoch) -> announced.add(endpoint + " " + epoch),
@@ -152,6 +156,7 @@ class VoterConnectionsTest {
     @AfterEach
     void closingEndsEveryStream() {
         broker.close();
+        neighbours.forEach(VoterConnections::close);
         started.forEach(voter -> {
             assertThat(voter.watches.size() + voter.streams.size()).isZero();
             voter.server.shutdownNow();
@@ -172,6 +177,7 @@ class VoterConnectionsTest {
             nowNs += 200_000_000;
             started.forEach(Voter::deliver);
             broker.maintain(nowNs);
+            neighbours.forEach(member -> member.maintain(nowNs));
         }
     }
 
@@ -245,6 +251,21 @@ class VoterConnectionsTest {
         assertThat(answered()).contains("1");
         pass(200);
         assertThat(back.watches).hasSize(1);
+    }
+
+    @Test
+    void membersOfOneJvmShareTheirPollsAndAllReturnTogether() throws IOException {
+        broker = broker("a:1");
+        IntStream.range(1, 40).forEach(i -> neighbours.add(broker("a:1")));
+        pass(200);
+        dialled.clear();
+        pass(3_000);
+        assertThat(dialled).hasSizeLessThanOrEqualTo(16 + 30);
+
+        Voter back = new Voter("a:1", 1, Map.of());
+        pass(1_000);
+
+        assertThat(back.streams).hasSize(40);
     }
 
     @Test
