@@ -126,7 +126,9 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
             return Caller.maySpeakFor(broker) ? Optional.empty() : Optional.of(notOwn(broker));
         }
         int voter = register.getRelayedBy();
-        if (Caller.maySpeakForVoter(voter) && controller.isVoter(voter)) {
+        // The seats are in memory. This thread also renews leases, so it must not read the disk.
+        if (Caller.maySpeakForVoter(voter)
+                && controller.log().seats().stream().anyMatch(seat -> seat.nodeId() == voter)) {
             return Optional.empty();
         }
         String problem = "Only a voter may relay a session, and the caller is not voter " + voter + ".";

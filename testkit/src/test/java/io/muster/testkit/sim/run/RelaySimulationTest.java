@@ -20,10 +20,10 @@ import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.work.DataEvent;
 import io.muster.testkit.sim.work.SimFeature;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,12 +92,27 @@ class RelaySimulationTest {
         assertUnharmed(cluster);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, false", "3, true", "4, true"})
+    void leasesFromTheControllerSurviveItsDeathWithoutARelay(long seed, boolean isSilent) {
+        SimCluster cluster = form(new ClusterShape(seed, 3, 3, false, 500, 300_000), SimFeature.CONTROLLER_LEASES);
+        assertThat(cluster.invariants().image().leases().areRenewedByMajority()).isFalse();
+        int controller = controller(cluster).id();
+        if (isSilent) {
+            cluster.nodeIds().forEach(id -> cluster.world().network().cut(controller, id));
+        }
+        cluster.kill(controller);
+        cluster.runFor(5 * SECOND);
+        assertUnharmed(cluster);
+    }
+
     private static SimCluster form(long seed, boolean combined) {
         return form(new ClusterShape(seed, 3, 3, combined, 500, 300_000));
     }
 
-    private static SimCluster form(ClusterShape shape) {
-        SimCluster cluster = new SimCluster(shape, Set.of(SimFeature.REPLICATED), PlantedBugs.NONE, null, null);
+    private static SimCluster form(ClusterShape shape, SimFeature... more) {
+        SimCluster cluster =
+                new SimCluster(shape, EnumSet.of(SimFeature.REPLICATED, more), PlantedBugs.NONE, null, null);
         cluster.runFor(8 * SECOND);
         var unused = controller(cluster)
                 .unit()
