@@ -30,12 +30,17 @@ final class KnownVoters {
         boolean hasController = false;
         for (ControllerNotice notice : notices) {
             hasController |= notice.getControllerEpoch() > 0;
-            notice.getVotersMap().forEach((voter, endpoint) -> namedNs.put(new Listener(voter, endpoint), watchedNs));
+            notice.getVotersMap().forEach(this::named);
+            notice.getAdvertisedVotersMap().forEach(this::named);
         }
         if (hasController) {
             watchedNs += stepNs;
             namedNs.values().removeIf(atNs -> watchedNs - atNs > FORGET_NS);
         }
+    }
+
+    private void named(int voter, String endpoint) {
+        namedNs.put(new Listener(voter, endpoint), watchedNs);
     }
 
     /**

@@ -41,7 +41,6 @@ import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.PromiseReport;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -309,8 +308,8 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     }
 
     /** Says which voter this is and where the voters listen, for the notices to watchers. */
-    public void describeVotersBy(int selfId, Supplier<Map<Integer, String>> endpoints) {
-        voters = () -> ControllerNotice.newBuilder().setVoterId(selfId).putAllVoters(endpoints.get());
+    public void describeVotersBy(Supplier<ControllerNotice.Builder> notices) {
+        voters = notices;
     }
 
     /** The id of this cluster. */

@@ -4,6 +4,7 @@ import io.muster.config.Role;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.net.HostPort;
+import io.muster.rpc.v1.ControllerNotice;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.task.ExponentialBackoff;
 import java.util.HashMap;
@@ -112,6 +113,18 @@ public final class PeerDirectory {
         voters.get().forEach(id -> endpointOf(id).ifPresent(at -> endpoints.put(id, at)));
         candidates.forEach(node -> endpointOf(node.getNodeId()).ifPresent(at -> endpoints.put(node.getNodeId(), at)));
         return endpoints;
+    }
+
+    /** Tells a broker where to find the voters. */
+    public ControllerNotice.Builder notice() {
+        Map<Integer, String> endpoints = endpoints();
+        ControllerNotice.Builder notice =
+                ControllerNotice.newBuilder().setVoterId(selfId).putAllVoters(endpoints);
+        endpoints.forEach((id, endpoint) -> Optional.ofNullable(learned.get(id))
+                .map(Listener::advertised)
+                .filter(advertised -> !advertised.isEmpty() && !advertised.equals(endpoint))
+                .ifPresent(advertised -> notice.putAdvertisedVoters(id, advertised)));
+        return notice;
     }
 
     /** Lists a node that is about to become a voter in {@link #endpoints}, until the result is run. */

@@ -49,6 +49,7 @@ class PeerDirectoryTest {
         peers.search();
 
         assertThat(peers.endpoints()).isEqualTo(Map.of(1, "n1:1", 2, "seed:1", 3, "n3:1"));
+        assertThat(peers.notice().getAdvertisedVotersMap()).isEqualTo(Map.of(2, "n2:1"));
         assertThat(asked).hasSize(2);
     }
 

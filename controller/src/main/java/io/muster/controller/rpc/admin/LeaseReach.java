@@ -5,6 +5,7 @@ import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.log.VoterSeat;
 import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.DescribeNodeReply;
@@ -18,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
 
 /** Delays a change of who renews the leases until the live brokers are connected to a majority of those voters. Blocks; thread-safe. */
 final class LeaseReach {
@@ -54,7 +56,7 @@ final class LeaseReach {
     private void await(List<VoterSeat> current, List<VoterSeat> next, String outcome) {
         long startNs = System.nanoTime();
         while (true) {
-            Optional<String> objection = objection(heard(), current, next);
+            Optional<String> objection = objection(unfenced(), heard(), current, next);
             if (objection.isEmpty()) {
                 return;
             }
@@ -63,6 +65,13 @@ final class LeaseReach {
             }
             LockSupport.parkNanos(POLL_NS);
         }
+    }
+
+    private Set<Integer> unfenced() {
+        return StreamSupport.stream(controller.image().brokers().spliterator(), false)
+                .filter(broker -> !broker.isFenced())
+                .map(Broker::id)
+                .collect(Collectors.toSet());
     }
 
     private Map<String, Set<Integer>> heard() {
@@ -75,10 +84,7 @@ final class LeaseReach {
             if (voter.getClusterId().equals(image.clusterId())) {
                 Set<Integer> brokers = heard.computeIfAbsent(voter.getRaftId(), id -> new HashSet<>());
                 voter.getLeaseSilenceMsMap().forEach((id, silenceMs) -> {
-                    if (silenceMs < leaseMs
-                            && image.broker(id)
-                                    .filter(broker -> !broker.isFenced())
-                                    .isPresent()) {
+                    if (silenceMs < leaseMs) {
                         brokers.add(id);
                     }
                 });
@@ -90,11 +96,11 @@ final class LeaseReach {
     /**
      * Names the brokers that would lose their majority. One that certainly has none now must not prevent a repair of the quorum.
      *
-     * @param heard the unfenced brokers that each responding voter hears, by Raft id
+     * @param heard the brokers that each responding voter hears, by Raft id
      * @param current empty while the controller renews the leases
      */
-    static Optional<String> objection(Map<String, Set<Integer>> heard, List<VoterSeat> current, List<VoterSeat> next) {
-        Set<Integer> live = heard.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+    static Optional<String> objection(
+            Set<Integer> live, Map<String, Set<Integer>> heard, List<VoterSeat> current, List<VoterSeat> next) {
         Set<Integer> losing = new TreeSet<>();
         Set<Integer> unreached = new TreeSet<>();
         for (int broker : live) {

@@ -18,20 +18,29 @@ class LeaseReachTest {
 
     @Test
     void aSecondVoterMustHearEveryBroker() {
-        assertThat(LeaseReach.objection(Map.of("v1", Set.of(7, 8), "v2", Set.of(7)), voters(1), voters(1, 2))
+        assertThat(LeaseReach.objection(
+                                Set.of(7, 8), Map.of("v1", Set.of(7, 8), "v2", Set.of(7)), voters(1), voters(1, 2))
                         .orElseThrow())
                 .contains("broker 8 would", "of node 2,");
-        assertThat(LeaseReach.objection(Map.of("v1", Set.of(7), "v2", Set.of(7)), voters(1), voters(1, 2)))
+        assertThat(LeaseReach.objection(Set.of(7), Map.of("v1", Set.of(7), "v2", Set.of(7)), voters(1), voters(1, 2)))
                 .isEmpty();
+    }
+
+    @Test
+    void aBrokerWithoutAnyLeaseStreamPreventsTheSwitch() {
+        assertThat(LeaseReach.objection(Set.of(7), Map.of("v1", Set.of()), List.of(), voters(1)))
+                .isPresent();
     }
 
     @Test
     void aVoterThatIsDownMayBeRemovedButCannotBeReliedOn() {
         Map<String, Set<Integer>> heard = Map.of("v1", Set.of(7), "v2", Set.of(7), "v4", Set.of());
 
-        assertThat(LeaseReach.objection(heard, voters(1, 2, 3), voters(1, 2))).isEmpty();
-        assertThat(LeaseReach.objection(heard, voters(1, 2, 3), voters(1, 3))).isPresent();
-        assertThat(LeaseReach.objection(heard, voters(1, 2, 3), voters(1, 2, 3, 4))
+        assertThat(LeaseReach.objection(Set.of(7), heard, voters(1, 2, 3), voters(1, 2)))
+                .isEmpty();
+        assertThat(LeaseReach.objection(Set.of(7), heard, voters(1, 2, 3), voters(1, 3)))
+                .isPresent();
+        assertThat(LeaseReach.objection(Set.of(7), heard, voters(1, 2, 3), voters(1, 2, 3, 4))
                         .orElseThrow())
                 .contains("nodes 3, 4");
     }
@@ -40,7 +49,9 @@ class LeaseReachTest {
     void aBrokerThatReachesOnlyTheControllerPreventsTheSwitchButNoVoterChange() {
         Map<String, Set<Integer>> heard = Map.of("v1", Set.of(7), "v2", Set.of(), "v3", Set.of());
 
-        assertThat(LeaseReach.objection(heard, List.of(), voters(1, 2, 3))).isPresent();
-        assertThat(LeaseReach.objection(heard, voters(1, 2, 3), voters(1, 2))).isEmpty();
+        assertThat(LeaseReach.objection(Set.of(7), heard, List.of(), voters(1, 2, 3)))
+                .isPresent();
+        assertThat(LeaseReach.objection(Set.of(7), heard, voters(1, 2, 3), voters(1, 2)))
+                .isEmpty();
     }
 }
