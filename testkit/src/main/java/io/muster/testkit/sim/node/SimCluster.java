@@ -80,8 +80,9 @@ public final class SimCluster {
         this.settings = new SimSettings(shape, application == null);
         this.world = new SimWorld(random.split(), lines);
         SimFeatures features = new SimFeatures(enabled);
-        this.shared = new Shared(world, checks, bugs, settings, features, new SimDecisions(bugs.maker(), features));
         this.nodes = new SimNodes(shape.voters());
+        this.shared =
+                new Shared(world, checks, bugs, settings, features, new SimDecisions(bugs.maker(), features, nodes));
         this.work = new SimWork(
                 application,
                 new SimStore(world, checks.invariants(), bugs),

@@ -11,6 +11,7 @@ import io.muster.testkit.sim.work.Circumstances;
 import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.work.SimFeatures;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -25,13 +26,15 @@ final class SimDecisions {
 
     private final DecisionMaker maker;
     private final SimFeatures features;
+    private final SimNodes nodes;
     private final Map<Position, Circumstances> uncommitted = new HashMap<>();
-    /** For decisions during a fencing hold, the brokers whose heartbeats were not arriving promptly. */
+    /** For decisions during a fencing hold, the brokers whose heartbeats or renewals were not arriving promptly. */
     private final Map<Position, Set<Integer>> unsteady = new HashMap<>();
 
-    SimDecisions(DecisionMaker maker, SimFeatures features) {
+    SimDecisions(DecisionMaker maker, SimFeatures features, SimNodes nodes) {
         this.maker = maker;
         this.features = features;
+        this.nodes = nodes;
     }
 
     DecisionMaker of(SimVoter voter) {
@@ -43,7 +46,7 @@ final class SimDecisions {
                     features.useIf(decision.rest() != null, SimFeature.DECISIONS_IN_PIECES);
                     Position position = new Position(voter.unit().epoch(), image.nextOffset());
                     if (context.hold().isActive()) {
-                        unsteady.put(position, voter.unsteadyBrokers());
+                        unsteady.put(position, unsteadyBrokers(voter));
                     }
                     uncommitted.put(
                             position,
@@ -56,6 +59,24 @@ final class SimDecisions {
                 return decision;
             }
         };
+    }
+
+    /** A broker may reach the controller, but no majority of the voters. */
+    private Set<Integer> unsteadyBrokers(SimVoter controller) {
+        Set<Integer> brokers = new HashSet<>(controller.unsteadyBrokers());
+        MetadataImage image = controller.image();
+        for (SimNode node : nodes.all()) {
+            boolean isRegistered = image.broker(node.brokerId)
+                    .filter(broker -> broker.incarnation().equals(node.machine().incarnation()))
+                    .isPresent();
+            if (image.leases().areRenewedByMajority()
+                    && isRegistered
+                    && node.broker != null
+                    && !node.broker.core().hasLease()) {
+                brokers.add(node.brokerId);
+            }
+        }
+        return brokers;
     }
 
     boolean wasSilent(Applied applied, int broker) {

@@ -187,6 +187,7 @@ final class ContainmentTrials {
 
         Map<Integer, Long> before = count(ContainmentTrials::gaps, NO_VICTIM);
         cluster.calls().slowRelease(true);
+        moveOneLeader();
         cluster.runFor(15 * SECOND);
         cluster.calls().slowRelease(false);
         judge(19, before, count(ContainmentTrials::gaps, NO_VICTIM), "the repair after an overload cost a lease");

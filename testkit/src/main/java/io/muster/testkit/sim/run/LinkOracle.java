@@ -20,7 +20,7 @@ final class LinkOracle {
     private final SimCluster cluster;
     private final SimVoter controller;
     private final Lasting quorum = new Lasting();
-    /** For how long a voter's image has had a broker's registration, by their node ids. */
+    /** For how long the current process of a voter has known a broker's registration, by their node ids. */
     private final Map<List<Integer>, Lasting> registrations = new HashMap<>();
 
     LinkOracle(SimCluster cluster, SimVoter controller) {
@@ -57,13 +57,14 @@ final class LinkOracle {
         boolean isShown = status.getBrokenLinksList().stream()
                 .anyMatch(links ->
                         links.getVoter() == voter.id() && links.getBrokersList().contains(broker.id()));
-        Long knownEpoch = voter.image()
+        List<Object> registration = voter.image()
                 .broker(broker.id())
                 .map(Broker::epoch)
                 .filter(epoch -> epoch == broker.epoch())
+                .map(epoch -> List.<Object>of(voter, epoch))
                 .orElse(null);
         Lasting known = registrations.computeIfAbsent(List.of(voter.id(), broker.id()), link -> new Lasting());
-        if (known.sample(knownEpoch, cluster.queue().nowNs()) < lastingNs) {
+        if (known.sample(registration, cluster.queue().nowNs()) < lastingNs) {
             return;
         }
         long leaseNs = controller.unit().settings().liveness().leaseNs();
