@@ -24,6 +24,18 @@ final class LeaseBugs {
     /** Only for runs without a restore, because the offset includes the generation. */
     static final PlantedBugs IGNORES_OFFSET = promising(LeasePromise.Builder::clearAppliedOffset);
 
+    /** The same bug in the controller's renewals. */
+    static final PlantedBugs IGNORES_COMMITTED_OFFSET = new PlantedBugs() {
+        @Override
+        public SessionDown down(SessionDown message) {
+            return message.hasRenewal()
+                    ? SessionDown.newBuilder()
+                            .setRenewal(message.getRenewal().toBuilder().clearCommittedOffset())
+                            .build()
+                    : message;
+        }
+    };
+
     static final PlantedBugs IGNORES_REPORTED_PROMISES = reporting(BrokerPromise.Builder::clearPromiseLeftMs);
     static final PlantedBugs RESTART_FORGETS_PROMISES =
             reporting(row -> row.hasSilenceMs() ? row : row.clearPromiseLeftMs());

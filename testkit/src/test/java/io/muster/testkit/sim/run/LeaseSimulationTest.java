@@ -87,6 +87,10 @@ class LeaseSimulationTest {
             assertThat(cluster.invariants().image().hasNothing(broker)).isTrue();
         }
 
+        void drain() {
+            operator.orders().ownDrain(cluster.invariants().image(), broker);
+        }
+
         void isolateBroker() {
             cut(broker, cluster.voterIds());
         }
@@ -119,6 +123,20 @@ class LeaseSimulationTest {
             scene.isolateBroker();
             scene.reassign();
         });
+    }
+
+    @Test
+    void aLeaseAfterAGapWaitsForTheImage() {
+        Consumer<Scene> steps = scene -> {
+            Objects.requireNonNull(scene.cluster.node(scene.broker).broker()).applyLate(60 * SECOND);
+            scene.drain();
+            scene.cluster.runFor(5 * SECOND);
+            // The next controller does not know which revokes the broker has missed.
+            scene.cluster.quorum().elect(scene.followers.get(0), 0);
+            scene.cluster.runFor(3 * SECOND);
+        };
+        hasTwoOwnersOnlyWith(LeaseBugs.IGNORES_OFFSET, 3, steps);
+        hasTwoOwnersOnlyWith(LeaseBugs.IGNORES_COMMITTED_OFFSET, 3, steps, SimFeature.CONTROLLER_LEASES);
     }
 
     @Test

@@ -13,7 +13,6 @@ import io.muster.log.v1.Batch;
 import io.muster.log.v1.OperationState;
 import io.muster.log.v1.PartitionChangesRecord;
 import io.muster.log.v1.SnapshotChunk;
-import io.muster.metadata.image.Generation;
 import io.muster.metadata.log.memory.InMemoryQuorum;
 import io.muster.metadata.log.memory.Slot;
 import io.muster.metadata.record.LogCodec;
@@ -96,7 +95,12 @@ class MutantSimulationTest {
                 })),
                 mutant(
                         "a snapshot forgets the phase of a hand-over",
-                        from(19),
+                        from(1).only(
+                                        FaultKind.SNAPSHOT_INSTALL,
+                                        FaultKind.LAGGING_VOTER,
+                                        FaultKind.FAST_RESTART,
+                                        FaultKind.CALLBACK_HANGS,
+                                        OperatorCommand.MOVE),
                         tampered(new InMemoryQuorum.Tampering() {
                             @Override
                             public SnapshotChunk stored(SnapshotChunk chunk) {
@@ -143,7 +147,7 @@ class MutantSimulationTest {
                                         .build());
                     }
                 })),
-                mutant("an owner ignores the end of its lease", from(7), new PlantedBugs() {
+                mutant("an owner ignores the end of its lease", from(1).only(FaultKind.ISOLATION), new PlantedBugs() {
                     @Override
                     public LongSupplier guardClock(LongSupplier clock, LongSupplier wallMs) {
                         long stopped = clock.getAsLong();
@@ -160,12 +164,19 @@ class MutantSimulationTest {
                                 return () -> wallMs.getAsLong() * 1_000_000 + apartNs;
                             }
                         }),
-                mutant("a node closes its port before its last guard", from(283), new WithoutSecondVoter() {
-                    @Override
-                    public boolean closesPortBeforeTheLastGuard() {
-                        return true;
-                    }
-                }),
+                mutant(
+                        "a node closes its port before its last guard",
+                        from(1).only(
+                                        FaultKind.GRACEFUL_STOP,
+                                        FaultKind.ROLLING_RESTART,
+                                        FaultKind.CALLBACK_HANGS,
+                                        FaultKind.ENDLESS_CALL),
+                        new WithoutSecondVoter() {
+                            @Override
+                            public boolean closesPortBeforeTheLastGuard() {
+                                return true;
+                            }
+                        }),
                 mutant(
                         "storage skips the check of the token",
                         from(1).only(SimFeature.SERVED_WITHOUT_QUORUM, FaultKind.ISOLATION),
@@ -214,12 +225,15 @@ class MutantSimulationTest {
                                 return true;
                             }
                         }),
-                mutant("leases are longer than the session timeout", from(9).withControllerLeases(), new PlantedBugs() {
-                    @Override
-                    public SessionDown down(SessionDown message) {
-                        return withLease(message, 6000);
-                    }
-                }),
+                mutant(
+                        "leases are longer than the session timeout",
+                        from(1).only(FaultKind.ISOLATION).withControllerLeases(),
+                        new PlantedBugs() {
+                            @Override
+                            public SessionDown down(SessionDown message) {
+                                return withLease(message, 6000);
+                            }
+                        }),
                 mutant(
                         "silence counts as proof of death",
                         from(1).only(FaultKind.ISOLATION, FaultKind.RESET, FaultKind.FAST_RESTART),
@@ -243,38 +257,27 @@ class MutantSimulationTest {
                                 return ConnectionPath.CONNECTION_DIRECT;
                             }
                         }),
-                mutant("a firewall's resets are proof of death", from(38), new WithoutSecondVoter() {
-                    @Override
-                    public SessionEnd sessionEnd(SessionEnd how) {
-                        return how == SessionEnd.RESET ? SessionEnd.BY_PEER : how;
-                    }
-                }),
                 mutant(
-                        "a suspended owner resumes before it has caught up",
-                        from(8).only(FaultKind.PAUSE, FaultKind.ISOLATION, FaultKind.LAGGING_VOTER)
-                                .withControllerLeases(),
-                        new PlantedBugs() {
+                        "a firewall's resets are proof of death",
+                        from(1).only(FaultKind.FALSE_REFUSAL),
+                        new WithoutSecondVoter() {
                             @Override
-                            public SessionDown down(SessionDown message) {
-                                // The offset only says from where a new lease may be used; its generation must stay.
-                                long offset = message.getRenewal().getCommittedOffset();
-                                return message.hasRenewal() && Generation.of(offset) == Generation.FIRST
-                                        ? SessionDown.newBuilder()
-                                                .setRenewal(message.getRenewal().toBuilder()
-                                                        .setCommittedOffset(0))
-                                                .build()
-                                        : message;
+                            public SessionEnd sessionEnd(SessionEnd how) {
+                                return how == SessionEnd.RESET ? SessionEnd.BY_PEER : how;
                             }
                         }),
-                mutant("a refusal alone is proof of death", from(103), new WithoutSecondVoter() {
-                    @Override
-                    public SessionEnd sessionEnd(SessionEnd how) {
-                        return SessionEnd.BY_PEER;
-                    }
-                }),
+                mutant(
+                        "a refusal alone is proof of death",
+                        from(1).only(FaultKind.FALSE_REFUSAL),
+                        new WithoutSecondVoter() {
+                            @Override
+                            public SessionEnd sessionEnd(SessionEnd how) {
+                                return SessionEnd.BY_PEER;
+                            }
+                        }),
                 mutant(
                         "a refusal at an address that was never verified is proof of death",
-                        from(38),
+                        from(5).only(FaultKind.WRONG_NAME, FaultKind.ELECTION),
                         new WithoutSecondVoter() {
                             @Override
                             public Dialled verified(Dialled met, List<String> claimed) {
@@ -287,26 +290,29 @@ class MutantSimulationTest {
                                 return SessionEnd.BY_PEER;
                             }
                         }),
-                mutant("an answer of another node is proof of death", from(75), new WithoutSecondVoter() {
-                    @Override
-                    public Dialled verified(Dialled met, List<String> claimed) {
-                        return trusted(met, claimed, Dialled.Kind.ANSWERED);
-                    }
+                mutant(
+                        "an answer of another node is proof of death",
+                        from(1).only(FaultKind.WRONG_NAME, FaultKind.SHARED_ADDRESS, FaultKind.RESET),
+                        new WithoutSecondVoter() {
+                            @Override
+                            public Dialled verified(Dialled met, List<String> claimed) {
+                                return trusted(met, claimed, Dialled.Kind.ANSWERED);
+                            }
 
-                    // as behind a proxy, which turns a reset into a FIN
-                    @Override
-                    public SessionEnd sessionEnd(SessionEnd how) {
-                        return how == SessionEnd.RESET ? SessionEnd.BY_PEER : how;
-                    }
+                            // as behind a proxy, which turns a reset into a FIN
+                            @Override
+                            public SessionEnd sessionEnd(SessionEnd how) {
+                                return how == SessionEnd.RESET ? SessionEnd.BY_PEER : how;
+                            }
 
-                    @Override
-                    public Dialled knocked(Dialled met) {
-                        Map<String, Answer> seen = new HashMap<>(met.answers());
-                        seen.replaceAll((address, answer) ->
-                                address.endsWith("#" + answer.incarnation()) ? answer : Answer.REFUSED);
-                        return new Dialled(met.resolved(), seen);
-                    }
-                }),
+                            @Override
+                            public Dialled knocked(Dialled met) {
+                                Map<String, Answer> seen = new HashMap<>(met.answers());
+                                seen.replaceAll((address, answer) ->
+                                        address.endsWith("#" + answer.incarnation()) ? answer : Answer.REFUSED);
+                                return new Dialled(met.resolved(), seen);
+                            }
+                        }),
                 mutant("the controller's clock runs twice as fast", from(1).withControllerLeases(), new PlantedBugs() {
                     @Override
                     public LongSupplier controllerClock(LongSupplier clock) {
@@ -322,15 +328,18 @@ class MutantSimulationTest {
                                 return true;
                             }
                         }),
-                mutant("a new process of a directory takes over at once", from(17), new PlantedBugs() {
-                    @Override
-                    public boolean sameDirectoryTakesOver() {
-                        return true;
-                    }
-                }),
+                mutant(
+                        "a new process of a directory takes over at once",
+                        from(1).only(FaultKind.CLONED_DIRECTORY),
+                        new PlantedBugs() {
+                            @Override
+                            public boolean sameDirectoryTakesOver() {
+                                return true;
+                            }
+                        }),
                 mutant(
                         "a new controller does not restart the clocks",
-                        from(27).withControllerLeases(),
+                        from(1).only(FaultKind.ISOLATION).withControllerLeases(),
                         new PlantedBugs() {
                             @Override
                             public long activationLagNs() {
@@ -356,11 +365,14 @@ class MutantSimulationTest {
                         "an operation is done as soon as it begins",
                         from(1),
                         deciding(DecisionBugs.ENDS_OPERATIONS_AT_ONCE)),
-                mutant("maintenance has no end", from(8), deciding(DecisionBugs.FORGETS_THE_END)),
+                mutant(
+                        "maintenance has no end",
+                        from(1).only(OperatorCommand.MAINTENANCE),
+                        deciding(DecisionBugs.FORGETS_THE_END)),
                 mutant("cordoned brokers get work", from(1), deciding(DecisionBugs.ignores(BrokerUse.CORDONED))),
                 mutant(
                         "brokers in maintenance get leaderships",
-                        from(12),
+                        from(1).only(FaultKind.KILL, OperatorCommand.MAINTENANCE),
                         deciding(DecisionBugs.ignores(BrokerUse.STANDBY))),
                 mutant("brokers that are drained get work", from(3), deciding(DecisionBugs.ignores(BrokerUse.LEAVING))),
                 mutant(
@@ -383,15 +395,18 @@ class MutantSimulationTest {
                         return true;
                     }
                 }),
-                mutant("a voter believes a directory that was put back", from(11), new PlantedBugs() {
-                    @Override
-                    public boolean believesAnyDirectory() {
-                        return true;
-                    }
-                }),
+                mutant(
+                        "a voter believes a directory that was put back",
+                        from(1).only(FaultKind.PUT_BACK, OperatorCommand.MOVE),
+                        new PlantedBugs() {
+                            @Override
+                            public boolean believesAnyDirectory() {
+                                return true;
+                            }
+                        }),
                 mutant(
                         "a voter is removed although the others do not answer",
-                        from(1).only(FaultKind.VOTER_CHANGE, FaultKind.ISOLATION, FaultKind.KILL),
+                        from(2).only(FaultKind.VOTER_CHANGE, FaultKind.CUT),
                         new PlantedBugs() {
                             @Override
                             public boolean trustsSilentVoters() {
@@ -400,7 +415,7 @@ class MutantSimulationTest {
                         }),
                 mutant(
                         "starts are numbered by the clock, and nobody notes how far a voter was",
-                        from(12),
+                        from(1).only(FaultKind.PUT_BACK, OperatorCommand.MOVE),
                         new PlantedBugs() {
                             @Override
                             public boolean numbersStartsByTheClock() {
@@ -430,11 +445,6 @@ class MutantSimulationTest {
                         "invariant 5",
                         LeaseBugs.LEASE_OUTLASTS_PROMISE),
                 Arguments.of(
-                        "the offset of a promise is ignored after a gap",
-                        from(1).only(FaultKind.PAUSE, FaultKind.ISOLATION, FaultKind.LAGGING_VOTER),
-                        "invariant 5",
-                        LeaseBugs.IGNORES_OFFSET),
-                Arguments.of(
                         "one voter's promises never count",
                         from(1).only(),
                         "invariant 18",
@@ -446,7 +456,7 @@ class MutantSimulationTest {
                         LeaseBugs.DROPS_IDLE_SESSIONS),
                 Arguments.of(
                         "a voter waits for all others before it takes part",
-                        from(11),
+                        from(1).only(FaultKind.KILL),
                         "invariant 14",
                         new PlantedBugs() {
                             @Override
@@ -456,7 +466,7 @@ class MutantSimulationTest {
                         }),
                 Arguments.of(
                         "a failed prepare empties the ready set",
-                        from(38),
+                        from(1).only(SimFeature.DURABLE, FaultKind.PREPARE_FAILS, FaultKind.FAST_RESTART),
                         "invariant 15: the last complete copy is forgotten",
                         deciding(DecisionBugs.EMPTIES_THE_READY_SET)),
                 Arguments.of(
@@ -471,8 +481,11 @@ class MutantSimulationTest {
                         }),
                 Arguments.of(
                         "a prepare under an earlier leader still counts",
-                        from(20).only(
+                        from(4).only(
                                         SimFeature.DURABLE,
+                                        FaultKind.SLOW_NETWORK,
+                                        FaultKind.LAGGING_VOTER,
+                                        FaultKind.CALLBACK_HANGS,
                                         FaultKind.FAST_RESTART,
                                         OperatorCommand.MOVE,
                                         OperatorCommand.REASSIGN),
@@ -487,7 +500,11 @@ class MutantSimulationTest {
                         }),
                 Arguments.of(
                         "an unclean election is not recorded",
-                        from(16),
+                        from(1).only(
+                                        SimFeature.DURABLE,
+                                        FaultKind.KILL,
+                                        FaultKind.LOST_DATA_DISK,
+                                        OperatorCommand.ELECT_UNCLEAN),
                         "invariant 16",
                         deciding(DecisionBugs.HIDES_UNCLEAN_ELECTIONS)),
                 Arguments.of(
@@ -502,12 +519,12 @@ class MutantSimulationTest {
                         deciding(DecisionBugs.IGNORES_REPLICA_LIMITS)),
                 Arguments.of(
                         "a late release costs its broker the lease",
-                        from(1).withControllerLeases(),
+                        from(1).only().withControllerLeases(),
                         "invariant 18",
                         WITHHOLDS_LEASES),
                 Arguments.of(
                         "a lease after a gap waits for a change that never comes",
-                        from(4).withControllerLeases(),
+                        from(4).only().withControllerLeases(),
                         "invariant 19: 5 s",
                         new PlantedBugs() {
                             @Override
@@ -523,7 +540,7 @@ class MutantSimulationTest {
                         }),
                 Arguments.of(
                         "the repair after an overload costs leases",
-                        from(207).withControllerLeases(),
+                        from(4).only().withControllerLeases(),
                         "invariant 19",
                         WITHHOLDS_LEASES));
     }
