@@ -43,7 +43,7 @@ public interface MetadataLog extends AutoCloseable {
     /**
      * The state that lease promises rest on; as new as the last batch that the listener has received. Empty until this voter has a voter
      * set and has applied every entry that its log held at the start, except those that a leader truncates, and after a failure or
-     * {@link #close}. It can also be empty while this voter catches up after a snapshot. It never waits for a disk or an election, so I/O
+     * {@link #close}. It can lag while a follower catches up after a snapshot. It never waits for a disk or an election, so I/O
      * threads may call it.
      */
     default Optional<VoterView> voterView() {

@@ -44,6 +44,11 @@ final class VoterViews {
     private long transitions;
     private @Nullable TermIndex replayEnd;
 
+    /** The view before a snapshot whose voter set is unknown. Meanwhile this voter answers like one that lags, as a majority may need it. */
+    private Optional<VoterView> previous = Optional.empty();
+
+    private long previousIndex;
+
     VoterViews(String raftId, MembershipRules rules, LongSupplier durableIndex) {
         this.raftId = raftId;
         this.nodeId = RatisIds.nodeId(raftId);
@@ -61,6 +66,10 @@ final class VoterViews {
      *     voter set is unknown until a configuration is applied from the log
      */
     synchronized void loaded(TermIndex at, MetadataImage snapshot, @Nullable LogEntryProto configuration) {
+        if (!voters.isEmpty()) {
+            previous = current();
+            previousIndex = applied.getIndex();
+        }
         image = snapshot;
         snapshotIndex = at.getIndex();
         voters = List.of();
@@ -91,22 +100,36 @@ final class VoterViews {
     synchronized void entryApplied(TermIndex at) {
         applied = at;
         visibleIndex = at.getIndex();
+        if (!voters.isEmpty()) {
+            previous = Optional.empty();
+        }
     }
 
     synchronized Optional<VoterView> current() {
         if (voters.isEmpty() || !hasReplayed()) {
-            return Optional.empty();
+            return previous.map(old -> new VoterView(
+                    nodeId,
+                    raftId,
+                    old.image(),
+                    withLaterSets(old.voters(), previousIndex),
+                    old.votersVersion(),
+                    old.transitions(),
+                    false));
         }
-        List<List<String>> sets = new ArrayList<>(List.of(voters));
-        for (RaftConfiguration later : rules.configurationsAfter(applied.getIndex())) {
+        boolean isDurable = visibleIndex <= Math.max(snapshotIndex, durableIndex.getAsLong());
+        return Optional.of(new VoterView(
+                nodeId, raftId, image, withLaterSets(voters, applied.getIndex()), votersIndex, transitions, isDurable));
+    }
+
+    private List<List<String>> withLaterSets(List<String> first, long index) {
+        List<List<String>> sets = new ArrayList<>(List.of(first));
+        for (RaftConfiguration later : rules.configurationsAfter(index)) {
             List<String> ids = idsOf(later.getCurrentPeers());
             if (!sets.contains(ids)) {
                 sets.add(ids);
             }
         }
-        boolean isDurable = visibleIndex <= Math.max(snapshotIndex, durableIndex.getAsLong());
-        return Optional.of(
-                new VoterView(nodeId, raftId, image, List.copyOf(sets), votersIndex, transitions, isDurable));
+        return List.copyOf(sets);
     }
 
     /** Terms never decrease in a log, so after an entry of a later term, the rest of the initial log can never be committed. */

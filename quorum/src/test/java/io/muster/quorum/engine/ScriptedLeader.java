@@ -23,6 +23,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.StatusException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.jspecify.annotations.Nullable;
@@ -100,8 +101,12 @@ record ScriptedLeader(QuorumHarness quorum, long term) {
                 .usePlaintext()
                 .build();
         try {
-            return ClientCalls.blockingUnaryCall(
-                    channel, method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS), request);
+            var call = ClientCalls.blockingBidiStreamingCall(
+                    channel, method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS));
+            call.write(request);
+            return call.read();
+        } catch (InterruptedException | StatusException e) {
+            throw new AssertionError("no reply", e);
         } finally {
             channel.shutdownNow();
         }

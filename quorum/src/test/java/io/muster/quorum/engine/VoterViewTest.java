@@ -181,7 +181,9 @@ class VoterViewTest {
 
         first.snapshot(9, changed, true);
         quorum.awaitOffset(1);
-        assertThat(log().voterView()).isEmpty();
+        assertThat(view().image().nextOffset()).isZero();
+        assertThat(view().voterSets()).containsExactly(THREE, TWO);
+        assertThat(view().isDurable()).isFalse();
         restart();
         assertThat(log().voterView()).isEmpty();
 
