@@ -95,6 +95,9 @@ class SlowDiskIT {
 
     /** How fast is measured elsewhere: here the machine may be busy. */
     private void handedOn(ProcessCluster cluster, int leader) {
+        // An idle cluster does not use its disks.
+        cluster.tryController(stub ->
+                stub.listBrokers(ListBrokersRequest.newBuilder().setStrict(true).build()));
         cluster.awaitThat(
                 "voter " + leader + " hands leadership on",
                 () -> cluster.node(leader).output().contains("transfers leadership to voter"));

@@ -43,7 +43,7 @@ final class CommittedMark implements AutoCloseable {
     }
 
     private final Path file;
-    private Content content;
+    private volatile Content content;
     private @Nullable FileChannel channel;
     /** Entries of lower terms may have been truncated. */
     private long cutBelowTerm;
@@ -91,7 +91,8 @@ final class CommittedMark implements AutoCloseable {
         }
     }
 
-    synchronized Content content() {
+    /** Does not wait for a write in progress. */
+    Content content() {
         return content;
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
@@ -105,6 +106,24 @@ public final class OwnProgress implements AutoCloseable {
             LockSupport.parkNanos(FLUSH_POLL_NS);
         }
         return true;
+    }
+
+    /**
+     * Makes the reply to a heartbeat acknowledge the committed entries on this disk. Ratis never repeats a lost acknowledgement of those, so
+     * on an idle log the leader would consider this voter behind forever.
+     */
+    AppendEntriesReplyProto acknowledgeCommitted(AppendEntriesReplyProto reply) {
+        RaftServer.Division running = division;
+        long index = Math.min(reply.getFollowerCommit(), durableIndex());
+        // Ratis commits index 0 without comparing logs. After a change of term, the entries may be those of another
+        // leader.
+        boolean matchesLeader =
+                index > 0 && running != null && running.getInfo().getCurrentTerm() == reply.getTerm();
+        return matchesLeader
+                        && reply.getIsHearbeat()
+                        && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
+                ? reply.toBuilder().setMatchIndex(index).build()
+                : reply;
     }
 
     /** The last entry that is known to be on the disk. Never waits for I/O. */

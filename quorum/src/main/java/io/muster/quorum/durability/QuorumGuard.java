@@ -271,7 +271,9 @@ public final class QuorumGuard implements ServerInterceptor {
         }
 
         @Override
-        public void sendMessage(A message) {
+        @SuppressWarnings("unchecked") // the reply keeps its type
+        public void sendMessage(A reply) {
+            A message = reply instanceof AppendEntriesReplyProto append ? (A) own.acknowledgeCommitted(append) : reply;
             // After an exception here, Ratis would never reply on this stream again.
             if (makeDurable(message, toPreVote)) {
                 super.sendMessage(message);
