@@ -48,7 +48,7 @@ public record QuorumSettings(
     private static final int SNAPSHOTS_KEPT = 3;
     private static final int PRESERVED_ENTRIES_MIN = 10_000;
     private static final int SEGMENT_BYTES = 16 << 20;
-    private static final int APPENDS_PER_ELECTION_TIMEOUT = 10;
+
     private static final int APPEND_INTERVAL_MS_MIN = 10;
 
     /** @throws MusterException INVALID_ARGUMENT */
@@ -69,12 +69,16 @@ public record QuorumSettings(
     }
 
     /**
-     * The longest time between two messages from a leader to its followers; milliseconds. By itself, Ratis lets an idle
-     * leader be silent for half an election timeout. The shorter this time, the sooner silence counts as a sign of the
-     * leader's death ({@code EarlyElection}).
+     * The longest time between two messages from a leader to its followers; milliseconds. Ratis by itself waits for half an election timeout
+     * after each reply, which would let the followers' election timers differ by more than one turn.
      */
     public int appendIntervalMs() {
-        return Math.max(APPEND_INTERVAL_MS_MIN, electionTimeoutMinMs / APPENDS_PER_ELECTION_TIMEOUT);
+        return Math.max(APPEND_INTERVAL_MS_MIN, (int) (electionTimeoutMinMs * 2L / 5));
+    }
+
+    /** How long a leader has to reconnect before its closed connections are a sign of its death; milliseconds. */
+    public int reconnectWaitMs() {
+        return Math.max(APPEND_INTERVAL_MS_MIN, electionTimeoutMinMs / 20);
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -38,15 +39,13 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  * <li>A voter answers vote requests whatever its own configuration says. Only the candidate's configuration decides which votes count.
  * <li>A voter campaigns until its removal is committed, because it may have the longest log. Ratis would shut it down instead, so its
- * elections are paused unless the voter is among the new ones, and {@link #look} starts them.
+ * elections are paused unless the voter is among the new ones, and {@link #campaign} starts them.
  * <li>A leader that is elected in a joint configuration commits that first. Ratis would write the final one at once, and disjoint
  * majorities of the old and the new voters could then both commit.
  * <li>The newest configuration in the log is in effect ({@link LogConfigurations}).
  * </ul>
  */
 public final class MembershipRules implements ServerInterceptor {
-    /** Interval at which {@link #look} should be called. */
-    public static final long LOOK_MS = 200;
 
     private final QuorumMembers members;
 
@@ -82,7 +81,6 @@ public final class MembershipRules implements ServerInterceptor {
         } finally {
             changing.unlock();
         }
-        look();
     }
 
     /** This voter has won an election, and has not written its first entry yet. */
@@ -100,26 +98,54 @@ public final class MembershipRules implements ServerInterceptor {
         }
     }
 
-    /** Starts the election of a voter whose timer expired while Ratis's elections were paused. */
-    public void look() {
-        if (!division().getInfo().isCandidate() || !changing.tryLock()) {
-            return;
+    /** Stops Ratis's own election timer, and returns the state on which it rests. Empty unless this voter is a follower. Never blocks. */
+    public Optional<FollowerStatus> takeOverTimer() {
+        return ratis().stopTimer();
+    }
+
+    /** A random election timeout, which is shorter before the first election of this process. */
+    public long randomTimeoutMs() {
+        return ratis().randomTimeoutMs();
+    }
+
+    /** Lets this voter grant pre-votes, until it hears from a leader again. The condition is checked under Ratis's lock. */
+    public void forgetLeader(BooleanSupplier condition) {
+        synchronized (division()) {
+            if (condition.getAsBoolean()) {
+                ratis().forgetLeader();
+            }
+        }
+    }
+
+    /**
+     * Starts an election, unless one is in progress or this voter must not campaign. Returns whether it did.
+     *
+     * @param isDue whether a follower should become a candidate; checked under Ratis's lock
+     */
+    public boolean campaign(boolean skipsPreVote, BooleanSupplier isDue) {
+        if (!changing.tryLock()) {
+            return false;
         }
         try {
             synchronized (division()) {
-                if (ratis().isIdleCandidate()) {
-                    ratis().forgetLeader();
-                    campaign(division().getRaftConf());
+                if (division().getInfo().isAlive() && division().getInfo().isFollower() && isDue.getAsBoolean()) {
+                    ratis().becomeIdleCandidate();
                 }
+                if (!ratis().isIdleCandidate()) {
+                    return false;
+                }
+                ratis().forgetLeader();
+                startElection(division().getRaftConf(), skipsPreVote);
+                return !ratis().isIdleCandidate();
             }
         } finally {
             changing.unlock();
         }
     }
 
-    private void campaign(RaftConfiguration now) {
+    private void startElection(RaftConfiguration now, boolean skipsPreVote) {
         if (isCurrent(members.self())) {
-            ratis().campaign(now, failure -> false);
+            ratis().campaign(now, skipsPreVote, failure -> false);
             return;
         }
         // Ratis requires the candidate among the current voters. The halves of a joint configuration are
@@ -136,6 +162,7 @@ public final class MembershipRules implements ServerInterceptor {
         ratis().campaign(
                         ServerImplUtils.newRaftConfiguration(
                                 ownHalf, List.of(), index, List.copyOf(now.getCurrentPeers()), List.of()),
+                        false,
                         failure -> RemovalProof.indexIn(failure) >= index);
     }
 

@@ -16,6 +16,10 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -26,20 +30,24 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.ServerImplUtils;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The private parts of a Ratis 3.3.0 division that Raft's membership rules need. All are looked up in the constructor, so that another
+ * The private parts of a Ratis 3.3.0 division that elections and membership rules need. All are looked up in the constructor, so that another
  * version of Ratis fails at startup and not during a voter change. Callers hold the division's monitor, as Ratis does, except to pause
- * elections and to read configurations.
+ * elections, to read configurations and to stop the timer.
  */
 final class RatisInternals {
     private final Class<?> serverType = type("RaftServerImpl");
     private final Class<?> stateType = type("ServerState");
+    private final Class<?> followerType = type("FollowerState");
     private final Class<?> electionType = type("LeaderElection");
     private final Class<?> candidateType = type("LeaderElection$ServerInterface");
 
@@ -62,6 +70,15 @@ final class RatisInternals {
     private final Method newElection = method(electionType, "newInstance", candidateType, boolean.class);
     private final Method startElection = method(electionType, "start");
     private final Method appendConfiguration = method(RaftLog.class, "append", long.class, RaftConfiguration.class);
+    private final Method changeToCandidate = method(serverType, "changeToCandidate", boolean.class);
+    private final Method changeToLeader = method(candidateType, "changeToLeader");
+    private final Method rejected = method(candidateType, "rejected", long.class, type("LeaderElection$ResultAndTerm"));
+    private final Method randomTimeout = method(serverType, "getRandomElectionTimeout");
+    private final Method stopTimer = method(followerType, "stopRunning");
+    private final Method lastContact = method(followerType, "getLastRpcTime");
+    private final Method writesInProgress = method(followerType, "getOutstandingOp");
+    private final Field followerReason = field(followerType, "reason");
+    private final Field electionEnd = field(electionType, "stopped");
     private final Field votedFor = field(stateType, "votedFor");
     private final Field electionVoters = field(type("LeaderElection$ConfAndTerm"), "conf");
     private final Field leaderLog = field(type("LeaderStateImpl"), "raftLog");
@@ -73,6 +90,7 @@ final class RatisInternals {
     private final AtomicBoolean isPaused;
     private final AtomicReference<@Nullable Object> election;
     private final AtomicReference<@Nullable Object> leader;
+    private final AtomicReference<@Nullable Object> follower;
     private final Object configurationManager;
     private final NavigableMap<Long, RaftConfiguration> configurations;
 
@@ -86,8 +104,11 @@ final class RatisInternals {
         this.isPaused = (AtomicBoolean) part(role, "pauseLeaderElection");
         this.election = (AtomicReference<@Nullable Object>) part(role, "leaderElection");
         this.leader = (AtomicReference<@Nullable Object>) part(role, "leaderState");
+        this.follower = (AtomicReference<@Nullable Object>) part(role, "followerState");
         this.configurationManager = part(state, "configurationManager");
         this.configurations = (NavigableMap<Long, RaftConfiguration>) part(configurationManager, "configurations");
+        // Generates the proxy class now, and not during the first failover.
+        var unused = proxy(candidateType, (self, method, args) -> null);
     }
 
     RaftServer.Division division() {
@@ -106,6 +127,32 @@ final class RatisInternals {
         isPaused.set(pause);
     }
 
+    /** Ends the timer thread that Ratis starts whenever a voter becomes a follower. Its record of contacts stays in use. */
+    Optional<FollowerStatus> stopTimer() {
+        Object timer = follower.get();
+        if (timer == null) {
+            return Optional.empty();
+        }
+        call(stopTimer, timer);
+        return Optional.of(new FollowerStatus(
+                (Timestamp) requireNonNull(call(lastContact, timer)),
+                (int) requireNonNull(call(writesInProgress, timer)) > 0,
+                String.valueOf(read(followerReason, timer)).startsWith("candidate:") && votedFor() == null));
+    }
+
+    long randomTimeoutMs() {
+        return ((TimeDuration) requireNonNull(call(randomTimeout, division))).toLong(TimeUnit.MILLISECONDS);
+    }
+
+    void becomeIdleCandidate() {
+        boolean wasPaused = isPaused.getAndSet(true);
+        try {
+            call(changeToCandidate, division, false);
+        } finally {
+            isPaused.set(wasPaused);
+        }
+    }
+
     boolean isIdleCandidate() {
         return division.getInfo().isAlive() && division.getInfo().isCandidate() && election.get() == null;
     }
@@ -115,20 +162,34 @@ final class RatisInternals {
     }
 
     /**
-     * Starts Ratis's election, with a pre-vote, on an idle candidate.
+     * Starts Ratis's election on an idle candidate.
      *
      * @param voters whose votes count; its current voters must include this one
+     * @param skipsPreVote applies only to the first round, so an isolated voter does not keep raising its term
      * @param provesRemoval whether the failure of a vote request is a reason to shut the division down
      */
-    void campaign(RaftConfiguration voters, Predicate<Throwable> provesRemoval) {
+    void campaign(RaftConfiguration voters, boolean skipsPreVote, Predicate<Throwable> provesRemoval) {
         Object candidate = requireNonNull(call(newCandidate, null, division));
+        AtomicReference<@Nullable Object> own = new AtomicReference<>();
+        var skips = new AtomicBoolean(skipsPreVote);
         Object adapted = proxy(candidateType, (unused, method, args) -> {
             try {
-                Object result = forward(method, candidate, args);
-                if (method.equals(initElection)) {
-                    electionVoters.set(result, voters);
+                if (!List.of(initElection, changeToLeader, rejected).contains(method)) {
+                    return forward(method, candidate, args);
                 }
-                return result;
+                // Ratis locks this proxy instead of the division, so an election that has ended could still change the
+                // term.
+                synchronized (division) {
+                    if (!requireNonNull(own.get()).equals(election.get())) {
+                        throw new CancellationException("the election has ended");
+                    }
+                    Object result = forward(method, candidate, args);
+                    if (method.equals(initElection)) {
+                        boolean asksNobody = args[0].toString().equals("PRE_VOTE") && skips.getAndSet(false);
+                        electionVoters.set(result, asksNobody ? onlySelf() : voters);
+                    }
+                    return result;
+                }
             } catch (RuntimeException e) {
                 if (method.equals(requestVote) && provesRemoval.test(e)) {
                     return RequestVoteReplyProto.newBuilder()
@@ -143,8 +204,16 @@ final class RatisInternals {
             }
         });
         Object started = call(newElection, null, adapted, false);
+        // Ratis delays its reply to another candidate or a leader until this completes, which a silent voter can
+        // prevent.
+        ((CompletableFuture<?>) requireNonNull(read(electionEnd, requireNonNull(started)))).complete(null);
+        own.set(started);
         election.set(started);
         call(startElection, started);
+    }
+
+    private RaftConfiguration onlySelf() {
+        return ServerImplUtils.newRaftConfiguration(List.of(division.getPeer()), List.of(), 0, List.of(), List.of());
     }
 
     /** Gives the first entry of a leader that has not started yet the old voters of {@code joint}. */

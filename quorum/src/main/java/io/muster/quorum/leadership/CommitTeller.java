@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -29,7 +30,7 @@ import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a leader announce a commit to its followers at once, and send to them at short intervals when it is idle.
+ * Lets a leader announce a commit to its followers at once, and send to them at fixed intervals when it is idle.
  *
  * <p>In Raft a follower learns that an entry is committed with the leader's next message. With Ratis 3.3.0 that is the next entry, or
  * the next heartbeat: up to half an election timeout later. A broker that reads from that follower, and must release a
@@ -38,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * follower and commit, and none while entries flow, because they carry the commit index anyway.
  *
  * <p>Normally an idle leader is silent for half an election timeout. Here it is silent for at most {@link
- * io.muster.quorum.QuorumSettings#appendIntervalMs} while the follower replies, so that followers recognize a dead
- * leader's silence sooner. Thread-safe.
+ * io.muster.quorum.QuorumSettings#appendIntervalMs} while the follower replies, and it reconnects at once
+ * when a stream fails, because followers take a closed connection for a sign of death. Thread-safe.
  */
 public final class CommitTeller {
     /** After this many intervals without a reply, a follower gets messages only at Ratis's own pace. */
@@ -119,6 +120,7 @@ public final class CommitTeller {
         private volatile long told = -1;
 
         private @Nullable Timestamp seemsLostSince;
+        private volatile @Nullable Thread sender;
 
         Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower, CommitTeller teller) {
             super(division, leader, follower);
@@ -133,6 +135,7 @@ public final class CommitTeller {
          */
         @Override
         public void run() throws IOException {
+            sender = Thread.currentThread();
             try {
                 super.run();
             } catch (IOException | RuntimeException e) {
@@ -158,6 +161,17 @@ public final class CommitTeller {
                     chunk -> chunk.toBuilder()
                             .setLastRaftConfigurationLogEntryProto(voters)
                             .build());
+        }
+
+        /** Ratis has no hook for a failed stream, but only its reset calls this on another thread. The retry policy still applies. */
+        @Override
+        public GrpcServicesImpl getServerRpc() {
+            if (sender != null
+                    && !Thread.currentThread().equals(sender)
+                    && getFollower().getLastRpcResponseTime().elapsedTimeMs() < 2 * intervalMs) {
+                triggerHeartbeat();
+            }
+            return super.getServerRpc();
         }
 
         private boolean isAddingItsFollower() {

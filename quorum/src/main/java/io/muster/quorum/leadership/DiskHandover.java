@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * broker could be replaced. The transfer does not need this voter's disk. Thread-safe.
  */
 public final class DiskHandover {
-    public static final long LOOK_MS = 25;
+    static final long BUSY_INTERVAL_MS = 25;
+    private static final long IDLE_INTERVAL_MS = 250;
+    /** The log is idle after this time without a write. */
+    private static final long IDLE_AFTER_NS = 1_000_000_000;
 
     private static final SafeLogger LOG = SafeLogger.of(DiskHandover.class);
     /** The shortest time between two transfers, so that leadership does not keep moving if disks are slow in turn. */
@@ -35,6 +38,8 @@ public final class DiskHandover {
     private final DiskWatch disk;
     private boolean leads;
     private boolean underWay;
+    private long lastFlushedIndex;
+    private long busyNs = System.nanoTime();
     private @Nullable Long notBeforeNs;
     /** The voter that did not accept the last transfer; -1 for none. */
     private int refusedBy = -1;
@@ -49,7 +54,12 @@ public final class DiskHandover {
         this.disk = new DiskWatch(TimeUnit.MILLISECONDS.toNanos(patienceMs), PauseDetector.DEFAULT_THRESHOLD_NS);
     }
 
-    /** Checks once; called every {@link #LOOK_MS}. Never blocks. */
+    /** The time until the next check. */
+    public synchronized long intervalMs() {
+        return leads && System.nanoTime() - busyNs < IDLE_AFTER_NS ? BUSY_INTERVAL_MS : IDLE_INTERVAL_MS;
+    }
+
+    /** Checks once. Never blocks. */
     public void look() {
         try {
             RaftLog log = division.getRaftLog();
@@ -71,6 +81,10 @@ public final class DiskHandover {
             leads = true;
             disk.forget();
         }
+        if (lastIndex != lastFlushedIndex) {
+            busyNs = nowNs;
+        }
+        lastFlushedIndex = flushedIndex;
         boolean behind = disk.isBehind(flushedIndex, lastIndex, onOtherDisks(followers, members.majority()), nowNs);
         if (!behind || underWay || (notBeforeNs != null && nowNs - notBeforeNs < 0)) {
             return;

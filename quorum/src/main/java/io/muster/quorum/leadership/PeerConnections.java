@@ -7,12 +7,17 @@ import io.muster.quorum.leadership.FollowerSilence.Lag;
 import io.muster.quorum.wire.PeerChannels;
 import io.muster.quorum.wire.PeerProbe;
 import io.muster.quorum.wire.QuorumMembers;
+import io.muster.quorum.wire.RaftHeader;
+import io.muster.task.Threads;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -21,8 +26,10 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.Futures;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces this voter's connections to other voters when they fail or stay silent. Ratis's channels have no keep-alive and cannot be
@@ -30,8 +37,8 @@ import org.apache.ratis.util.Timestamp;
  * minutes.
  *
  * <p>A leader watches the replies to its appends. A voter without a leader probes all others, because Ratis does not report failed vote
- * requests. A follower probes the other followers through {@link VoterPoll}. {@link #look} is called by one thread; the rest is
- * thread-safe.
+ * requests. A follower probes the other followers, so that the connections are open when an election needs them. {@link #look} is
+ * called by one thread; the rest is thread-safe.
  */
 public final class PeerConnections {
     /** Interval at which {@link #look} should be called. */
@@ -41,6 +48,9 @@ public final class PeerConnections {
 
     /** Enough for a TLS handshake over a slow link. Within this time, TCP retransmits at least once a second. */
     private static final long TIMEOUT_MS_MIN = 2_000;
+
+    /** A follower sends a probe at every so many checks, on its two connections in turn. */
+    private static final int CHECKS_PER_PROBE = 4;
 
     private final RaftServer.Division division;
     private final RaftServerRpc rpc;
@@ -53,7 +63,9 @@ public final class PeerConnections {
     private final Map<RaftPeerId, FollowerSilence> silences = new HashMap<>();
     private final Map<RaftPeerId, Timestamp> lastReplies = new HashMap<>();
     private final Map<RaftPeerId, CompletableFuture<?>> probes = new HashMap<>();
+    private final Set<RaftPeerId> warmedUp = new HashSet<>();
     private boolean wasLeaderless;
+    private long checks;
     private long lastIndexAtLastLook;
 
     /** @param teller knows the appenders while this voter leads */
@@ -86,10 +98,11 @@ public final class PeerConnections {
             silences.clear();
             lastReplies.clear();
         }
-        if (isLeaderless && wasLeaderless) { // an ordinary election is over before the second check
-            probeAll();
-        } else {
+        checks++;
+        if (info.isLeader() || isLeaderless != wasLeaderless) { // an ordinary election is over before the second check
             probes.clear();
+        } else {
+            probeAllExcept(leader);
         }
         wasLeaderless = isLeaderless;
         members.voters().forEach(voter -> HostLookup.prefetch(voter.endpoint()));
@@ -123,7 +136,7 @@ public final class PeerConnections {
         Timestamp lastReply = follower.getLastRpcResponseTime();
         Timestamp before = lastReplies.put(follower.getId(), lastReply);
         boolean hasReplied = before == null || before.compareTo(lastReply) != 0;
-        // A lost acknowledgement of committed entries is not repeated, but the commit index shows that they arrived.
+        // An older release does not repeat a lost acknowledgement, but its commit index shows what has arrived.
         // It must not raise the match index: Ratis reports it before those entries are on the disk.
         long received = Math.max(follower.getMatchIndex(), follower.getCommitIndex());
         Lag lag = received >= lastIndexAtLastLook ? Lag.NONE : Lag.ENTRIES;
@@ -133,49 +146,66 @@ public final class PeerConnections {
         }
     }
 
-    private void probeAll() {
+    private void probeAllExcept(@Nullable RaftPeerId leader) {
         if (division.getRaftConf().getPeer(division.getId()) == null) {
             return; // it waits to be added, or was removed
         }
+        boolean isDue = leader == null || checks % CHECKS_PER_PROBE == 0;
+        boolean onHeartbeatChannel = leader != null && checks / CHECKS_PER_PROBE % 2 == 0;
         for (RaftPeer peer : division.getRaftConf().getAllPeers()) {
             RaftPeerId id = peer.getId();
             CompletableFuture<?> probe = probes.get(id);
-            if (probe == null && !id.equals(division.getId())) {
-                probes.put(id, probe(id));
+            if (probe == null && isDue && !id.equals(division.getId()) && !id.equals(leader)) {
+                probes.put(id, probe(id, onHeartbeatChannel));
             } else if (probe != null && probe.isDone()) {
                 probes.remove(id);
                 var unused = probe.whenComplete((reply, failure) -> {
                     if (failure != null) {
+                        warmedUp.remove(id);
                         reconnect(id, failure);
+                    } else if (leader != null && warmedUp.add(id)) {
+                        Threads.daemon("muster-vote-warm-up", () -> warmUp(id)).start();
                     }
                 });
             }
         }
     }
 
-    /** Sends a small request that changes nothing, over the connection that votes use. Fails if there is no reply in time. */
-    CompletableFuture<ReadIndexReplyProto> probe(RaftPeerId peer) {
+    /** Loads the code for votes on both voters, with a pre-vote for an empty log, which the peer rejects. */
+    private void warmUp(RaftPeerId peer) {
         try {
-            return rpc.async()
-                    .readIndexAsync(PeerProbe.request(division.getMemberId(), peer))
-                    .orTimeout(probeTimeoutMs, TimeUnit.MILLISECONDS);
+            rpc.requestVote(RequestVoteRequestProto.newBuilder()
+                    .setServerRequest(RaftHeader.from(division.getMemberId(), peer))
+                    .setPreVote(true)
+                    .build());
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Voter {} did not answer a pre-vote: {}", peer, e.toString());
+        }
+    }
+
+    /**
+     * Sends a small request that changes nothing. Fails if there is no reply in time.
+     *
+     * @param onHeartbeatChannel use the connection that this voter needs only as a leader, which a firewall could otherwise drop silently
+     */
+    private CompletableFuture<?> probe(RaftPeerId peer, boolean onHeartbeatChannel) {
+        ReadIndexRequestProto request = PeerProbe.request(division.getMemberId(), peer);
+        try {
+            if (!onHeartbeatChannel) {
+                return rpc.async().readIndexAsync(request).orTimeout(probeTimeoutMs, TimeUnit.MILLISECONDS);
+            }
+            var reply = RaftServerProtocolServiceGrpc.newFutureStub(channels.heartbeatChannel(peer))
+                    .withDeadlineAfter(probeTimeoutMs, TimeUnit.MILLISECONDS)
+                    .readIndex(request);
+            return CompletableFuture.supplyAsync(
+                    () -> Futures.getUnchecked(reply), task -> reply.addListener(task, Runnable::run));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    /**
-     * Opens and checks the connection that this voter's heartbeats will use if it becomes the leader. An unused connection could be
-     * dropped silently by a firewall. Blocks, and throws if there is no reply in time.
-     */
-    void probeHeartbeatChannel(RaftPeerId peer) throws IOException {
-        var unused = RaftServerProtocolServiceGrpc.newBlockingStub(channels.heartbeatChannel(peer))
-                .withDeadlineAfter(probeTimeoutMs, TimeUnit.MILLISECONDS)
-                .readIndex(PeerProbe.request(division.getMemberId(), peer));
-    }
-
     /** Replaces the connections to the peer and fails the calls on them, unless {@code failure} is a refusal by the peer. Does not block. */
-    void reconnect(RaftPeerId peer, Throwable failure) {
+    private void reconnect(RaftPeerId peer, Throwable failure) {
         if (Status.fromThrowable(failure).getCode() != Status.Code.PERMISSION_DENIED) {
             reconnect(peer);
         }

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerTraffic extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<Link> LINK = Attributes.Key.create("muster-link");
 
-    private final long appendNs;
+    private final long reconnectNs;
     private final long silenceNsMax;
     private final LongSupplier clock;
     private final Map<ByteString, Heard> voters = new HashMap<>();
@@ -44,6 +46,10 @@ public final class PeerTraffic extends ServerTransportFilter implements ServerIn
         final Set<Link> open = new HashSet<>();
         long lastNs;
         boolean hungUp;
+        OptionalLong ledNs = OptionalLong.empty();
+
+        /** The last message, or the end of the last connection if that is later. */
+        long quietSinceNs;
 
         /** When the latest long silence ended; null if there was none. */
         @Nullable
@@ -51,27 +57,27 @@ public final class PeerTraffic extends ServerTransportFilter implements ServerIn
     }
 
     /**
-     * @param appendNs interval at which an idle leader sends an append
+     * @param reconnectNs how long a living leader needs to reconnect
      * @param silenceNsMax after a longer silence, the end of a connection is no sign, because the peer may not have
      *     closed it
      * @param clock a monotonic clock, in nanoseconds
      */
-    public PeerTraffic(long appendNs, long silenceNsMax, LongSupplier clock) {
-        this.appendNs = appendNs;
+    public PeerTraffic(long reconnectNs, long silenceNsMax, LongSupplier clock) {
+        this.reconnectNs = reconnectNs;
         this.silenceNsMax = silenceNsMax;
         this.clock = clock;
     }
 
-    /** Whether the voter has closed all the connections on which it sent, and has missed an append since. */
+    /** Whether the voter has closed all the connections on which it sent, and has not reconnected since. */
     public synchronized boolean hasHungUp(ByteString voter) {
         Heard heard = voters.get(voter);
-        return heard != null && heard.hungUp && clock.getAsLong() - heard.lastNs >= appendNs;
+        return heard != null && heard.hungUp && clock.getAsLong() - heard.quietSinceNs >= reconnectNs;
     }
 
     /** How long until {@link #hasHungUp} can become true, if no message arrives until then. */
     synchronized long silenceLeftNs(ByteString voter) {
         Heard heard = voters.get(voter);
-        return heard == null ? appendNs : Math.max(0, heard.lastNs + appendNs - clock.getAsLong());
+        return heard == null ? reconnectNs : Math.max(0, heard.quietSinceNs + reconnectNs - clock.getAsLong());
     }
 
     /** When the voter's last message arrived, on the clock; empty if none did since this voter started. */
@@ -80,7 +86,13 @@ public final class PeerTraffic extends ServerTransportFilter implements ServerIn
         return heard == null ? OptionalLong.empty() : OptionalLong.of(heard.lastNs);
     }
 
-    private synchronized void heard(ByteString voter, @Nullable Link link) {
+    /** When its last append or snapshot chunk arrived. A former leader still sends probes and vote requests. */
+    synchronized OptionalLong lastLedNs(ByteString voter) {
+        Heard heard = voters.get(voter);
+        return heard == null ? OptionalLong.empty() : heard.ledNs;
+    }
+
+    private synchronized void heard(ByteString voter, @Nullable Link link, Object message) {
         long nowNs = clock.getAsLong();
         boolean isKnown = voters.containsKey(voter);
         Heard heard = voters.computeIfAbsent(voter, id -> new Heard());
@@ -89,6 +101,10 @@ public final class PeerTraffic extends ServerTransportFilter implements ServerIn
             heard.resumedNs = nowNs;
         }
         heard.lastNs = nowNs;
+        if (message instanceof AppendEntriesRequestProto || message instanceof InstallSnapshotRequestProto) {
+            heard.ledNs = OptionalLong.of(nowNs);
+        }
+        heard.quietSinceNs = nowNs;
         // a message sent before the connection closed may be read afterwards
         if (link != null && !link.ended) {
             heard.open.add(link);
@@ -101,6 +117,7 @@ public final class PeerTraffic extends ServerTransportFilter implements ServerIn
         for (Heard heard : voters.values()) {
             if (heard.open.remove(link) && heard.open.isEmpty()) {
                 long nowNs = clock.getAsLong();
+                heard.quietSinceNs = nowNs;
                 boolean hasJustResumed = heard.resumedNs != null && nowNs - heard.resumedNs <= silenceNsMax;
                 heard.hungUp = nowNs - heard.lastNs <= silenceNsMax && !hasJustResumed;
             }
@@ -129,7 +146,7 @@ public final class PeerTraffic extends ServerTransportFilter implements ServerIn
             public void onMessage(Q message) {
                 RaftRpcRequestProto sender = RaftHeader.of(message);
                 if (sender != null) {
-                    heard(sender.getRequestorId(), link);
+                    heard(sender.getRequestorId(), link, message);
                 }
                 super.onMessage(message);
             }

@@ -1,6 +1,6 @@
 /**
- * Leadership of the quorum: how closely the followers follow, when connections are replaced, and when leadership is transferred or taken over before
- * an election timeout. Depends on {@code wire}.
+ * Leadership of the quorum: how closely the followers follow, when connections are replaced, when leadership is transferred, and
+ * when an election starts. Depends on {@code durability} and {@code wire}.
  */
 @NullMarked
 package io.muster.quorum.leadership;

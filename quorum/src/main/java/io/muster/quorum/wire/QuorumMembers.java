@@ -69,13 +69,6 @@ public final class QuorumMembers {
                 .isPresent();
     }
 
-    /** Whether an election of this voter needs exactly {@link #majority} votes, including its own. That is not so during a change. */
-    public boolean hasSimpleMajority() {
-        RaftServer.Division running = division;
-        return hasSelf()
-                && (running == null || running.getRaftConf().getPreviousPeers().isEmpty());
-    }
-
     /** A configuration is committed, and applied here. */
     public void applied(long term, long index, RaftConfigurationProto configuration) {
         committed = LogEntryProto.newBuilder()

@@ -3,6 +3,8 @@ package io.muster.quorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.muster.metadata.log.VoterSeat;
+import io.muster.net.HostPort;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.wire.RaftHeader;
 import io.muster.quorum.wire.RatisIds;
@@ -10,15 +12,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * would be noticed.
  */
 class LostLeaderTest {
-    private static final String BEFORE_VOTE = "RaftServerImpl.requestVote";
 
     @TempDir
     private Path dir;
@@ -90,43 +90,52 @@ class LostLeaderTest {
         }
     }
 
-    @ParameterizedTest(name = "the first is answered after the other election has started: {0}")
+    @Test
     @Tag("gate")
-    @ValueSource(booleans = {false, true})
-    void preVotesThatCrossDoNotSplitTheVote(boolean isFirstLate) throws Exception {
-        try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(3_000, 4_000))) {
+    void firstInLineSucceedsASilentLeader() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 3, settings -> settings.withElectionTimeoutMs(3_000, 6_000))) {
             Node leader = startAndElect(quorum);
             long epoch = leader.listener.leadingEpoch;
-            var first = new CompletableFuture<Object>();
-            var bothHaveAsked = new CompletableFuture<Boolean>();
-            var electionHasStarted = new CompletableFuture<Boolean>();
-            CodeInjectionForTesting.put(BEFORE_VOTE, (voter, candidate, termAndLastEntry) -> {
-                if (((TermIndex) termAndLastEntry[1]).getTerm() == 0) {
-                    return false; // a poll for positions
-                }
-                if ((long) termAndLastEntry[0] > epoch) {
-                    electionHasStarted.complete(true);
-                    // A slow vote request leaves the other follower time to become a candidate, too.
-                    return new CompletableFuture<Boolean>()
-                            .completeOnTimeout(true, 500, TimeUnit.MILLISECONDS)
-                            .join();
-                }
-                first.complete(candidate);
-                boolean isFirst = first.join().equals(candidate);
-                if (!isFirst) {
-                    bothHaveAsked.complete(true);
-                }
-                return (isFirst && isFirstLate ? electionHasStarted : bothHaveAsked)
-                        .completeOnTimeout(false, 10, TimeUnit.SECONDS)
-                        .join();
-            });
+            try (var ratisTimers = new ElectionTimers()) {
+                quorum.stop(id(leader));
 
-            quorum.stop(id(leader));
+                Node next = quorum.awaitLeader();
 
-            assertThat(quorum.awaitLeader().listener.leadingEpoch).isEqualTo(epoch + 1);
-            assertThat(bothHaveAsked).isCompletedWithValue(true);
-        } finally {
-            CodeInjectionForTesting.remove(BEFORE_VOTE);
+                assertThat(id(next)).isEqualTo(id(leader) == 1 ? 2 : 1);
+                assertThat(next.listener.leadingEpoch).isEqualTo(epoch + 1);
+                assertThat(quorum.nodes())
+                        .flatMap(ratisTimers::eventsOf)
+                        .noneMatch(event -> event.contains("change to CANDIDATE"));
+            }
+        }
+    }
+
+    /** The test times out before a random election timeout expires. */
+    @Test
+    @Tag("quorum")
+    void aLongerLogTakesOverFromTheFirstInLine() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 1, settings -> settings.withElectionTimeoutMs(25_000, 50_000))) {
+            Node leader = startAndElect(quorum);
+            quorum.startNewcomer(2);
+            Node longer = quorum.startNewcomer(3);
+            VoterSeat direct = quorum.seat(2);
+            int port = QuorumHarness.freePort();
+            try (var relay = new Relay(port, HostPort.parse(direct.endpoint()).port())) {
+                for (VoterSeat seat : List.of(new VoterSeat(direct.raftId(), 2, "127.0.0.1:" + port), quorum.seat(3))) {
+                    VoterChangeTest.changeAtTheLeader(
+                            quorum,
+                            now -> Stream.concat(now.log.seats().stream(), Stream.of(seat))
+                                    .toList());
+                }
+                QuorumHarness.appendMany(leader, 1);
+                quorum.awaitOffset(11);
+                relay.stallAt("the last entry", false);
+                QuorumHarness.outcome(QuorumHarness.append(leader, QuorumHarness.request("last", "the last entry")));
+                longer.log.relocate(direct.raftId(), HostPort.parse(direct.endpoint()));
+                quorum.stop(1);
+            }
+
+            assertThat(tellAllUntilElected(quorum, 1)).isSameAs(longer);
         }
     }
 

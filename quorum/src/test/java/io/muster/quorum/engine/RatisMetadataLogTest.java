@@ -22,7 +22,7 @@ import io.muster.quorum.files.DamagedFiles;
 import io.muster.quorum.files.RaftFiles;
 import io.muster.quorum.files.RatisLogReader;
 import io.muster.quorum.files.VoterMilestones;
-import io.muster.quorum.leadership.EarlyElection;
+import io.muster.quorum.leadership.ElectionTimer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -270,7 +270,7 @@ class RatisMetadataLogTest {
 
     @Test
     void voterThatKnowsItsLeaderIsGoneStandsAtOnce() throws Exception {
-        var logger = (Logger) LoggerFactory.getLogger(EarlyElection.class);
+        var logger = (Logger) LoggerFactory.getLogger(ElectionTimer.class);
         var logged = new ListAppender<ILoggingEvent>();
         logged.list = new CopyOnWriteArrayList<>();
         logged.start();

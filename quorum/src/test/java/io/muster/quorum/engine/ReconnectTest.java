@@ -6,10 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.muster.log.v1.Record;
 import io.muster.metadata.log.AppendOutcome;
+import io.muster.net.HostPort;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +84,46 @@ class ReconnectTest {
         }
     }
 
+    @Test
+    @Tag("quorum")
+    void aLostAcknowledgementIsRepeatedOnAnIdleLog() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 3, QuorumHarness.PATIENT)) {
+            List<Relay> relays = List.of(quorum.relayTo(1), quorum.relayTo(2), quorum.relayTo(3));
+            Node leader = quorum.startAndElect();
+            QuorumHarness.appendMany(leader, 5);
+            quorum.awaitOffset(5);
+            int follower = leader.storage.identity().nodeId() % 3 + 1;
+            relays.get(follower - 1).stallAt("the last entry", true);
+
+            QuorumHarness.outcome(QuorumHarness.append(leader, QuorumHarness.request("last", "the last entry")));
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() ->
+                            assertThat(leader.log.acknowledgedBy(follower)).contains(leader.log.reached()));
+            assertThat(relays.get(follower - 1).hasStalled()).isTrue();
+        }
+    }
+
+    /** The next heartbeat is due only after the test has timed out. */
+    @Test
+    @Tag("quorum")
+    void anIdleLeaderReconnectsWithoutWaitingForAHeartbeat() throws Exception {
+        try (var quorum = new QuorumHarness(dir, 1, settings -> settings.withElectionTimeoutMs(100_000, 200_000))) {
+            Node leader = quorum.startAndElect();
+            Node follower = quorum.startNewcomer(2);
+            VoterChangeTest.changeAtTheLeader(
+                    quorum, now -> List.of(now.log.seats().get(0), quorum.seat(2)));
+            await("an idle leader")
+                    .until(() -> System.nanoTime() - follower.log.lastHeardNs(1).orElseThrow() > 300_000_000);
+            OptionalLong before = follower.log.lastHeardNs(1);
+
+            leader.log.relocate(
+                    follower.log.raftId(), HostPort.parse(quorum.seat(2).endpoint()));
+
+            await().atMost(PATIENCE).until(() -> !follower.log.lastHeardNs(1).equals(before));
+        }
+    }
+
     /** The leader loses its only follower and appends an entry, so that no other voter can win the next election. */
     @Test
     @Tag("gate")
@@ -89,16 +131,15 @@ class ReconnectTest {
         try (var quorum = new QuorumHarness(dir, 2, settings -> settings.withElectionTimeoutMs(2_000, 3_000))) {
             Node leader = quorum.startAndElect();
             int follower = leader.storage.identity().nodeId() % 2 + 1;
-            try (var timers = new ElectionTimers()) {
+            try (var ratisTimers = new ElectionTimers()) {
                 quorum.stop(follower);
                 var unused = QuorumHarness.append(leader, QuorumHarness.filler(0));
+                await().atMost(PATIENCE).until(quorum::hasNoLeader);
+                quorum.start(follower);
 
-                await().atMost(PATIENCE).until(() -> !timers.eventsOf(leader).isEmpty());
-
-                assertThat(timers.eventsOf(leader).get(0)).contains("change to CANDIDATE");
+                assertThat(quorum.awaitLeader()).isSameAs(leader);
+                assertThat(ratisTimers.eventsOf(leader)).noneMatch(event -> event.contains("Skipping leader election"));
             }
-            quorum.start(follower);
-            assertThat(quorum.awaitLeader()).isSameAs(leader);
         }
     }
 

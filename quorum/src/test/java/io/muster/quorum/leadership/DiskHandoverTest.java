@@ -35,7 +35,7 @@ class DiskHandoverTest {
             DiskHandover disk = leader.diskHandover();
             long slowMs = quorum.settings(1).slowDiskMs();
             long start = System.nanoTime();
-            for (long ms = 0; ms <= slowMs; ms += DiskHandover.LOOK_MS) {
+            for (long ms = 0; ms <= slowMs; ms += DiskHandover.BUSY_INTERVAL_MS) {
                 disk.look(10, 1_000, followers, start + TimeUnit.MILLISECONDS.toNanos(ms));
             }
             await().until(() -> leader.listener.leadingEpoch == 0);
@@ -54,7 +54,7 @@ class DiskHandoverTest {
             long epoch = leader.listener.leadingEpoch;
             DiskHandover disk = leader.diskHandover();
             long start = System.nanoTime();
-            for (long ms = 0; ms <= 20_000; ms += DiskHandover.LOOK_MS) {
+            for (long ms = 0; ms <= 20_000; ms += DiskHandover.BUSY_INTERVAL_MS) {
                 disk.look(10, 1_000, followers, start + TimeUnit.MILLISECONDS.toNanos(ms));
             }
             assertThat(QuorumHarness.outcome(QuorumHarness.append(leader, QuorumHarness.filler(1))))

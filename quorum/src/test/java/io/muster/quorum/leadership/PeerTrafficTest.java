@@ -16,12 +16,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a voter has hung up, by the connections through which it spoke. */
 class PeerTrafficTest {
-    private static final long APPEND_NS = 50;
+    private static final long RECONNECT_NS = 50;
     private static final long SILENCE_NS_MAX = 1000;
     private static final ByteString LEADER = ByteString.copyFromUtf8("1");
 
     private long now = 1_000_000;
-    private final PeerTraffic traffic = new PeerTraffic(APPEND_NS, SILENCE_NS_MAX, () -> now);
+    private final PeerTraffic traffic = new PeerTraffic(RECONNECT_NS, SILENCE_NS_MAX, () -> now);
 
     private Attributes connect() {
         return traffic.transportReady(Attributes.EMPTY);
@@ -39,22 +39,22 @@ class PeerTrafficTest {
     }
 
     @Test
-    void connectionThatEndedAndAMissedAppendAreTheSign() {
+    void aClosedConnectionIsASignIfTheLeaderDoesNotReconnect() {
         Attributes connection = connect();
         append(stream(connection));
         now += 10;
         traffic.transportTerminated(connection);
-        assertThat(traffic.hasHungUp(LEADER)).as("no append is missing yet").isFalse();
-        assertThat(traffic.silenceLeftNs(LEADER)).isEqualTo(APPEND_NS - 10);
-        now += APPEND_NS - 10;
+        assertThat(traffic.hasHungUp(LEADER)).as("it may still reconnect").isFalse();
+        assertThat(traffic.silenceLeftNs(LEADER)).isEqualTo(RECONNECT_NS);
+        now += RECONNECT_NS;
         assertThat(traffic.hasHungUp(LEADER)).isTrue();
-        assertThat(traffic.lastHeardNs(LEADER)).hasValue(now - APPEND_NS);
+        assertThat(traffic.lastHeardNs(LEADER)).hasValue(now - RECONNECT_NS - 10);
     }
 
     @Test
     void silenceIsNoSignWhileTheConnectionStands() {
         append(stream(connect()));
-        now += 100 * APPEND_NS;
+        now += 100 * RECONNECT_NS;
         assertThat(traffic.hasHungUp(LEADER)).isFalse();
     }
 
@@ -63,7 +63,7 @@ class PeerTrafficTest {
         var stream = stream(connect());
         append(stream);
         stream.onCancel();
-        now += 2 * APPEND_NS;
+        now += 2 * RECONNECT_NS;
         assertThat(traffic.hasHungUp(LEADER)).isFalse();
     }
 
@@ -74,9 +74,10 @@ class PeerTrafficTest {
         append(stream(entries));
         append(stream(heartbeats));
         traffic.transportTerminated(entries);
-        now += 2 * APPEND_NS;
+        now += 2 * RECONNECT_NS;
         assertThat(traffic.hasHungUp(LEADER)).isFalse();
         traffic.transportTerminated(heartbeats);
+        now += RECONNECT_NS;
         assertThat(traffic.hasHungUp(LEADER)).isTrue();
     }
 
@@ -85,9 +86,9 @@ class PeerTrafficTest {
         Attributes connection = connect();
         append(stream(connection));
         traffic.transportTerminated(connection);
-        now += 2 * APPEND_NS;
+        now += 2 * RECONNECT_NS;
         append(stream(connect()));
-        now += 2 * APPEND_NS;
+        now += 2 * RECONNECT_NS;
         assertThat(traffic.hasHungUp(LEADER)).isFalse();
     }
 
@@ -97,10 +98,10 @@ class PeerTrafficTest {
         var stream = stream(connection);
         append(stream);
         traffic.transportTerminated(connection);
-        now += 2 * APPEND_NS;
+        now += 2 * RECONNECT_NS;
         append(stream);
         assertThat(traffic.hasHungUp(LEADER)).isFalse();
-        now += APPEND_NS;
+        now += RECONNECT_NS;
         assertThat(traffic.hasHungUp(LEADER)).isTrue();
     }
 
@@ -110,7 +111,7 @@ class PeerTrafficTest {
         append(stream(connection));
         now += SILENCE_NS_MAX + 1;
         traffic.transportTerminated(connection);
-        now += APPEND_NS;
+        now += RECONNECT_NS;
         assertThat(traffic.hasHungUp(LEADER)).isFalse();
     }
 
@@ -122,23 +123,23 @@ class PeerTrafficTest {
         now += timeouts * SILENCE_NS_MAX;
         append(stream(old)); // it waited in the socket
         traffic.transportTerminated(old);
-        now += APPEND_NS;
+        now += RECONNECT_NS;
         assertThat(traffic.hasHungUp(LEADER)).isFalse();
 
         Attributes replacement = connect();
-        for (long ns = 0; ns < SILENCE_NS_MAX; ns += APPEND_NS) {
-            now += APPEND_NS;
+        for (long ns = 0; ns < SILENCE_NS_MAX; ns += RECONNECT_NS) {
+            now += RECONNECT_NS;
             append(stream(replacement));
         }
         traffic.transportTerminated(replacement);
-        now += APPEND_NS;
+        now += RECONNECT_NS;
         assertThat(traffic.hasHungUp(LEADER)).as("later it is a sign again").isTrue();
     }
 
     @Test
     void voterThatNeverSpokeHasNotHungUp() {
         traffic.transportTerminated(connect());
-        now += 2 * APPEND_NS;
+        now += 2 * RECONNECT_NS;
         assertThat(traffic.hasHungUp(LEADER)).isFalse();
         assertThat(traffic.lastHeardNs(LEADER)).isEmpty();
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects on a following voter that the leader's process is dead, before the election timeout. Has one thread.
  *
- * <p>The process counts as dead when three signs agree. It has ended its Raft connections to this voter and has missed an append
+ * <p>The process counts as dead when three signs agree. It has ended its Raft connections to this voter and has not reconnected
  * since. Its gRPC listener refuses connections, at every address where this process has answered and at every address its host name
  * has now. Its Raft port refuses connections too. A firewall or a proxy may refuse connections while the process lives, but that is
  * only one of the three. Silence is no sign.
@@ -60,7 +60,7 @@ public final class LeaderWatch implements AutoCloseable {
         /** The Raft listener of a voter; empty if the node is none. */
         Optional<HostPort> raftOf(int voter);
 
-        /** True if the voter has ended its Raft connections to this one and has missed an append since. */
+        /** True if the voter has ended its Raft connections to this one and has not reconnected since. */
         boolean hasHungUp(int voter);
 
         /**
