@@ -143,8 +143,12 @@ final class ReportPoller {
                 isUrgent |= awaitsReports(tracks, track, settings);
             }
         }
-        if (nowNs - nextTransferNs >= 0 && nowNs - tracks.clockFloorNs >= settings.sessionTimeoutNs()) {
-            current.betterConnectedVoter(settings.leaseNs()).ifPresent(voter -> transfer(voter, settings, nowNs));
+        Optional<Integer> better = current.betterConnectedVoter(settings.leaseNs());
+        if (better.isEmpty()) {
+            // The difference must last: after a short pause, this voter has unread requests.
+            nextTransferNs = BrokerTracks.later(nextTransferNs, nowNs + settings.leaseNs());
+        } else if (nowNs - nextTransferNs >= 0 && nowNs - tracks.clockFloorNs >= settings.sessionTimeoutNs()) {
+            transfer(better.get(), settings, nowNs);
         }
         return needsScan;
     }

@@ -265,6 +265,8 @@ class MajorityLeasesTest {
         brokers.keySet().forEach(id -> cut.addAll(List.of(new BrokenLink(1, id), new BrokenLink(2, id))));
 
         pass(2600);
+        assertThat(transfers).isEmpty();
+        pass(2000);
 
         assertThat(transfers).containsExactly(3);
     }
