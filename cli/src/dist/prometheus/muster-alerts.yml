@@ -53,7 +53,7 @@ groups:
           description: "The quorum keeps changing its leader. Typical causes are pauses, a slow disk, or packet loss between voters."
           runbook: docs/runbooks/MusterElectionsOften.md
       - alert: MusterCommitsSlow
-        expr: rate(muster_commit_seconds_sum[5m]) / rate(muster_commit_seconds_count[5m]) > 0.1
+        expr: rate(muster_commit_seconds_sum[5m]) / rate(muster_commit_seconds_count[5m]) > 0.1 or muster_commit_wait_seconds > 3
         for: 5m
         labels:
           severity: warning

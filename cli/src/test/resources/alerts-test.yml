@@ -184,3 +184,9 @@ tests:
       - {series: 'muster_lease_reports_missing{job="restart",instance="1"}', values: '0x30 1x10 0x20'}
     promql_expr_test:
       - {expr: 'count by (job) (ALERTS{alertname=~"MusterLinksBroken|MusterVoterReportsMissing",alertstate="firing"})', eval_time: 3m, exp_samples: [{labels: '{job="broken"}', value: 2}]}
+  - name: a commit that never completes
+    interval: 5s
+    input_series:
+      - {series: 'muster_commit_wait_seconds{job="a",instance="1"}', values: '0+5x80'}
+    promql_expr_test:
+      - {expr: 'count by (job) (ALERTS{alertname="MusterCommitsSlow",alertstate="firing"})', eval_time: 6m, exp_samples: [{labels: '{job="a"}', value: 1}]}

@@ -115,8 +115,14 @@ class AuthorityRotationTest {
                 .join();
     }
 
-    /** Every session and every Raft stream works with the new certificates, so no timeout is still pending. */
+    /** Every session, lease stream and Raft stream works with the new certificates, so no timeout is still pending. */
     private static void awaitRecovered(Nodes cluster) throws IOException {
+        long sinceNs = System.nanoTime();
+        cluster.awaitThat("the controller has a new heartbeat of every broker", () -> {
+            long elapsedMs = (System.nanoTime() - sinceNs) / 1_000_000;
+            return cluster.brokers().values().stream()
+                    .allMatch(broker -> broker.getLastContactMs() >= 0 && broker.getLastContactMs() < elapsedMs);
+        });
         for (JvmNode node : cluster.nodes()) {
             double before = leaseRenewals(node);
             cluster.awaitThat("node " + node.id() + " renews its lease", () -> leaseRenewals(node) >= before + 3);

@@ -34,6 +34,7 @@ class NameServerIT {
             cluster.create("work", 6, 2);
             cluster.awaitAllLedByAsking(1, 2, 3);
             int dead = cluster.controllerId();
+            cluster.awaitCanStop(dead);
 
             Files.move(pipe, hosts, StandardCopyOption.ATOMIC_MOVE);
             cluster.node(dead).kill();
@@ -41,6 +42,7 @@ class NameServerIT {
             int[] survivors = IntStream.of(1, 2, 3).filter(id -> id != dead).toArray();
             cluster.awaitAllLedByAsking(survivors);
             cluster.awaitUnfenced(survivors);
+            assertThat(cluster.nodes()).flatMap(NodeProcess::lapses).isEmpty();
             NodeProcess controller = cluster.node(cluster.controllerId());
             cluster.awaitThat(
                     "the log names the lookup",

@@ -43,13 +43,11 @@ class StalledDisksIT {
                     .isEmpty();
             cluster.awaitRenewalsWithoutLapse(broker, RENEWALS_IN_20_SECONDS);
             witness.seesAllServedByOneOwner(PARTITIONS);
-            System.out.println(Cli.of("health", "--timeout", "3s", "--bootstrap", cluster.bootstrap())
-                    .all());
+            assertThat(health(cluster)).contains("Nothing can change or fail over");
 
             controller.kill();
             cluster.awaitRenewalsWithoutLapse(broker, RENEWALS_IN_20_SECONDS / 4);
-            assertThat(Cli.of("health", "--timeout", "3s", "--bootstrap", cluster.bootstrap())
-                            .out())
+            assertThat(health(cluster))
                     .contains("No controller responds", "Work continues under a valid lease on brokers")
                     .doesNotContain("failed the readiness check");
 
@@ -58,6 +56,11 @@ class StalledDisksIT {
             witness.seesAllServedByOneOwner(PARTITIONS);
             cluster.awaitRenewalsWithoutLapse(broker, RENEWALS_IN_20_SECONDS / 4);
         }
+    }
+
+    private static String health(ProcessCluster cluster) {
+        return Cli.of("health", "--timeout", "3s", "--bootstrap", cluster.bootstrap())
+                .out();
     }
 
     private List<SlowDisk> start(ProcessCluster cluster) throws InterruptedException {

@@ -74,6 +74,7 @@ public final class Findings {
             findings.observed(report.getCluster());
             findings.voters(report.getCluster());
             findings.found.addAll(LinkFindings.of(report.getCluster()));
+            findings.commits(report.getCluster());
             findings.quota(report.getCluster());
             findings.paused(report.getCluster().getPausedDurableResourcesList());
             report.getCluster()
@@ -188,6 +189,17 @@ public final class Findings {
                                             + (left == 1 ? " more failure." : " more failures.")),
                     "muster quorum status",
                     left == 0 ? "MusterQuorumAtRisk" : "MusterVotersDown");
+        }
+    }
+
+    private void commits(ClusterStatus cluster) {
+        if (cluster.getCommitWaitMs() > cluster.getSessionTimeoutMs()) {
+            add(
+                    WARNING,
+                    "A log entry has waited " + cluster.getCommitWaitMs()
+                            + " ms for its commit. Nothing can change or fail over until then. Check the voters' disks.",
+                    "muster quorum replication",
+                    "MusterCommitsSlow");
         }
     }
 

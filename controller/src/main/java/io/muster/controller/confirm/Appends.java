@@ -3,6 +3,7 @@ package io.muster.controller.confirm;
 import io.muster.log.v1.LogEntry;
 import io.muster.metadata.log.AppendOutcome;
 import io.muster.metadata.log.MetadataLog;
+import io.muster.metadata.log.ReplicationStatus;
 import io.muster.metadata.record.LogCodec;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -32,11 +33,24 @@ public final class Appends {
         final AtomicInteger barriersInFlight = new AtomicInteger();
         final AtomicLong confirmedNs;
         volatile long lastAppendNs;
+        /** The last append that found all earlier ones confirmed. */
+        volatile long busySinceNs;
 
         Term(long epoch, long nowNs) {
             this.epoch = epoch;
             this.confirmedNs = new AtomicLong(nowNs - 1);
             this.lastAppendNs = nowNs - 1;
+        }
+
+        boolean isBusy() {
+            return lastAppendNs - confirmedNs.get() > 0;
+        }
+
+        void appended(long nowNs) {
+            if (!isBusy()) {
+                busySinceNs = nowNs;
+            }
+            lastAppendNs = nowNs;
         }
 
         void confirm(@Nullable Long handedInNs) {
@@ -78,7 +92,7 @@ public final class Appends {
         if (t != null && t.epoch == entry.getControllerEpoch()) {
             // An earlier entry for the same offset may still surface: the earlier moment is the safe one.
             t.handedInByOffset.putIfAbsent(entry.getBatches(0).getBaseOffset(), nowNs);
-            t.lastAppendNs = nowNs;
+            t.appended(nowNs);
         }
         return log.append(entry);
     }
@@ -89,7 +103,7 @@ public final class Appends {
         Term t = term;
         if (t != null && t.epoch == epoch) {
             t.handedInByBarrier.put(id, nowNs);
-            t.lastAppendNs = nowNs;
+            t.appended(nowNs);
             t.barriersInFlight.incrementAndGet();
         }
         barriers.increment();
@@ -135,6 +149,19 @@ public final class Appends {
     public long confirmedNs() {
         Term t = term;
         return t == null ? Long.MIN_VALUE / 2 : t.confirmedNs.get();
+    }
+
+    /** At most how long the oldest uncommitted entry of this controller has waited; 0 without one. */
+    public long commitWaitNs(long nowNs) {
+        Term t = term;
+        if (t == null || !t.isBusy()) {
+            return 0;
+        }
+        // A rejected append is never confirmed.
+        ReplicationStatus replication = log.replication();
+        return replication.logEndIndex() > replication.commitIndex()
+                ? Math.max(0, Math.min(nowNs - t.busySinceNs, nowNs - t.confirmedNs.get()))
+                : 0;
     }
 
     /** When something was handed in last. */

@@ -124,6 +124,11 @@ public final class ControllerMetrics implements ControllerEvents {
                 controller,
                 u -> u.liveness().unreachableAddresses());
         gauge(
+                "muster.commit.wait.seconds",
+                "How long the oldest uncommitted log entry has waited; 0 except on the controller",
+                controller,
+                u -> u.commitWaitNs(System.nanoTime()) / 1e9);
+        gauge(
                 "muster.lease.links.broken",
                 "Pairs of a running broker and a running voter that its lease requests do not reach; 0 except on the controller",
                 controller,

@@ -276,6 +276,11 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         otherVoters = source;
     }
 
+    /** See {@link Appends#commitWaitNs}. */
+    public long commitWaitNs(long nowNs) {
+        return appends.commitWaitNs(nowNs);
+    }
+
     /** The node ids of the voters that have responded over Raft long after their last lease report, in order. */
     public List<Integer> runningVotersWithoutReport(long nowNs) {
         List<String> raftIds = liveness.votersWithoutReport(nowNs);

@@ -96,6 +96,7 @@ public final class StatusSummary implements LogListener {
                 .setFencingHold(controller.liveness().failures().hold().description())
                 .setReplicaShortage(ReplicaShortage.describe(image))
                 .putAllWeights(weights.of(image, nanoClock.getAsLong()))
+                .setCommitWaitMs(TimeUnit.NANOSECONDS.toMillis(controller.commitWaitNs(nanoClock.getAsLong())))
                 .setLeaseMs(liveness.leaseMs())
                 .setSessionTimeoutMs(TimeUnit.NANOSECONDS.toMillis(liveness.sessionTimeoutNs()));
         controller.quota().warning(image).ifPresent(status::setMetadataQuotaWarning);

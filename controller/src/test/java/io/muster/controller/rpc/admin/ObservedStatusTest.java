@@ -134,6 +134,21 @@ class ObservedStatusTest {
     }
 
     @Test
+    void aStalledCommitIsReportedButAnIdleLogIsNot() {
+        var unused = rig.controller.confirm();
+        rig.loop();
+        rig.controller.tick();
+        assertThat(rig.quorum.tailLength()).isPositive();
+        assertThat(runbooks()).isEmpty();
+
+        rig.nowNs += 3_100_000_000L;
+        assertThat(runbooks()).contains("MusterCommitsSlow");
+
+        rig.quorum.settle();
+        assertThat(runbooks()).doesNotContain("MusterCommitsSlow");
+    }
+
+    @Test
     void aLeaderThatRenewsItsLeaseWithoutASessionMayBeServing() {
         long epoch = Objects.requireNonNull(brokers.remove(3)).epoch;
         Promises.Stream renewals = rig.controller.promises().open(promise -> {});

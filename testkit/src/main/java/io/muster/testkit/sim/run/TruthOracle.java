@@ -12,6 +12,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.log.ReplicationStatus;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.PartitionStatus.Service;
@@ -238,6 +239,13 @@ final class TruthOracle {
                 cluster.voterIds().stream().anyMatch(id -> cluster.node(id).voter() == null);
             case "MusterBrokersRefused" -> Objects.requireNonNull(term).hasRefused();
             case "MusterLinksBroken", "MusterVoterReportsMissing" -> true; // LinkOracle checks each one
+            case "MusterCommitsSlow" -> {
+                ReplicationStatus log = Objects.requireNonNull(cluster.controller())
+                        .unit()
+                        .log()
+                        .replication();
+                yield log.logEndIndex() > log.commitIndex();
+            }
             case "MusterMetadataQuota" -> isOverQuota;
             case "MusterOwnershipOverlap", "MusterDiskFull" -> false;
             default -> partitions.anyMatch(facts -> !facts.isHealthy() || facts.state.isMoving());
