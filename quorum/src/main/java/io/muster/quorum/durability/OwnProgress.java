@@ -111,10 +111,13 @@ public final class OwnProgress implements AutoCloseable {
     /**
      * Makes the reply to a heartbeat acknowledge the committed entries on this disk. Ratis never repeats a lost acknowledgement of those, so
      * on an idle log the leader would consider this voter behind forever.
+     *
+     * @param previousIndex the entry that precedes the heartbeat. The leader's appender fails if an acknowledgement overtakes the entries
+     *     that it is about to send
      */
-    AppendEntriesReplyProto acknowledgeCommitted(AppendEntriesReplyProto reply) {
+    AppendEntriesReplyProto acknowledgeCommitted(AppendEntriesReplyProto reply, long previousIndex) {
         RaftServer.Division running = division;
-        long index = Math.min(reply.getFollowerCommit(), durableIndex());
+        long index = Math.min(previousIndex, Math.min(reply.getFollowerCommit(), durableIndex()));
         // Ratis commits index 0 without comparing logs. After a change of term, the entries may be those of another
         // leader.
         boolean matchesLeader =

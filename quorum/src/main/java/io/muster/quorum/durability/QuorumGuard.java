@@ -7,6 +7,7 @@ import io.muster.security.Peer;
 import io.muster.security.TransportSecurity;
 import java.security.cert.CertificateException;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -51,14 +52,22 @@ public final class QuorumGuard implements ServerInterceptor {
     private final OwnProgress own;
     private final MembershipRules rules;
     private final TransportSecurity security;
+    private final LongSupplier viewIndex;
 
     /**
      * @param members who votes
      * @param own informed of each message that arrives, and before each reply
      * @param rules decides on vote requests of senders that the log does not name
      * @param security knows which certificates count
+     * @param viewIndex the last entry on which this voter can promise leases
      */
-    public QuorumGuard(QuorumMembers members, OwnProgress own, MembershipRules rules, TransportSecurity security) {
+    public QuorumGuard(
+            QuorumMembers members,
+            OwnProgress own,
+            MembershipRules rules,
+            TransportSecurity security,
+            LongSupplier viewIndex) {
+        this.viewIndex = viewIndex;
         this.rules = rules;
         this.security = security;
         this.self = members.self().toByteString();
@@ -235,6 +244,10 @@ public final class QuorumGuard implements ServerInterceptor {
             if (!refused && why.isEmpty()) {
                 hear(message);
                 replies.toPreVote = message instanceof RequestVoteRequestProto vote && vote.getPreVote();
+                if (message instanceof AppendEntriesRequestProto append) {
+                    replies.isStaging = append.getInitializing();
+                    replies.previousIndex = append.getPreviousLog().getIndex();
+                }
                 super.onMessage(message);
                 return;
             }
@@ -265,6 +278,8 @@ public final class QuorumGuard implements ServerInterceptor {
     /** Waits for the disk before it replies. */
     private final class DurableReplies<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
         private volatile boolean toPreVote;
+        private volatile boolean isStaging;
+        private volatile long previousIndex;
 
         DurableReplies(ServerCall<Q, A> call) {
             super(call);
@@ -273,11 +288,21 @@ public final class QuorumGuard implements ServerInterceptor {
         @Override
         @SuppressWarnings("unchecked") // the reply keeps its type
         public void sendMessage(A reply) {
-            A message = reply instanceof AppendEntriesReplyProto append ? (A) own.acknowledgeCommitted(append) : reply;
+            A message = reply instanceof AppendEntriesReplyProto append ? (A) withProgress(append) : reply;
             // After an exception here, Ratis would never reply on this stream again.
             if (makeDurable(message, toPreVote)) {
                 super.sendMessage(message);
             }
+        }
+
+        /** A voter that is being added reports only applied entries as committed, and the leader's {@code StagingGate} waits for them. */
+        private AppendEntriesReplyProto withProgress(AppendEntriesReplyProto original) {
+            AppendEntriesReplyProto reply = own.acknowledgeCommitted(original, previousIndex);
+            return isStaging
+                    ? reply.toBuilder()
+                            .setFollowerCommit(Math.min(reply.getFollowerCommit(), viewIndex.getAsLong()))
+                            .build()
+                    : reply;
         }
     }
 }

@@ -119,6 +119,10 @@ final class MetadataStateMachine extends BaseStateMachine {
         return replica.image();
     }
 
+    long viewIndex() {
+        return views.viewIndex();
+    }
+
     long leadingTerm() {
         return leadership.leadingTerm();
     }

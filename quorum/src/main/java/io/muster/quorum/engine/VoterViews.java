@@ -121,6 +121,11 @@ final class VoterViews {
                 nodeId, raftId, image, withLaterSets(voters, applied.getIndex()), votersIndex, transitions, isDurable));
     }
 
+    /** The last applied entry; -1 while there is no view of it. */
+    synchronized long viewIndex() {
+        return voters.isEmpty() || !hasReplayed() ? -1 : applied.getIndex();
+    }
+
     private List<List<String>> withLaterSets(List<String> first, long index) {
         List<List<String>> sets = new ArrayList<>(List.of(first));
         for (RaftConfiguration later : rules.configurationsAfter(index)) {

@@ -49,6 +49,7 @@ public final class CommitTeller {
     /** The latest appender for each follower. Appenders of an earlier leadership do nothing until they are replaced. */
     private final Map<RaftPeerId, LogAppender> appenders = new ConcurrentHashMap<>();
 
+    private final StagingGate staging = new StagingGate();
     private final long intervalMs;
 
     private final Supplier<Optional<LogEntryProto>> committedVoters;
@@ -117,6 +118,7 @@ public final class CommitTeller {
 
         private final long intervalMs;
         private final Supplier<Optional<LogEntryProto>> committedVoters;
+        private final StagingGate staging;
         private volatile long told = -1;
 
         private @Nullable Timestamp seemsLostSince;
@@ -126,6 +128,7 @@ public final class CommitTeller {
             super(division, leader, follower);
             this.intervalMs = teller.intervalMs;
             this.committedVoters = teller.committedVoters;
+            this.staging = teller.staging;
         }
 
         /**
@@ -137,6 +140,9 @@ public final class CommitTeller {
         public void run() throws IOException {
             sender = Thread.currentThread();
             try {
+                if (isAddingItsFollower()) {
+                    staging.add(this);
+                }
                 super.run();
             } catch (IOException | RuntimeException e) {
                 if (isAddingItsFollower()) {
@@ -144,11 +150,29 @@ public final class CommitTeller {
                 }
                 while (isAddingItsFollower()) {
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(intervalMs));
-                    // A busy leader checks the progress of a new voter only after this event.
-                    getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+                    checkStaging();
                 }
                 throw e;
+            } finally {
+                staging.remove(this);
             }
+        }
+
+        /** Ratis calls this after each request and reply, without a lock. */
+        @Override
+        public long getWaitTimeMs() {
+            if (isAddingItsFollower()) {
+                checkStaging();
+            } else {
+                staging.remove(this);
+            }
+            return super.getWaitTimeMs();
+        }
+
+        private void checkStaging() {
+            staging.update(this);
+            // A busy leader checks the progress of a new voter only after this event.
+            getLeaderState().onFollowerSuccessAppendEntries(getFollower());
         }
 
         /** Ratis would send its newest configuration, which the follower stores as committed although a later leader may discard it. */

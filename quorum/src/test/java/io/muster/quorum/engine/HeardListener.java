@@ -15,9 +15,13 @@ public final class HeardListener implements LogListener {
     /** The epoch it was told to lead in; 0 while it was told not to. */
     public volatile long leadingEpoch;
 
+    /** Runs after each batch, and may block the log. */
+    volatile Runnable afterBatch = () -> {};
+
     @Override
     public void onApplied(Applied applied, long term) {
         heard.add("applied " + applied.offset());
+        afterBatch.run();
     }
 
     @Override

@@ -46,7 +46,8 @@ record ScriptedLeader(QuorumHarness quorum, long term) {
                 .build();
     }
 
-    void append(@Nullable LogEntryProto previous, long commit, LogEntryProto... entries) {
+    /** Returns the acknowledged index. */
+    long append(@Nullable LogEntryProto previous, long commit, LogEntryProto... entries) {
         var request = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(header())
                 .setLeaderTerm(term)
@@ -55,9 +56,9 @@ record ScriptedLeader(QuorumHarness quorum, long term) {
         if (previous != null) {
             request.setPreviousLog(TermIndex.valueOf(previous).toProto());
         }
-        assertThat(send(RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), request.build())
-                        .getResult())
-                .isEqualTo(AppendResult.SUCCESS);
+        var reply = send(RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), request.build());
+        assertThat(reply.getResult()).isEqualTo(AppendResult.SUCCESS);
+        return reply.getMatchIndex();
     }
 
     /** Sends the first chunk of a snapshot whose next offset is 1. */
