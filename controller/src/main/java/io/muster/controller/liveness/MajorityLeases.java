@@ -25,7 +25,7 @@ final class MajorityLeases implements LeaseProtocol {
         /** When it was unfenced in this term. It then gets a full session timeout. */
         private OptionalLong unfencedNs = OptionalLong.empty();
 
-        /** Since then it has been live and heard without a gap, but has had no lease. */
+        /** Since then it has been live and heard without a gap, but has had no lease although none was withdrawn. */
         private long refusedSinceNs;
 
         private @Nullable Expiry expiry;
@@ -52,6 +52,7 @@ final class MajorityLeases implements LeaseProtocol {
         if (isFirst
                 || followsGap
                 || !track.isLive()
+                || isWithdrawn(track)
                 || reports.wasRenewed(track.id, track.epoch, heardNs - settings.leaseNs())) {
             state.refusedSinceNs = heardNs;
         }
