@@ -3,6 +3,7 @@ package io.muster.net;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Optional;
 
 /**
  * An address in the format of configs, the metadata log, the wire protocol and the command line. gRPC and Ratis accept
@@ -44,6 +45,15 @@ public record HostPort(String host, int port) {
             checkHost(text, host, bracketed);
         }
         return parsed;
+    }
+
+    /** Like {@link #parse}, but empty if the text is invalid. Registration does not check the syntax of a broker's host. */
+    public static Optional<HostPort> tryParse(String text) {
+        try {
+            return Optional.of(parse(text));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     private static int parsePort(String text, String digits) {

@@ -88,7 +88,9 @@ public final class GenerationWatch implements AutoCloseable {
         Set<HostPort> missing = new HashSet<>();
         for (Broker broker : image.brokers()) {
             if (isMissing.test(broker)) {
-                address(broker).filter(at -> !servers.contains(at)).ifPresent(missing::add);
+                HostPort.tryParse(broker.endpoint())
+                        .filter(at -> !servers.contains(at))
+                        .ifPresent(missing::add);
             }
         }
         dueRounds.keySet().removeIf(address -> !missing.contains(address) && !servers.contains(address));
@@ -100,15 +102,6 @@ public final class GenerationWatch implements AutoCloseable {
         brokers.forEach(this::pause);
         return Stream.concat(servers.stream().filter(this::isDue), brokers.stream())
                 .toList();
-    }
-
-    /** Registration does not check the syntax of a host, and one bad address must not end the round. */
-    private static Optional<HostPort> address(Broker broker) {
-        try {
-            return Optional.of(HostPort.parse(broker.endpoint()));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
     }
 
     private synchronized void pause(HostPort address) {

@@ -99,7 +99,7 @@ public final class PeerDirectory {
 
     /** Where this node calls the voter. That works even if the voter advertises a wrong address. */
     public Optional<HostPort> addressOf(int id) {
-        return learnedOf(id).or(() -> endpointOf(id)).flatMap(PeerDirectory::parse);
+        return learnedOf(id).or(() -> endpointOf(id)).flatMap(HostPort::tryParse);
     }
 
     private Optional<String> learnedOf(int id) {
@@ -147,7 +147,7 @@ public final class PeerDirectory {
 
     /** A voter of this quorum has named its listener in a question. */
     public void onQuestion(int voter, String advertised) {
-        if (parse(advertised).isPresent()) {
+        if (HostPort.tryParse(advertised).isPresent()) {
             learned.merge(
                     voter,
                     new Listener(advertised, advertised, -STALE_ROUNDS),
@@ -175,7 +175,7 @@ public final class PeerDirectory {
                 Stream.concat(Stream.of(endpoints()), replies.stream().map(DescribeNodeReply::getVoterListenersMap))
                         .flatMap(listeners -> listeners.entrySet().stream())
                         .filter(listener -> isMissing(listener.getKey()))
-                        .flatMap(listener -> parse(listener.getValue()).stream()),
+                        .flatMap(listener -> HostPort.tryParse(listener.getValue()).stream()),
                 asked);
     }
 
@@ -192,13 +192,5 @@ public final class PeerDirectory {
                 }))
                 .toList();
         return replies.stream().flatMap(reply -> reply.join().stream()).toList();
-    }
-
-    private static Optional<HostPort> parse(String endpoint) {
-        try {
-            return Optional.of(HostPort.parse(endpoint));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
     }
 }

@@ -52,7 +52,7 @@ final class OldNodes {
     /** The bootstrap servers and the brokers, without this node. */
     static List<HostPort> addresses(NodeConfig config, MetadataImage image) {
         Set<HostPort> nodes = new LinkedHashSet<>(config.otherServers());
-        image.brokers().forEach(broker -> nodes.add(HostPort.parse(broker.endpoint())));
+        image.brokers().forEach(broker -> HostPort.tryParse(broker.endpoint()).ifPresent(nodes::add));
         nodes.remove(config.advertisedListener());
         return List.copyOf(nodes);
     }
