@@ -61,7 +61,7 @@ class ProxyIT {
                     .contains(
                             " direct ",
                             " indirect ",
-                            "No proof of death on connections of node 3: they pass through a proxy");
+                            "No proof of death on connections of node 3: they pass through a proxy, NAT or a relaying voter");
             assertKillIsProved(cluster, 2);
         }
     }

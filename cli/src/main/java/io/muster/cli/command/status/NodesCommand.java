@@ -33,7 +33,8 @@ public final class NodesCommand extends ReadCommand<NodeList> implements Listing
             node.getDifferencesList()
                     .forEach(sentence -> out.println("Node " + node.getId() + " differs: " + OneLine.of(sentence)));
         }
-        printWithoutProof(reply, ConnectionPath.CONNECTION_INDIRECT, "they pass through a proxy or NAT", out);
+        printWithoutProof(
+                reply, ConnectionPath.CONNECTION_INDIRECT, "they pass through a proxy, NAT or a relaying voter", out);
         printWithoutProof(
                 reply,
                 ConnectionPath.CONNECTION_UNVERIFIED,
