@@ -13,7 +13,6 @@ public final class PauseDetector {
     private final long thresholdNs;
     private volatile boolean hasTicked;
     private volatile long lastTickNs;
-    private volatile long resumedNs;
     private boolean hasExcused;
 
     /** @param thresholdNs the longest gap between ticks, or delay after a deadline, that is not a pause */
@@ -24,9 +23,6 @@ public final class PauseDetector {
     /** Records a periodic check. Returns true if it is the first one or follows a pause. */
     public boolean tick(long nowNs) {
         boolean wasPaused = isOverdue(nowNs);
-        if (wasPaused) {
-            resumedNs = nowNs;
-        }
         lastTickNs = nowNs;
         hasTicked = true;
         return wasPaused;
@@ -35,11 +31,6 @@ public final class PauseDetector {
     /** Whether a tick at this time would return true. */
     public boolean isOverdue(long nowNs) {
         return !hasTicked || nowNs - lastTickNs > thresholdNs;
-    }
-
-    /** How long the ticks have been running without a pause. */
-    public long runningNs(long nowNs) {
-        return isOverdue(nowNs) ? 0 : nowNs - resumedNs;
     }
 
     /** Whether a check that was due at {@code dueNs} follows a pause. Never twice in a row, so a process that is always late still acts. */

@@ -8,13 +8,13 @@ class PauseDetectorTest {
     private final PauseDetector pauses = new PauseDetector(10);
 
     @Test
-    void aGapBetweenTicksRestartsTheRunningTime() {
+    void aGapBetweenTicksIsAPause() {
         assertThat(pauses.tick(-5)).isTrue();
         assertThat(pauses.tick(5)).isFalse();
-        assertThat(pauses.runningNs(15)).isEqualTo(20);
-        assertThat(pauses.runningNs(16)).isZero();
+        assertThat(pauses.isOverdue(15)).isFalse();
+        assertThat(pauses.isOverdue(16)).isTrue();
         assertThat(pauses.tick(16)).isTrue();
-        assertThat(pauses.runningNs(19)).isEqualTo(3);
+        assertThat(pauses.isOverdue(19)).isFalse();
     }
 
     @Test

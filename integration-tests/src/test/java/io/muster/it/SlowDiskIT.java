@@ -80,10 +80,8 @@ class SlowDiskIT {
 
     /** A figure, no condition: on a busy machine leases may lapse (docs/benchmarks.md). */
     private static void printLapses(String disk, ProcessCluster cluster) {
-        long lapses = cluster.nodes().stream()
-                .flatMap(node -> node.output().lines())
-                .filter(line -> line.contains("the lease has expired"))
-                .count();
+        long lapses =
+                cluster.nodes().stream().mapToLong(node -> node.lapses().size()).sum();
         System.out.println("The leader's disk " + disk + ": " + lapses + " leases lapsed");
     }
 

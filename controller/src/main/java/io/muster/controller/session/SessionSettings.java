@@ -9,7 +9,7 @@ import io.muster.controller.decide.suspicion.Parking;
  * What brokers' sessions are told.
  *
  * @param heartbeatIntervalMs how often brokers send heartbeats
- * @param leaseMs how long a confirmed heartbeat lets its broker own, from the moment it was sent
+ * @param leaseMs the length of a lease, from the sending of its request
  * @param releaseTimeoutMs how long a hand-over waits for its old owner
  * @param flapping how long a broker waits that was lost again and again
  * @param parking when a partition that harms its owners is parked
