@@ -108,7 +108,7 @@ class CommandLineTest {
                 .containsPattern("Ready: +none")
                 .contains("2026-01-01T00:00:00.250Z  PROOF_OF_DEATH")
                 .contains("leader 2 -> 1, epoch 36 -> 41")
-                .contains("Changes before offset 30 are no longer kept");
+                .contains("Changes before offset 30 were not searched");
     }
 
     @Test

@@ -25,7 +25,8 @@ record Fixture(int level, String directory) {
     static final String CLUSTER_ID = "6d757374-6572-4000-8000-000000000001";
 
     /** Fields that describe the answering process or the time of the answer, not stored data. */
-    private static final Set<String> TRANSIENT = Set.of("file", "directory", "lastContactMs", "leaseLeftMs");
+    private static final Set<String> TRANSIENT =
+            Set.of("file", "directory", "lastContactMs", "leaseLeftMs", "observed");
 
     Fixture(int level) {
         this(level, "level-" + level);
