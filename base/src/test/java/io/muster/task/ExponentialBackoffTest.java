@@ -19,7 +19,8 @@ class ExponentialBackoffTest {
     @Test
     void doesNotOverflow() {
         for (int failures : new int[] {63, 64, 65, Integer.MAX_VALUE}) {
-            assertThat(new ExponentialBackoff(2, Long.MAX_VALUE).delay(failures)).isEqualTo(Long.MAX_VALUE);
+            assertThat(new ExponentialBackoff(2, Long.MAX_VALUE).delay(failures))
+                    .isEqualTo(Long.MAX_VALUE);
             assertThat(new ExponentialBackoff(0, 10).delay(failures)).isZero();
         }
     }
