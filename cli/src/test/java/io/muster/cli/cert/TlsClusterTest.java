@@ -228,10 +228,10 @@ class TlsClusterTest {
 
     @Test
     void nodeRenewsOnlyItsOwnLeaseAndGetsNoReport() {
-        try (Identity nine = certificates.user(Principal.Kind.NODE, "9")) {
-            ManagedChannel channel = Channels.tls(nine).to(first.toString()).build();
+        try (Identity node = certificates.user(Principal.Kind.NODE, "29")) {
+            ManagedChannel channel = Channels.tls(node).to(first.toString()).build();
             try {
-                assertThat(renew(channel, LeaseRequest.newBuilder().setBrokerId(9)))
+                assertThat(renew(channel, LeaseRequest.newBuilder().setBrokerId(29)))
                         .as("the greeting and a refusal")
                         .hasSize(2);
                 assertThatThrownBy(
@@ -239,7 +239,7 @@ class TlsClusterTest {
                         .hasMessageContaining("only with the certificate of node/2");
                 assertThatThrownBy(() -> renew(
                                 channel,
-                                LeaseRequest.newBuilder().setBrokerId(9).setIncarnation("x".repeat(2_000))))
+                                LeaseRequest.newBuilder().setBrokerId(29).setIncarnation("x".repeat(2_000))))
                         .hasMessageContaining("must not exceed 1024 bytes");
                 assertThatThrownBy(() -> LeaseServiceGrpc.newBlockingStub(channel)
                                 .reportPromises(PromiseReportRequest.getDefaultInstance()))
