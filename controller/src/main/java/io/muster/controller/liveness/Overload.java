@@ -3,6 +3,7 @@ package io.muster.controller.liveness;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 
 /**
  * The controller's one estimate of load, read by failure detection and by the pacing of decisions and of balance. A broker shows
@@ -19,20 +20,23 @@ final class Overload {
     /** Strain counts for so many session timeouts. */
     private static final int MEMORY_TIMEOUTS = 2;
 
-    private boolean isPresent;
+    private OptionalLong lastNs = OptionalLong.empty();
 
     /** The latest time since which several brokers have shown strain; empty if that is long ago. */
     OptionalLong lastNs(BrokerTracks tracks, LivenessSettings settings, long nowNs) {
         long live = tracks.byId.values().stream().filter(BrokerTrack::isLive).count();
         // Half the share sustains it: brokers that join meanwhile must not end the overload.
-        long several = Math.max(2, live / (isPresent ? 2 * SHARE : SHARE));
-        OptionalLong lastNs = strainNs(tracks, settings, nowNs).values().stream()
+        long several = Math.max(2, live / (lastNs.isPresent() ? 2 * SHARE : SHARE));
+        OptionalLong currentNs = strainNs(tracks, settings, nowNs).values().stream()
                 .mapToLong(atNs -> nowNs - atNs)
                 .sorted()
                 .skip(several - 1)
                 .map(ageNs -> nowNs - ageNs)
                 .findFirst();
-        isPresent = lastNs.isPresent();
+        // Remembered, because stalled brokers recover one after another, and the last ones have not failed either.
+        lastNs = LongStream.concat(lastNs.stream(), currentNs.stream())
+                .filter(atNs -> nowNs - atNs < MEMORY_TIMEOUTS * settings.sessionTimeoutNs())
+                .reduce(BrokerTracks::later);
         return lastNs;
     }
 

@@ -122,6 +122,20 @@ class OverloadTest {
     }
 
     @Test
+    void theLastStalledBrokerGetsTimeToRecoverToo() {
+        List<Rig.Client> all = List.of(silent, others.get(0), others.get(1), others.get(2), others.get(3));
+        all.subList(0, 2).forEach(client -> client.applied = rig.log.image().nextOffset());
+        rig.ask(new Note("moves the offset"));
+        rig.pass(15_000, () -> all.forEach(Rig.Client::beat));
+
+        others.get(0).applied = -1;
+        rig.pass(5_000, () -> all.forEach(Rig.Client::beat));
+        assertThat(isFenced()).isFalse();
+        rig.pass(2_000, () -> all.forEach(Rig.Client::beat));
+        assertThat(isFenced()).isTrue();
+    }
+
+    @Test
     void brokersThatWereBehindWhenTheyFellSilentShowNoOverload() {
         List<Rig.Client> dead = List.of(others.get(0), silent);
         dead.forEach(client -> client.applied = rig.log.image().nextOffset());
