@@ -69,7 +69,10 @@ final class GroundTruth {
         }
 
         boolean isWell() {
-            return isUp() && process != null && !process.isUnhealthy();
+            return isUp()
+                    && process != null
+                    && !process.isUnhealthy()
+                    && process.core().hasLease();
         }
     }
 
