@@ -111,8 +111,16 @@ class ReconnectTest {
         try (var quorum = new QuorumHarness(dir, 1, settings -> settings.withElectionTimeoutMs(100_000, 200_000))) {
             Node leader = quorum.startAndElect();
             Node follower = quorum.startNewcomer(2);
-            VoterChangeTest.changeAtTheLeader(
-                    quorum, now -> List.of(now.log.seats().get(0), quorum.seat(2)));
+            var added = leader.log
+                    .changeVoters(leader.log.seats(), List.of(leader.log.seats().get(0), quorum.seat(2)))
+                    .toCompletableFuture();
+            // Without heartbeats, only the reply to an entry shows what the new voter has applied.
+            await().atMost(PATIENCE).until(() -> {
+                QuorumHarness.outcome(QuorumHarness.append(
+                        leader, QuorumHarness.request("r" + leader.log.image().nextOffset(), "an entry")));
+                return added.isDone();
+            });
+            added.get();
             await("an idle leader")
                     .until(() -> System.nanoTime() - follower.log.lastHeardNs(1).orElseThrow() > 300_000_000);
             OptionalLong before = follower.log.lastHeardNs(1);
