@@ -104,12 +104,6 @@ public final class VoterReports {
         return heardNs;
     }
 
-    /** True if the broker has told any voter of a renewal at or after {@code sinceNs}. */
-    public boolean wasRenewed(int broker, long epoch, long sinceNs) {
-        return reports.stream()
-                .anyMatch(report -> report.renewedNs(broker, epoch).orElse(sinceNs - 1) - sinceNs >= 0);
-    }
-
     private long newestOfMajority(ToLongFunction<ReceivedReport> timeNs) {
         long[] agesNs = new long[reports.size()];
         Arrays.setAll(agesNs, i -> own.atNs() - timeNs.applyAsLong(reports.get(i)));

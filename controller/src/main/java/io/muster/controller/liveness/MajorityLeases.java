@@ -53,7 +53,7 @@ final class MajorityLeases implements LeaseProtocol {
                 || followsGap
                 || !track.isLive()
                 || isWithdrawn(track)
-                || reports.wasRenewed(track.id, track.epoch, heardNs - settings.leaseNs())) {
+                || reports.isRenewedSince(track.id, track.epoch, heardNs - settings.leaseNs() - 1)) {
             state.refusedSinceNs = heardNs;
         }
         state.heardNs = OptionalLong.of(heardNs);
