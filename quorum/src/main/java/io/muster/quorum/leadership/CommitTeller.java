@@ -124,6 +124,9 @@ public final class CommitTeller {
         private @Nullable Timestamp seemsLostSince;
         private volatile @Nullable Thread sender;
 
+        /** Ratis's own heartbeat trigger is cleared outside the lock, so it misses the failure of the second of two streams. */
+        private volatile boolean needsNewStream;
+
         Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower, CommitTeller teller) {
             super(division, leader, follower);
             this.intervalMs = teller.intervalMs;
@@ -193,7 +196,8 @@ public final class CommitTeller {
             if (sender != null
                     && !Thread.currentThread().equals(sender)
                     && getFollower().getLastRpcResponseTime().elapsedTimeMs() < 2 * intervalMs) {
-                triggerHeartbeat();
+                needsNewStream = true;
+                notifyLogAppender();
             }
             return super.getServerRpc();
         }
@@ -204,7 +208,7 @@ public final class CommitTeller {
 
         @Override
         public long getHeartbeatWaitTimeMs() {
-            long usualMs = super.getHeartbeatWaitTimeMs();
+            long usualMs = needsNewStream ? 0 : super.getHeartbeatWaitTimeMs();
             long unansweredMs = getFollower().getLastRpcResponseTime().elapsedTimeMs();
             if (unansweredMs > UNANSWERED_INTERVALS * intervalMs) {
                 return usualMs; // further messages would only queue behind it
@@ -217,7 +221,8 @@ public final class CommitTeller {
         public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
             rewindToUnacknowledgedEntry();
-            AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+            AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || needsNewStream);
+            needsNewStream = false;
             // While entries are unacknowledged, an empty append would not carry the index.
             if (request == null
                     && !hasPendingDataRequests()
