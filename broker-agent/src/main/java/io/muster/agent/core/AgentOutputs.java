@@ -20,7 +20,7 @@ public interface AgentOutputs {
     /** Send a message up the stream. A message that cannot be sent ends in {@link AgentCore#disconnected}. */
     void send(long stream, SessionUp message);
 
-    /** Send this request to every voter, and pass each answer to {@link AgentCore#promised}. Requests may be lost. */
+    /** Send this request to every voter, and pass each answer to {@link AgentCore#promised}. Requests may be lost or reordered. */
     void requestLease(LeaseRequest request);
 
     /** Make this call into the application and answer with {@link AgentCore#callbackReturned}. */

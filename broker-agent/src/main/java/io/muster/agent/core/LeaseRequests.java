@@ -13,7 +13,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Asks every voter to renew the lease, and finds the answers that form a majority (ADR 12, rules 5 to 7). Thread-safe. */
+/**
+ * Asks every voter to renew the lease, and finds the answers that form a majority (ADR 12, rules 5 to 7). Thread-safe.
+ *
+ * <p>Requests are sent outside the lock. Sending wakes an I/O thread, which often preempts the sender. If that thread then waited for the
+ * lock, it would delay the renewals of all members of the JVM.
+ */
 final class LeaseRequests {
     /** Limits the memory for requests that no majority answers. */
     private static final int MAX_PENDING = 256;
@@ -42,13 +47,17 @@ final class LeaseRequests {
     }
 
     /** Starts over for another registration. Answers to earlier requests no longer count. */
-    synchronized void start(long brokerEpoch, long registeredLogId, long nowNs) {
-        request.setBrokerEpoch(brokerEpoch);
-        logId = registeredLogId;
-        pending.clear();
-        newest = null;
-        isSending = true;
-        send(nowNs);
+    void start(long brokerEpoch, long registeredLogId, long nowNs) {
+        LeaseRequest first;
+        synchronized (this) {
+            request.setBrokerEpoch(brokerEpoch);
+            logId = registeredLogId;
+            pending.clear();
+            newest = null;
+            isSending = true;
+            first = nextRequest(nowNs);
+        }
+        outputs.requestLease(first);
     }
 
     synchronized void stop() {
@@ -63,13 +72,18 @@ final class LeaseRequests {
                 : Nanos.NEVER;
     }
 
-    synchronized void sendIfDue(long intervalNs, long nowNs) {
-        if (nowNs >= nextNs(intervalNs)) {
-            send(nowNs);
+    void sendIfDue(long intervalNs, long nowNs) {
+        LeaseRequest due;
+        synchronized (this) {
+            if (nowNs < nextNs(intervalNs)) {
+                return;
+            }
+            due = nextRequest(nowNs);
         }
+        outputs.requestLease(due);
     }
 
-    private void send(long nowNs) {
+    private LeaseRequest nextRequest(long nowNs) {
         request.setSequence(request.getSequence() + 1).clearLeaseAgeMs();
         if (newest != null && nowNs - newest.sentAtNs() < newest.lengthNs()) {
             request.setLeaseAgeMs((nowNs - newest.sentAtNs()) / 1_000_000);
@@ -79,7 +93,7 @@ final class LeaseRequests {
         }
         pending.put(request.getSequence(), new Pending(nowNs, new HashMap<>()));
         lastSentNs = nowNs;
-        outputs.requestLease(request.build());
+        return request.build();
     }
 
     /**

@@ -10,7 +10,9 @@ import io.muster.metadata.image.Generation;
 import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.VoterSet;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +58,18 @@ class AgentMajorityLeaseTest {
                     .isEqualTo(firstEndNs);
             deliver(promise(answer));
         }
+        assertThat(rig.core.leaseUntilNs()).isEqualTo(sentNs + 2_000 * MS);
+    }
+
+    @Test
+    void anIoThreadDoesNotWaitForAnAgentThatIsStillSending() {
+        rig.whileSendingLeaseRequest = () -> assertThat(CompletableFuture.runAsync(() -> {
+                    rig.core.promised(promise("a:a").build(), rig.nowNs);
+                }))
+                .succeedsWithin(Duration.ofSeconds(10));
+
+        nextRequest();
+
         assertThat(rig.core.leaseUntilNs()).isEqualTo(sentNs + 2_000 * MS);
     }
 

@@ -37,6 +37,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
     final List<LeaseRequest> leaseRequests = new ArrayList<>();
     final List<String> states = new ArrayList<>();
     final List<ReleaseOutcome> outcomes = new ArrayList<>();
+    Runnable whileSendingLeaseRequest = () -> {};
     int lapsed;
     int overlaps;
     long stream;
@@ -88,6 +89,7 @@ final class AgentRig implements AgentOutputs, AgentListener {
     @Override
     public void requestLease(LeaseRequest request) {
         leaseRequests.add(request);
+        whileSendingLeaseRequest.run();
     }
 
     @Override
