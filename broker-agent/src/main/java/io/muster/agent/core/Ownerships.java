@@ -170,4 +170,9 @@ final class Ownerships {
     int outlivingCount() {
         return outliving.size();
     }
+
+    /** Open ownerships that need a lease. */
+    int leasedCount() {
+        return open - outliving.size();
+    }
 }

@@ -170,9 +170,9 @@ final class ReplicaSteps {
      * @return how many were open
      */
     int lapse(long nowNs) {
-        int before = ownerships.openCount();
+        int leased = ownerships.leasedCount();
         convergeAll(ownerships.owning(), nowNs);
-        return before - ownerships.openCount();
+        return leased;
     }
 
     /** When {@link #tick} has something to do; {@link Nanos#NEVER} for never. */

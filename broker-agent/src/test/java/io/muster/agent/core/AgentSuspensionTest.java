@@ -175,6 +175,18 @@ class AgentSuspensionTest {
     }
 
     @Test
+    void workThatWasGivenUpAndNeedsNoLeaseDoesNotCountAsLapsed() {
+        AgentRig rig = withoutQuorum();
+        rig.owned().giveUp("the database is down");
+
+        rig.freeze(2_500);
+        rig.core.tick(rig.nowNs);
+
+        assertThat(rig.core.state()).isEqualTo(AgentState.NO_QUORUM);
+        assertThat(rig.lapsed).isZero();
+    }
+
+    @Test
     void aFenceEndsWorkWithoutAQuorum() {
         AgentRig rig = withoutQuorum();
         Ownership ownership = rig.owned();
