@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
  * Ends hand-overs whose old owner does not acknowledge them.
  *
  * <p>Where the application's storage fences by epoch, the next owner is granted at the release timeout. Otherwise a broker that has
- * applied the revoke acknowledges by itself, and keeps its lease. One that has not gets no lease until it has; if its lease ends
+ * applied the revoke acknowledges by itself, and keeps its lease. One that stays behind gets no lease until it has; if its lease ends
  * first, what it has still to release is granted to others. Not thread-safe.
  */
 final class ReleaseDeadlines {

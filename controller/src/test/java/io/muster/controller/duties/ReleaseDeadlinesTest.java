@@ -6,6 +6,7 @@ import io.muster.controller.Rig;
 import io.muster.controller.decide.handover.MoveLeader;
 import io.muster.controller.decide.membership.SetFence;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.ProofOfDeath;
@@ -99,7 +100,7 @@ class ReleaseDeadlinesTest {
         move();
         long knewOffset = rig.log.image().nextOffset() - 1;
         old.applied = knewOffset; // it never hears of the revocation, but heartbeats
-        passWithHeartbeats(900);
+        passWithHeartbeats(5900);
         assertThat(partition().releasing()).isEqualTo(old.id);
         long leases = old.renewals();
         passWithHeartbeats(400);
@@ -203,10 +204,23 @@ class ReleaseDeadlinesTest {
     }
 
     @Test
+    void aBrokerKeepsItsLeaseWhileItLeavesALaggingVoter() {
+        old.applied = rig.log.image().nextOffset();
+        move();
+        passWithHeartbeats(5000);
+
+        old.applied = -1;
+        passWithHeartbeats(4000);
+
+        assertThat(rig.batches(CauseKind.LEASE_WITHDRAWAL)).isEmpty();
+    }
+
+    @Test
     void aBrokerThatAppliesTheRevokeLateGetsItsLeaseBackAtOnce() {
         old.applied = rig.log.image().nextOffset();
         move();
-        passWithHeartbeats(1500);
+        passWithHeartbeats(6500);
+        assertThat(rig.batches(CauseKind.LEASE_WITHDRAWAL)).hasSize(1);
         long leases = old.renewals();
 
         old.applied = -1;

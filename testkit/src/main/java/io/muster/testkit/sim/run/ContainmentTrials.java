@@ -64,10 +64,11 @@ final class ContainmentTrials {
         List<Integer> brokers = cluster.liveBrokers().stream()
                 .filter(id -> !cluster.shape().isVoter(id))
                 .toList();
-        switch (random.nextInt(brokers.isEmpty() ? 2 : 4)) {
+        switch (random.nextInt(brokers.isEmpty() ? 3 : 5)) {
             case 0 -> stallDisks(random.nextLong(2, 21));
             case 1 -> isolateController();
-            case 2 -> cut(FaultKind.CONTROLLER_CUT, leader, brokers);
+            case 2 -> lagFollower(leader % cluster.shape().voters() + 1);
+            case 3 -> cut(FaultKind.CONTROLLER_CUT, leader, brokers);
             default ->
                 cut(
                         FaultKind.BROKER_VOTER_CUT,
@@ -84,6 +85,14 @@ final class ContainmentTrials {
                 NO_VICTIM,
                 seconds,
                 () -> cluster.quorum().stallDisks(false));
+    }
+
+    /** A broker that follows this voter misses the revoke until it switches its feed. */
+    void lagFollower(int follower) {
+        cluster.quorum().lag(follower);
+        moveOneLeader();
+        keepsLeases(
+                FaultKind.LAGGING_VOTER, NO_VICTIM, 8, () -> cluster.quorum().lag(-1));
     }
 
     void isolateController() {

@@ -130,7 +130,7 @@ class LeaseSimulationTest {
         Consumer<Scene> steps = scene -> {
             Objects.requireNonNull(scene.cluster.node(scene.broker).broker()).applyLate(60 * SECOND);
             scene.drain();
-            scene.cluster.runFor(5 * SECOND);
+            scene.cluster.runFor(8_700 * SECOND / 1_000); // until its lease is over, but before the lag fences it
             // The next controller does not know which revokes the broker has missed.
             scene.cluster.quorum().elect(scene.followers.get(0), 0);
             scene.cluster.runFor(3 * SECOND);
@@ -200,6 +200,13 @@ class LeaseSimulationTest {
     @Test
     void stalledDisksCostNoLease() {
         lapsesOnlyWithControllerLeases(scene -> scene.trials.stallDisks(20));
+    }
+
+    @Test
+    void aLaggingFollowerCostsNoLease() {
+        Scene scene = new Scene(3, PlantedBugs.NONE);
+        scene.followers.forEach(scene.trials::lagFollower);
+        assertThat(scene.cluster.trace()).noneMatch(line -> line.contains("LEASE_WITHDRAWAL"));
     }
 
     @Test
