@@ -27,6 +27,7 @@ public final class ConfirmationQueue<T extends ConfirmationQueue.Arrival> {
     private volatile long newestNs;
     private volatile long lastBarrierNs;
     private volatile boolean hurried;
+    private volatile long ledAtNs;
 
     /** Something that arrived. */
     public interface Arrival {
@@ -43,6 +44,7 @@ public final class ConfirmationQueue<T extends ConfirmationQueue.Arrival> {
         this.epoch = epoch;
         this.gapNs = gapNs;
         this.newestNs = nowNs;
+        this.ledAtNs = nowNs - 1;
         this.lastBarrierNs = nowNs - 2 * gapNs.getAsLong();
     }
 
@@ -65,10 +67,17 @@ public final class ConfirmationQueue<T extends ConfirmationQueue.Arrival> {
         return waiting.isEmpty();
     }
 
+    /** Confirms the arrivals up to {@code atNs} without a write, on other proof that this controller still led then. Any thread. */
+    public void confirm(long atNs) {
+        ledAtNs = atNs;
+    }
+
     /** Takes the next that is confirmed; null if there is none. */
     public @Nullable T pollConfirmed() {
         T head = waiting.peek();
-        return head != null && head.arrivalNs() - appends.confirmedNs() <= 0 ? waiting.poll() : null;
+        return head != null && (head.arrivalNs() - appends.confirmedNs() <= 0 || head.arrivalNs() - ledAtNs <= 0)
+                ? waiting.poll()
+                : null;
     }
 
     /** One barrier serves all that wait; any entry of the decision loop does as well. */

@@ -46,7 +46,7 @@ final class BrokerTrack {
     /** This controller has renewed its lease since the broker was last unfenced. */
     boolean renewed;
 
-    /** The newest heartbeat of this session that a write has confirmed. */
+    /** The newest confirmed heartbeat of this session. */
     @Nullable
     PendingHeartbeat confirmed;
 

@@ -14,7 +14,7 @@ final class HeartbeatAnswers {
         this.settings = settings;
     }
 
-    /** Answers every heartbeat that a write has confirmed. */
+    /** Answers every confirmed heartbeat. */
     void sendConfirmed(BrokerTracks tracks, long nowNs) {
         PendingHeartbeat heartbeat;
         while ((heartbeat = tracks.waiting.pollConfirmed()) != null) {

@@ -225,6 +225,14 @@ public final class Liveness {
                 .toList();
     }
 
+    /** The voters' reports show that this controller still led at {@code atNs}, so a new session need not wait for slow disks. */
+    public void onTermConfirmed(long atNs) {
+        BrokerTracks tracks = term.tracks();
+        if (tracks.isRenewedByMajority()) {
+            tracks.waiting.confirm(atNs);
+        }
+    }
+
     /** Asks the voters for their reports without waiting for the next poll. */
     public void refreshReports() {
         term.tracks().poller.pollNow();

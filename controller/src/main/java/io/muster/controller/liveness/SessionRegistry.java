@@ -159,7 +159,7 @@ public final class SessionRegistry {
             }
             track.appliedOffset = appliedOffset;
             if (track.confirmed != null && tracks.isRenewedByMajority()) {
-                // One write has shown that this controller is not older than the broker's previous one.
+                // One confirmation has shown that this controller is not older than the broker's previous one.
                 HeartbeatAnswers.send(tracks, heartbeat, 0);
                 return true;
             }

@@ -157,6 +157,9 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         long askedNs = environment.nanoClock().getAsLong();
         otherVoters.askAll(report -> {
             confirmations.add(report, askedNs);
+            long nowNs = environment.nanoClock().getAsLong();
+            confirmationAgeMs()
+                    .ifPresent(ageMs -> liveness.onTermConfirmed(nowNs - TimeUnit.MILLISECONDS.toNanos(ageMs)));
             onReport.accept(report);
         });
     }

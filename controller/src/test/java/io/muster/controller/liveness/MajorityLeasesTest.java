@@ -172,6 +172,28 @@ class MajorityLeasesTest {
     }
 
     @Test
+    void reportsConfirmANewSessionWhileNothingCommits() {
+        Rig.Client reconnected = leader().new Client(11).register();
+        leader().nowNs += MS;
+        reconnected.beatWithoutLeaseRequest(Heartbeat.newBuilder());
+        withoutReports.addAll(List.of(2, 3));
+        passWithoutCommits(1000);
+        assertThat(reconnected.last().hasRenewal()).isFalse();
+
+        withoutReports.remove(2);
+        passWithoutCommits(1000);
+
+        assertThat(reconnected.last().getRenewal().getSequence()).isEqualTo(reconnected.sequence);
+    }
+
+    private void passWithoutCommits(long ms) {
+        for (long passedMs = 0; passedMs < ms; passedMs += 20) {
+            voters.values().forEach(voter -> voter.nowNs += 20 * MS);
+            leader().controller.tick();
+        }
+    }
+
+    @Test
     void aSilentBrokerIsFencedAtTheSessionTimeout() {
         brokers.remove(11);
 
