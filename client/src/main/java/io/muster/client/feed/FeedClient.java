@@ -13,6 +13,7 @@ import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.FeedServiceGrpc;
 import io.muster.rpc.v1.WatchReply;
 import io.muster.rpc.v1.WatchRequest;
+import io.muster.task.ExponentialBackoff;
 import io.muster.task.SharedThreads;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class FeedClient implements Feed {
     private static final SafeLogger LOG = SafeLogger.of(FeedClient.class);
 
-    private static final long FIRST_PAUSE_MS = 50;
-    private static final long LONGEST_PAUSE_MS = 1000;
+    private static final ExponentialBackoff RETRY_MS = new ExponentialBackoff(50, 1000);
     /** A feed that received something within this time does not count as stalled; it may be loading a snapshot. */
     private static final long HEARD_LATELY_NS = 2_000_000_000L;
 
@@ -47,7 +47,7 @@ public final class FeedClient implements Feed {
 
     private boolean closed;
     private boolean working;
-    private long pauseMs = FIRST_PAUSE_MS;
+    private int failedRounds;
     private @Nullable Following current;
     /** Why each voter could not be followed, since one could. */
     private final Map<String, String> failures = new ConcurrentSkipListMap<>();
@@ -176,8 +176,7 @@ public final class FeedClient implements Feed {
         working = false;
         long wait = leastPauseMs;
         if (sources.isRoundOver()) {
-            wait += pauseMs / 2 + ThreadLocalRandom.current().nextLong(pauseMs / 2 + 1);
-            pauseMs = Math.min(LONGEST_PAUSE_MS, pauseMs * 3 / 2);
+            wait += RETRY_MS.delay(++failedRounds, ThreadLocalRandom.current());
         }
         var unused = SharedThreads.after(wait, this::start);
     }
@@ -192,7 +191,7 @@ public final class FeedClient implements Feed {
             failures.clear();
             LOG.info("Feed at offset {}: following {}", offset(), endpoint);
         }
-        pauseMs = FIRST_PAUSE_MS;
+        failedRounds = 0;
     }
 
     /**
@@ -207,14 +206,14 @@ public final class FeedClient implements Feed {
                 because);
         follower.forget();
         // A voter that keeps sending inapplicable data must not be asked in a tight loop.
-        lost(following, because, LONGEST_PAUSE_MS);
+        lost(following, because, RETRY_MS.max());
     }
 
     private void refuse(Following following, String because) {
         if (!because.equals(failures.get(following.endpoint))) {
             LOG.warn("Feed at offset {}: {}", offset(), because);
         }
-        lost(following, because, LONGEST_PAUSE_MS);
+        lost(following, because, RETRY_MS.max());
     }
 
     /** One stream from one voter. All but {@link #open} and {@link #end} runs as a task of the feed, through the channel's executor. */

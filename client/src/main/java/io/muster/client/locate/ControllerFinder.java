@@ -1,5 +1,6 @@
 package io.muster.client.locate;
 
+import io.muster.task.ExponentialBackoff;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +19,7 @@ public final class ControllerFinder {
     private final Set<String> triedThisRound = new HashSet<>();
     private int next;
     private String hint = "";
-    private long pauseNs = FIRST_PAUSE_NS;
+    private int failedRounds;
     private long notBeforeNs = Long.MIN_VALUE;
 
     /** @param first index in {@code bootstrap} to begin at, so that not all nodes begin with the same server */
@@ -74,9 +75,7 @@ public final class ControllerFinder {
             return;
         }
         triedThisRound.clear();
-        long pause = Math.min(pauseNs, longestPauseNs);
-        notBeforeNs = nowNs + pause / 2 + random.nextLong(pause / 2 + 1);
-        pauseNs = Math.min(pause * 3 / 2, longestPauseNs);
+        notBeforeNs = nowNs + new ExponentialBackoff(FIRST_PAUSE_NS, longestPauseNs).delay(++failedRounds, random);
     }
 
     /** Delays the next attempt by at least {@code pauseNs} from now. */
@@ -87,7 +86,7 @@ public final class ControllerFinder {
     /** The controller answered: resets the state for the next search. */
     public void succeeded() {
         triedThisRound.clear();
-        pauseNs = FIRST_PAUSE_NS;
+        failedRounds = 0;
         hint = "";
     }
 }

@@ -245,14 +245,6 @@ public final class BrokerIndex {
         return answers.objection(question, index, requiredTags);
     }
 
-    public int liveCount() {
-        int count = 0;
-        for (boolean each : live) {
-            count += each ? 1 : 0;
-        }
-        return count;
-    }
-
     int rack(int index) {
         return racks[index];
     }

@@ -1,5 +1,7 @@
 package io.muster.quorum.leadership;
 
+import io.muster.task.ExponentialBackoff;
+
 /**
  * Decides when a leader replaces its connections to a follower that does not reply, or that lags and acknowledges nothing. Heartbeats have
  * a connection of their own, so their replies say nothing about the one for entries. Time is counted in checks, so a pause of this process
@@ -19,16 +21,15 @@ final class FollowerSilence {
         SNAPSHOT
     }
 
-    private final long firstTimeoutMs;
-    private long timeoutMs;
+    private final ExponentialBackoff backoffMs;
+    private int attempt = 1;
     private long silentMs;
     private boolean repliedSinceReconnect;
     private long acknowledgedAtLastCheck = Long.MIN_VALUE;
     private long acknowledgedAtReconnect = Long.MIN_VALUE;
 
     FollowerSilence(long timeoutMs) {
-        this.firstTimeoutMs = timeoutMs;
-        this.timeoutMs = timeoutMs;
+        this.backoffMs = new ExponentialBackoff(timeoutMs, Math.max(timeoutMs, TIMEOUT_MS_MAX));
     }
 
     /**
@@ -43,15 +44,15 @@ final class FollowerSilence {
         acknowledgedAtLastCheck = acknowledged;
         repliedSinceReconnect |= hasReplied;
         if (hasReplied && lag == Lag.NONE) {
-            timeoutMs = firstTimeoutMs;
+            attempt = 1;
             acknowledgedAtReconnect = Long.MIN_VALUE;
         }
         silentMs = hasReplied && !isStalled ? 0 : silentMs + ms;
-        if (silentMs < (lag == Lag.SNAPSHOT ? Math.max(timeoutMs, TIMEOUT_MS_MAX) : timeoutMs)) {
+        if (silentMs < (lag == Lag.SNAPSHOT ? backoffMs.max() : backoffMs.delay(attempt))) {
             return false;
         }
         if (repliedSinceReconnect && acknowledged == acknowledgedAtReconnect) {
-            timeoutMs = Math.max(timeoutMs, Math.min(2 * timeoutMs, TIMEOUT_MS_MAX));
+            attempt++;
         }
         silentMs = 0;
         repliedSinceReconnect = false;
