@@ -19,14 +19,14 @@ final class ProofConnections implements AutoCloseable {
 
     private final ControllerRuntime controller;
     private final PeerDirectory peers;
-    private final OtherVotersClient secondVoter;
+    private final OtherVotersClient otherVoters;
     private final Periodic check =
             new Periodic("the check of the connections to the voters", this::check, () -> INTERVAL_MS);
 
-    ProofConnections(ControllerRuntime controller, PeerDirectory peers, OtherVotersClient secondVoter) {
+    ProofConnections(ControllerRuntime controller, PeerDirectory peers, OtherVotersClient otherVoters) {
         this.controller = controller;
         this.peers = peers;
-        this.secondVoter = secondVoter;
+        this.otherVoters = otherVoters;
     }
 
     void start() {
@@ -44,7 +44,7 @@ final class ProofConnections implements AutoCloseable {
 
     private void check() {
         controller.watchers().announce();
-        secondVoter.keepConnected();
+        otherVoters.keepConnected();
     }
 
     @Override

@@ -12,8 +12,8 @@ final class SlowAnswers {
      * A warning for the log, at most once in ten minutes.
      *
      * @param tookNs how long the last renewal took
-     * @param intervalNs between two heartbeats
-     * @param leaseNs the lease that a confirmed heartbeat gives, counted from when it was sent
+     * @param intervalNs between two lease requests
+     * @param leaseNs the length of a lease, from the sending of its request
      */
     synchronized Optional<String> check(long tookNs, long intervalNs, long leaseNs, long nowNs) {
         boolean survivesOneLoss = tookNs + 2 * intervalNs < leaseNs;
@@ -21,9 +21,9 @@ final class SlowAnswers {
             return Optional.empty();
         }
         saidNs = nowNs;
-        return Optional.of("heartbeats are confirmed after " + tookNs / 1_000_000 + " ms. With a heartbeat every "
+        return Optional.of("lease renewals take " + tookNs / 1_000_000 + " ms. With a request every "
                 + intervalNs / 1_000_000 + " ms and a lease of " + leaseNs / 1_000_000
-                + " ms, a single lost heartbeat lets the lease expire, and this broker loses everything it owns. Check"
+                + " ms, a single lost request lets the lease expire, and this broker loses everything it owns. Check"
                 + " the network to the voters, or raise broker.session.timeout.ms"
                 + " with 'muster settings set' ('muster config check' shows which round trips the settings allow).");
     }

@@ -50,7 +50,7 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
         this.registry = registry;
         confirmations = timer(
                         "muster.agent.heartbeat.confirmation",
-                        "Time from sending a lease request to its confirmation by a majority of the voters. Near the lease duration, "
+                        "Time from sending a lease request to its confirmation by a majority of the voters. Near the lease duration minus the heartbeat interval, "
                                 + "this broker is about to lose its partitions.")
                 .register(registry);
         renewals = Counter.builder("muster.agent.lease.renewals")

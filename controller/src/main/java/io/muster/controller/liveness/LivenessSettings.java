@@ -10,7 +10,7 @@ import io.muster.log.v1.LeaseTermsRecord;
  * SessionTimeout}). Operators change them while leases run: ask for them anew each time.
  *
  * @param heartbeatIntervalNs how often brokers send heartbeats; half of it is the least time between two barriers
- * @param leaseMs how long a confirmed heartbeat lets its broker own, from the moment it was sent
+ * @param leaseMs the length of a lease, from the sending of its request
  * @param sessionTimeoutNs silence after which a broker is taken for dead
  * @param driftMarginNs what two clocks may drift apart during a session timeout
  * @param proofOfDeath whether a broker that agreeing signs prove gone is fenced at once
