@@ -102,11 +102,17 @@ class EarlierReplayTest {
     }
 
     private static void assertPlantedBugsAreFound(Reader oldest, List<Applied> log) {
-        assertThatThrownBy(() -> oldest.replay(log, batch -> batch)).hasMessageContaining("cannot be constant");
+        long lastOffset = log.get(log.size() - 1).offset();
+        assertThatThrownBy(() -> oldest.replay(
+                        log,
+                        batch -> batch.getBaseOffset() == lastOffset
+                                ? batch
+                                : oldest.converter().convert(batch)))
+                .hasMessageContaining("cannot be constant");
         assertThatThrownBy(() -> oldest.replay(
                         log,
                         batch -> batch.getBaseOffset() == 0
-                                ? batch
+                                ? oldest.converter().convert(batch)
                                 : batch.toBuilder().clearRecords().build()))
                 .hasMessageContaining("routes at offset");
     }
