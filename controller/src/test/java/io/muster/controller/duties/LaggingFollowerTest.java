@@ -96,4 +96,16 @@ class LaggingFollowerTest {
         }
         assertThat(c.first().readyCount()).isEqualTo(3);
     }
+
+    @Test
+    void aLeaderWithoutReadyFollowersHandsOverToAnEligibleOneIfATargetStallsToo() {
+        int cutOff = c.first().leader();
+        int eligible = c.first().replica(2);
+        c.lag = (broker, seconds) -> c.first().leader() == cutOff ? stalled(seconds) : null;
+        c.kill(follower);
+        c.evict(eligible);
+        c.run(60);
+        assertThat(c.leaders).startsWith(cutOff, eligible);
+        assertThat(c.first().isBelowMinReady()).isFalse();
+    }
 }

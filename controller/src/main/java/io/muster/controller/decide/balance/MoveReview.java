@@ -1,5 +1,7 @@
 package io.muster.controller.decide.balance;
 
+import io.muster.controller.placement.Setbacks;
+import java.util.stream.IntStream;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.placement.Blocker;
@@ -172,20 +174,26 @@ final class MoveReview {
         }
     }
 
-    /** Two stalled targets point to the leader's link. Below the minimum there are no writes, so the leader cannot detect that itself. */
+    /**
+     * Two stalled replicas point to the leader's link: this target, and an earlier one or an eligible replica. Below the minimum there are
+     * no writes, so the leader cannot detect that itself.
+     */
     private void changeSourceIfSuspect(PartitionState state) {
-        if (state.isBelowMinReady()
-                && !brokers.setbacks()
-                        .triedTargets()
-                        .getOrDefault(state.slot(), List.of())
-                        .isEmpty()) {
-            Arrays.stream(state.readyBrokers())
-                    .filter(id -> id != state.leader()
-                            && brokers.mayLead(state, id)
-                            && brokers.setbacks().trustsToLead(state, id))
-                    .findFirst()
-                    .ifPresent(id -> transitions.grants().revoke(state, id));
+        if (!state.isBelowMinReady() || state.leader() == PartitionState.NONE) {
+            return;
         }
+        Setbacks setbacks = brokers.setbacks();
+        boolean isSecondTarget =
+                !setbacks.triedTargets().getOrDefault(state.slot(), List.of()).isEmpty();
+        IntStream successors = state.readyCount() > 1
+                ? Arrays.stream(state.readyBrokers()).filter(id -> isSecondTarget && setbacks.trustsToLead(state, id))
+                : Arrays.stream(state.brokersIn(state.eligibleMask()))
+                        .filter(id -> setbacks.stall(state, id) != null
+                                && !setbacks.leadFailures(state).brokers().contains(id));
+        successors
+                .filter(id -> id != state.leader() && brokers.mayLead(state, id))
+                .findFirst()
+                .ifPresent(id -> transitions.grants().revoke(state, id));
     }
 
     /** For the history; empty if no move has lost its target. */
