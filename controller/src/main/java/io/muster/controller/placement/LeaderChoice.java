@@ -1,5 +1,6 @@
 package io.muster.controller.placement;
 
+import io.muster.metadata.image.MetadataImage;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * rather than one that is being removed. A co-located partition is led where its anchor is, if that can be. The counts run along, so the work of a dead broker spreads over all.
  */
 public final class LeaderChoice {
+    private final MetadataImage image;
     private final BrokerIndex brokers;
     private final Adopter adopter;
     private final Neighbours neighbours;
@@ -34,7 +36,8 @@ public final class LeaderChoice {
         PartitionState apartFrom(PartitionState state);
     }
 
-    public LeaderChoice(BrokerIndex brokers, Adopter adopter, Neighbours neighbours) {
+    public LeaderChoice(MetadataImage image, BrokerIndex brokers, Adopter adopter, Neighbours neighbours) {
+        this.image = image;
         this.neighbours = neighbours;
         this.brokers = brokers;
         this.adopter = adopter;
@@ -161,10 +164,19 @@ public final class LeaderChoice {
                 : first;
     }
 
-    /** 0 if the broker has not failed to serve the partition; otherwise higher for a more recent failure. */
+    /**
+     * 0 if the broker has not failed to serve the partition; otherwise higher for a more recent failure. A process that dies in {@code lead}
+     * reports no failure, so the last such broker counts as the earliest one.
+     */
     private int failureOrder(PartitionState state, int id) {
         List<Integer> failed = brokers.setbacks().leadFailures(state).brokers();
-        return failed.isEmpty() ? 0 : failed.indexOf(id) + 1;
+        if (failed.isEmpty()) {
+            return 0;
+        }
+        if (failed.contains(id)) {
+            return failed.indexOf(id) + 2;
+        }
+        return image.suspect(state.slot()).filter(suspect -> suspect.lastOwner() == id).isPresent() ? 1 : 0;
     }
 
     /** Lower is better: the anchor's leader, other brokers, avoided ones, and then those that have failed with this partition. */

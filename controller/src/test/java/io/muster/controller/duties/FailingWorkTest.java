@@ -1,5 +1,13 @@
 package io.muster.controller.duties;
 
+import io.muster.metadata.image.MetadataImage;
+import io.muster.log.v1.CauseKind;
+import io.muster.controller.placement.Setbacks;
+import io.muster.controller.decide.suspicion.Suspicions;
+import io.muster.controller.decide.suspicion.Parking;
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.Command;
 import static io.muster.log.v1.StateKind.STATE_DURABLE;
 import static io.muster.log.v1.StateKind.STATE_NONE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -115,5 +123,34 @@ class FailingWorkTest {
         c.run(10);
         assertThat(c.decider.replicas(2)).isZero();
         assertThat(c.leaders).doesNotContain(1);
+    }
+
+    @Test
+    void aBrokerThatDiedInLeadCountsAsTried() {
+        HealingCluster c = new HealingCluster(3, 1, 2, STATE_NONE);
+        int died = c.first().leader();
+        int failing = c.first().replica(1);
+        long epoch = c.first().leaderEpoch();
+        c.kill(died);
+        c.start(died);
+        c.decider.run(new Command<Boolean>() {
+            @Override
+            public String name() {
+                return "strike";
+            }
+
+            @Override
+            public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
+                Suspicions suspicions = new Suspicions(image, Parking.DEFAULTS, context.clockMs());
+                suspicions.strike(c.first(), died, epoch, "its process died", Setbacks.NONE);
+                return new Decision<>(
+                        Decision.cause(CauseKind.LEAD_FAILED, Decision.actor(died), suspicions.summary()),
+                        suspicions.records(),
+                        offset -> true);
+            }
+        });
+        c.failingLead.add(failing);
+        c.run(10);
+        assertThat(c.leaders).hasSize(3).doesNotHaveDuplicates();
     }
 }

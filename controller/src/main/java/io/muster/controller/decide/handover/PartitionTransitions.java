@@ -48,7 +48,7 @@ public final class PartitionTransitions {
         this.changes = new PartitionChanges(image);
         Adoption adoption = new Adoption(brokers, context.clockMs());
         this.neighbours = new Neighbourhood(image, changes);
-        LeaderChoice choice = new LeaderChoice(brokers, adoption, neighbours);
+        LeaderChoice choice = new LeaderChoice(image, brokers, adoption, neighbours);
         this.grants = new Grants(this, choice, adoption, context.hold());
         this.moves = new MoveSteps(this, grants, choice, neighbours);
         this.lostCopies = new LostCopies(this, choice, adoption);
