@@ -153,7 +153,8 @@ final class LogInvariants {
             if (before != null
                     && applied.batch().getRecordsList().stream()
                             .anyMatch(record -> record.getBrokerRemoved().getForgotten())) {
-                incarnations.remove(before.incarnation()); // it may only have been cut off, and may rejoin
+                // Any of its processes may only have been cut off, and may rejoin.
+                incarnations.values().removeIf(id -> id == before.id());
             }
             return;
         }

@@ -436,7 +436,10 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
 
     @Override
     public void applied(Applied applied) {
-        inOrder(() -> core.applied(applied, nowNs()));
+        inOrder(() -> {
+            core.applied(applied, nowNs());
+            journal().forgetRemoved(applied.after(), brokerId); // it may be added again before an oracle looks
+        });
     }
 
     /** From now on this broker applies the log so much later, as on a machine that is too busy. */

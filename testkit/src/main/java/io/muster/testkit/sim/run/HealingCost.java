@@ -60,7 +60,7 @@ final class HealingCost {
     /** The replicas that have failed or left the ready set by a fault. */
     private final Set<Replica> affected = new HashSet<>();
 
-    /** The durable replicas whose replacement began while their broker was down. */
+    /** The durable replicas whose replacement began while their broker was down and fenced. */
     private final Set<Replica> replaced = new HashSet<>();
 
     private int otherBatches;
@@ -141,13 +141,14 @@ final class HealingCost {
         Replica replica = new Replica(after.slot(), id);
         if (!after.isRemoving(id)) {
             replaced.remove(replica);
-        } else if (!before.isRemoving(id) && !cluster.node(id).runs()) {
+        } else if (!before.isRemoving(id) && isKnownToBeDown(id)) {
             replaced.add(replica);
         } else if (!before.isReady(id)
                 && after.isReady(id)
                 && replaced.contains(replica)
                 && after.readyCount() >= after.resource().replicationFactor()
                 && !isCrashLooping(id)
+                && !hasAnchorLeft(after, id)
                 && survivors.isHealthy(after, id)) {
             cluster.queue()
                     .after(
@@ -160,6 +161,17 @@ final class HealingCost {
                                                     .equals(after),
                                     () -> "broker " + id + " is ready again, and its replacement goes on: " + after));
         }
+    }
+
+    /** A move away from a broker whose death is not detected yet is ordinary balancing. */
+    private boolean isKnownToBeDown(int id) {
+        return !cluster.node(id).runs()
+                && !cluster.invariants().image().broker(id).orElseThrow().isUnfenced();
+    }
+
+    private boolean hasAnchorLeft(PartitionState state, int id) {
+        PartitionState anchor = Colocation.anchor(cluster.invariants().image(), state);
+        return anchor != null && !anchor.keeps(id);
     }
 
     private boolean isCrashLooping(int id) {

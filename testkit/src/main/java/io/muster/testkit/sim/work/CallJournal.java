@@ -47,7 +47,7 @@ public final class CallJournal {
             return actions > 0;
         }
 
-        /** Rises with every call that succeeds, except {@code replicasChanged}. */
+        /** Rises with every call that succeeds, except {@code replicasChanged}, and when a failed replica is removed. */
         public long changes() {
             return changes;
         }
@@ -72,6 +72,7 @@ public final class CallJournal {
                             .filter(state -> state.hasReplica(broker))
                             .isEmpty()) {
                 entry.failed = null;
+                entry.changes++;
             }
         });
     }
