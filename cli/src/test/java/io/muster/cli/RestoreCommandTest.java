@@ -13,6 +13,8 @@ import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.net.HostPort;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -146,6 +148,17 @@ class RestoreCommandTest {
                 Outcome.muster("quorum", "recover", "-c", config().toString(), "--i-accept-that-changes-may-be-lost");
         assertThat(outcome.code()).as(outcome.err()).isZero();
         assertThat(generation()).isGreaterThan(HIGH);
+    }
+
+    @Test
+    void aLostMachineThatNeverAnswersDoesNotBlockTheRestore() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+            extraConfig = "controller.quorum.bootstrap.servers=127.0.0.1:7001,127.0.0.1:" + silent.getLocalPort();
+
+            assertThat(restore().err())
+                    .contains("No quorum leader found", silent.getLocalPort() + ": timed out")
+                    .doesNotContain("--timeout");
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.muster.cli.output.OutputOption;
 import io.muster.client.Answers;
 import io.muster.client.Credentials;
 import io.muster.client.MusterAdmin;
+import io.muster.client.locate.ConnectionFailure;
 import io.muster.config.BrokerKeys;
 import io.muster.config.SecurityKeys;
 import io.muster.config.SecurityMode;
@@ -213,7 +214,9 @@ public final class RecoverCommand {
                     DescribeQuorumRequest.newBuilder().setStrict(true).build();
             leader = Answers.await(admin.describeQuorum(proved)).getLeaderId();
         } catch (MusterException e) {
-            if (e.code() != ErrorCode.UNAVAILABLE && e.code() != ErrorCode.NOT_CONTROLLER) {
+            // A machine that is powered off refuses no connection, so the search times out.
+            boolean isUnanswered = e.getCause() instanceof ConnectionFailure;
+            if (!isUnanswered && e.code() != ErrorCode.UNAVAILABLE && e.code() != ErrorCode.NOT_CONTROLLER) {
                 throw e;
             }
             return "No quorum leader found: " + ConnectionAdvice.forNodeConfig(e);
