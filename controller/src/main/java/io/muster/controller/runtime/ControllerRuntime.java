@@ -155,13 +155,18 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
 
     private void askVoters(Consumer<PromiseReport> onReport) {
         long askedNs = environment.nanoClock().getAsLong();
+        confirmSessions(); // a quorum of one gets no report
         otherVoters.askAll(report -> {
             confirmations.add(report, askedNs);
-            long nowNs = environment.nanoClock().getAsLong();
-            confirmationAgeMs()
-                    .ifPresent(ageMs -> liveness.onTermConfirmed(nowNs - TimeUnit.MILLISECONDS.toNanos(ageMs)));
+            confirmSessions();
             onReport.accept(report);
         });
+    }
+
+    /** The clock is read first and the age is rounded up, so the confirmed time is never too late. */
+    private void confirmSessions() {
+        long nowNs = environment.nanoClock().getAsLong();
+        confirmationAgeMs().ifPresent(ageMs -> liveness.onTermConfirmed(nowNs - TimeUnit.MILLISECONDS.toNanos(ageMs)));
     }
 
     private DecisionContext decisionContext(MetadataImage image, long clockMs, int pieceBytes) {

@@ -186,6 +186,22 @@ class MajorityLeasesTest {
         assertThat(reconnected.last().getRenewal().getSequence()).isEqualTo(reconnected.sequence);
     }
 
+    @Test
+    void theOnlyVoterConfirmsANewSessionWhileNothingCommits() {
+        Rig single = new Rig().lead();
+        single.pass(1000);
+        Rig.Client client = single.new Client(11).register();
+        single.nowNs += MS;
+        client.beatWithoutLeaseRequest(Heartbeat.newBuilder());
+
+        for (int ticks = 0; ticks < 50; ticks++) {
+            single.nowNs += 20 * MS;
+            single.controller.tick();
+        }
+
+        assertThat(client.last().getRenewal().getSequence()).isEqualTo(client.sequence);
+    }
+
     private void passWithoutCommits(long ms) {
         for (long passedMs = 0; passedMs < ms; passedMs += 20) {
             voters.values().forEach(voter -> voter.nowNs += 20 * MS);
