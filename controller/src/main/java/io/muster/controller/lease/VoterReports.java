@@ -146,9 +146,16 @@ public final class VoterReports {
                 .anyMatch(report -> report.renewedNs(broker, epoch).orElse(sinceNs) - sinceNs > 0);
     }
 
-    /** The reports that have arrived since then. */
+    /**
+     * The reports that have arrived since then from voters with the controller's voter set. The promises of the others count only with a
+     * majority of an earlier set (rule 5).
+     */
     public List<ReceivedReport> since(long sinceNs) {
-        return reports.stream().filter(report -> report.atNs() - sinceNs >= 0).toList();
+        return reports.stream()
+                .filter(report -> report.atNs() - sinceNs >= 0)
+                .filter(report ->
+                        report.report().getVoters().equals(own.report().getVoters()))
+                .toList();
     }
 
     private Stream<ReceivedReport> recent(long withinNs) {
