@@ -53,6 +53,8 @@ final class BrokerTrack {
     long appliedOffset;
     /** When it last applied something, or had nothing to apply. */
     long progressNs;
+    /** A new session has restarted {@link #progressNs}, and the broker has made no progress since. While it blocks a hand-over, further ones do not. */
+    boolean isExcused;
 
     /** Most others have applied more, as far as {@link LogLag} has looked; since when is meaningful only then. */
     boolean behindOthers;

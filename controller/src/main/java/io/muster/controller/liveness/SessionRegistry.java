@@ -73,7 +73,10 @@ public final class SessionRegistry {
                 track.checkGap(arrivalNs, settings.get());
             }
             track.contact(arrivalNs);
-            track.progressNs = BrokerTracks.later(track.progressNs, arrivalNs);
+            if (!track.isExcused || !track.blocksHandOver()) {
+                track.progressNs = BrokerTracks.later(track.progressNs, arrivalNs);
+                track.isExcused = true;
+            }
             tracks.withoutSession.remove(broker);
         }
         if (old != null && old != sink) {
@@ -156,6 +159,7 @@ public final class SessionRegistry {
             }
             if (appliedOffset > track.appliedOffset || appliedOffset >= tracks.image.nextOffset()) {
                 track.progressNs = BrokerTracks.later(track.progressNs, arrivalNs);
+                track.isExcused = false;
             }
             track.appliedOffset = appliedOffset;
             if (track.confirmed != null && tracks.isRenewedByMajority()) {

@@ -216,6 +216,20 @@ class ReleaseDeadlinesTest {
     }
 
     @Test
+    void reconnectingDoesNotPostponeTheWithdrawalAgainAndAgain() {
+        long stuckAt = rig.log.image().nextOffset();
+        old.applied = stuckAt;
+        move();
+        for (int round = 0; round < 4; round++) {
+            passWithHeartbeats(4000);
+            old = rig.new Client(old.id).register();
+            old.applied = stuckAt;
+        }
+
+        assertThat(partition().leader()).isEqualTo(next.id);
+    }
+
+    @Test
     void aBrokerThatAppliesTheRevokeLateGetsItsLeaseBackAtOnce() {
         old.applied = rig.log.image().nextOffset();
         move();
