@@ -190,6 +190,14 @@ public final class Findings {
                     "muster quorum status",
                     left == 0 ? "MusterQuorumAtRisk" : "MusterVotersDown");
         }
+        if (cluster.getStalledVotersCount() > 0) {
+            add(
+                    WARNING,
+                    named("Voter", cluster.getStalledVotersList())
+                            + " stopped applying the log, so the quorum tolerates fewer failures. Check for a stalled disk.",
+                    "muster quorum replication",
+                    "MusterVoterBehind");
+        }
     }
 
     private void commits(ClusterStatus cluster) {

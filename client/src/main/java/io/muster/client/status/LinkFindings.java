@@ -47,8 +47,8 @@ final class LinkFindings {
     }
 
     private static Finding missingReports(ClusterStatus cluster) {
-        boolean hasMajority =
-                cluster.getVotersWithoutReportCount() <= cluster.getQuorum().getFailuresLeft();
+        int voters = cluster.getQuorum().getCurrentVotersCount();
+        boolean hasMajority = 2 * (cluster.getVotersWithoutReportCount() + cluster.getSilentVotersCount()) < voters;
         return finding(
                 WARNING,
                 "The controller, node " + cluster.getQuorum().getLeaderId()

@@ -83,6 +83,9 @@ class FindingsTest {
     @Test
     void missingReportsBlockFailoverOnlyWithoutAMajority() {
         cluster.addVotersWithoutReport(2).getQuorumBuilder().setLeaderId(1).setFailuresLeft(1);
+        for (int id = 1; id <= 3; id++) {
+            cluster.getQuorumBuilder().addCurrentVotersBuilder().setNodeId(id);
+        }
         assertThat(firstSentence()).contains("node 1", "voter 2").doesNotContain("cannot fail over");
 
         cluster.addVotersWithoutReport(3);
@@ -214,5 +217,12 @@ class FindingsTest {
         report.addNodesBuilder().setId(3);
         assertThat(Findings.judge(report, failure, NOW_MS).getFindings(0).getSentence())
                 .startsWith("No controller responds.");
+    }
+
+    @Test
+    void aStalledVoterIsNamed() {
+        cluster.addStalledVoters(2);
+        assertThat(firstSentence()).startsWith("Voter 2 stopped applying the log");
+        assertThat(runbooks()).containsExactly("MusterVoterBehind");
     }
 }

@@ -252,6 +252,11 @@ public final class Liveness {
         return term.tracks().poller.missing(settings.get().sessionTimeoutNs(), nowNs);
     }
 
+    /** The node ids of the voters that are behind, and have applied nothing for a session timeout. */
+    public List<Integer> stalledVoters(long nowNs) {
+        return term.tracks().poller.stalled(settings.get().sessionTimeoutNs(), nowNs);
+    }
+
     /** Reports the id of each broker with a session, and the path of the connections in both directions. */
     public void forEachPath(BiConsumer<Integer, ConnectionPath> action) {
         for (BrokerTrack track : term.tracks().byId.values()) {

@@ -1,5 +1,6 @@
 package io.muster.controller.liveness;
 
+import io.muster.controller.lease.VoterProgress;
 import io.muster.controller.lease.LeaseQuorum;
 import io.muster.controller.lease.ReceivedReport;
 import io.muster.controller.lease.VoterReports;
@@ -27,6 +28,7 @@ final class ReportPoller {
     private final Runnable wake;
     private final long startNs;
     private final Map<String, ReceivedReport> others = new ConcurrentHashMap<>();
+    private final VoterProgress progress = new VoterProgress();
     private final AtomicBoolean hasNews = new AtomicBoolean();
     private final AtomicBoolean isPollRequested = new AtomicBoolean();
     private volatile @Nullable VoterReports reports;
@@ -60,6 +62,11 @@ final class ReportPoller {
         return current == null || nowNs - startNs < timeoutNs ? List.of() : current.missing(timeoutNs);
     }
 
+    /** The node ids of the reporting voters that have applied nothing for {@code timeoutNs} although they are behind. Any thread. */
+    List<Integer> stalled(long timeoutNs, long nowNs) {
+        return progress.stalled(timeoutNs, nowNs);
+    }
+
     /** Asks for new reports soon. Any thread. */
     void hurry() {
         isHurried = true;
@@ -85,7 +92,8 @@ final class ReportPoller {
             // Also below the format level, so that the connections are ready.
             polledNs = OptionalLong.of(nowNs);
             isHurried = false;
-            quorum.others().askAll(this::receive);
+            long committedOffset = tracks.image.nextOffset();
+            quorum.others().askAll(report -> receive(report, committedOffset));
         }
         if (!tracks.isRenewedByMajority()) {
             informedNs = nowNs;
@@ -117,8 +125,10 @@ final class ReportPoller {
         }
     }
 
-    private void receive(PromiseReport report) {
-        others.put(report.getRaftId(), stamp(report));
+    private void receive(PromiseReport report, long committedOffset) {
+        ReceivedReport received = stamp(report);
+        others.put(report.getRaftId(), received);
+        progress.add(received, committedOffset);
         hasNews.set(true);
         wake.run();
     }

@@ -1,5 +1,7 @@
 package io.muster.controller.rpc.admin;
 
+import java.util.List;
+import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.explain.ReplicaShortage;
 import io.muster.controller.lease.BrokenLink;
@@ -112,14 +114,19 @@ public final class StatusSummary implements LogListener {
     private void addNodes(Observation observation, ClusterStatus.Builder status) {
         MetadataImage image = observation.image();
         ReplicationStatus replication = controller.log().replication();
-        status.setQuorum(View.quorum(image, replication));
+        List<Integer> stalled = controller.liveness().stalledVoters(nanoClock.getAsLong());
         Set<Integer> voters = new HashSet<>();
         for (VoterStatus voter : replication.voters()) {
             voters.add(voter.nodeId());
             if (!voter.isRunning()) {
                 status.addSilentVoters(voter.nodeId());
+            } else if (stalled.contains(voter.nodeId())) {
+                status.addStalledVoters(voter.nodeId());
             }
         }
+        DescribeQuorumReply quorum = View.quorum(image, replication);
+        status.setQuorum(quorum.toBuilder()
+                .setFailuresLeft(Math.max(0, quorum.getFailuresLeft() - status.getStalledVotersCount())));
         for (Broker broker : image.brokers()) {
             BrokerLiveness life = controller.liveness().view(broker.id(), nanoClock.getAsLong());
             status.addBrokers(View.broker(observation, broker, life, voters).toBuilder()

@@ -1,5 +1,6 @@
 package io.muster.controller.rpc.admin;
 
+import io.muster.rpc.v1.PromiseReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.Rig;
@@ -124,5 +125,29 @@ class VoterLinksTest {
 
         quorum.crash(2);
         assertThat(status().getVotersWithoutReportList()).isEmpty();
+    }
+
+    @Test
+    void aVoterThatAppliesNothingIsShownAndToleratesNoFailure() {
+        PromiseReport frozen = promises(2).report();
+        leader.controller.collectReportsFrom(onReport -> {
+            onReport.accept(reporting.contains(2) ? promises(2).report() : frozen);
+            onReport.accept(promises(3).report());
+        });
+        reporting.remove(2);
+        pass(4_000);
+        assertThat(status().getStalledVotersList()).as("an idle log").isEmpty();
+
+        leader.new Client(8).register();
+        pass(2_000);
+        assertThat(status().getStalledVotersList()).isEmpty();
+        pass(2_000);
+        assertThat(status().getStalledVotersList()).containsExactly(2);
+        assertThat(status().getQuorum().getFailuresLeft()).isZero();
+
+        reporting.add(2);
+        pass(1_000);
+        assertThat(status().getStalledVotersList()).isEmpty();
+        assertThat(status().getQuorum().getFailuresLeft()).isOne();
     }
 }

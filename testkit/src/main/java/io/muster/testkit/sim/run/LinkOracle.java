@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The part of invariant 21 that compares broken links and missing reports with the messages that the network has delivered. One instance
+ * The part of invariant 21 that compares broken links, missing reports and stalled voters with the messages that the network has delivered. One instance
  * lasts as long as one undisturbed controller. Not thread-safe.
  */
 final class LinkOracle {
@@ -22,6 +22,9 @@ final class LinkOracle {
     private final Lasting quorum = new Lasting();
     /** For how long the current process of a voter has known a broker's registration, by their node ids. */
     private final Map<List<Integer>, Lasting> registrations = new HashMap<>();
+
+    /** For how long a voter has been at the same offset, by its node id. */
+    private final Map<Integer, Lasting> progress = new HashMap<>();
 
     LinkOracle(SimCluster cluster, SimVoter controller) {
         this.cluster = cluster;
@@ -47,9 +50,27 @@ final class LinkOracle {
             if (voter == controller || controller.reports().isSteady(seat.raftId(), lastingNs)) {
                 controller.image().brokers().forEach(broker -> checkLink(status, voter, broker, lastingNs));
                 require(!isShown, () -> "health misses the reports of voter " + voter.id() + ", which arrive");
+                checkProgress(status, voter, lastingNs);
             } else if (controller.reports().isSilent(seat.raftId(), lastingNs)) {
                 require(isShown, () -> "health omits the missing reports of voter " + voter.id());
             }
+        }
+    }
+
+    private record Progress(SimVoter voter, long offset, boolean isBehind) {}
+
+    private void checkProgress(ClusterStatus status, SimVoter voter, long lastingNs) {
+        long offset = voter.image().nextOffset();
+        Progress now = new Progress(voter, offset, offset < controller.image().nextOffset());
+        long sameNs = progress.computeIfAbsent(voter.id(), id -> new Lasting())
+                .sample(now, cluster.queue().nowNs());
+        boolean isShown = status.getStalledVotersList().contains(voter.id());
+        if (!now.isBehind() && sameNs >= GroundTruth.REPORTED_NS) {
+            require(!isShown, () -> "health invents a stall of voter " + voter.id());
+        } else if (now.isBehind() && sameNs >= lastingNs) {
+            require(
+                    isShown || status.getSilentVotersList().contains(voter.id()),
+                    () -> "health omits that voter " + voter.id() + " applies nothing");
         }
     }
 

@@ -108,6 +108,13 @@ class OracleSimulationTest {
     }
 
     @Test
+    void stalledVotersAreMisreported() {
+        Mix lag = mix(DURABLE, FaultKind.LAGGING_VOTER);
+        assertCaught("21: health omits that voter", lag, status(ClusterStatus.Builder::clearStalledVoters));
+        assertCaught("21: health invents a stall", lag, status(status -> status.addStalledVoters(1)));
+    }
+
+    @Test
     void reportsAreMisreported() {
         Mix cuts = mix(DURABLE, FaultKind.CUT);
         assertCaught(
