@@ -1,8 +1,8 @@
 package io.muster.controller.liveness;
 
-import io.muster.controller.lease.VoterProgress;
 import io.muster.controller.lease.LeaseQuorum;
 import io.muster.controller.lease.ReceivedReport;
+import io.muster.controller.lease.VoterProgress;
 import io.muster.controller.lease.VoterReports;
 import io.muster.logging.SafeLogger;
 import io.muster.rpc.v1.PromiseReport;

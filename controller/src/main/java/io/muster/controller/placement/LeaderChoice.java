@@ -1,7 +1,7 @@
 package io.muster.controller.placement;
 
-import io.muster.metadata.image.MetadataImage;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import java.util.List;
@@ -176,7 +176,11 @@ public final class LeaderChoice {
         if (failed.contains(id)) {
             return failed.indexOf(id) + 2;
         }
-        return image.suspect(state.slot()).filter(suspect -> suspect.lastOwner() == id).isPresent() ? 1 : 0;
+        return image.suspect(state.slot())
+                        .filter(suspect -> suspect.lastOwner() == id)
+                        .isPresent()
+                ? 1
+                : 0;
     }
 
     /** Lower is better: the anchor's leader, other brokers, avoided ones, and then those that have failed with this partition. */

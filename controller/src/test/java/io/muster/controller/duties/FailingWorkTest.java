@@ -1,17 +1,17 @@
 package io.muster.controller.duties;
 
-import io.muster.metadata.image.MetadataImage;
-import io.muster.log.v1.CauseKind;
-import io.muster.controller.placement.Setbacks;
-import io.muster.controller.decide.suspicion.Suspicions;
-import io.muster.controller.decide.suspicion.Parking;
-import io.muster.controller.decide.DecisionContext;
-import io.muster.controller.decide.Decision;
-import io.muster.controller.decide.Command;
 import static io.muster.log.v1.StateKind.STATE_DURABLE;
 import static io.muster.log.v1.StateKind.STATE_NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.controller.decide.Command;
+import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.suspicion.Parking;
+import io.muster.controller.decide.suspicion.Suspicions;
+import io.muster.controller.placement.Setbacks;
+import io.muster.log.v1.CauseKind;
+import io.muster.metadata.image.MetadataImage;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;

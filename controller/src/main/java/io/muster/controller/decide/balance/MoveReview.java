@@ -1,7 +1,5 @@
 package io.muster.controller.decide.balance;
 
-import io.muster.controller.placement.Setbacks;
-import java.util.stream.IntStream;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.placement.Blocker;
@@ -11,6 +9,7 @@ import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.ReplicaId;
+import io.muster.controller.placement.Setbacks;
 import io.muster.controller.placement.Setbacks.Stall;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /** Cancels, redirects or repurposes moves in progress, as part of one {@link BalanceRound}. Not thread-safe. */
 final class MoveReview {

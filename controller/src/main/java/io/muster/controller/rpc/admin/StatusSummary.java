@@ -1,7 +1,5 @@
 package io.muster.controller.rpc.admin;
 
-import java.util.List;
-import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.explain.ReplicaShortage;
 import io.muster.controller.lease.BrokenLink;
@@ -25,6 +23,7 @@ import io.muster.metadata.log.ReplicationStatus.VoterStatus;
 import io.muster.rpc.v1.BrokenLinks;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.rpc.v1.PartitionTrouble;
 import io.muster.rpc.v1.PartitionTrouble.Kind;
 import io.muster.rpc.v1.ReadHistoryReply;
@@ -33,6 +32,7 @@ import io.muster.rpc.v1.ResourceSpread;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

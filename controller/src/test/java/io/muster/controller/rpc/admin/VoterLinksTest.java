@@ -1,6 +1,5 @@
 package io.muster.controller.rpc.admin;
 
-import io.muster.rpc.v1.PromiseReport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.Rig;
@@ -14,6 +13,7 @@ import io.muster.metadata.log.memory.QuorumDriver;
 import io.muster.rpc.v1.BrokenLinks;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.PromiseReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

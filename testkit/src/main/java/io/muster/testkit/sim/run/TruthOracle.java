@@ -238,7 +238,8 @@ final class TruthOracle {
             case "MusterVotersDown", "MusterQuorumAtRisk" ->
                 cluster.voterIds().stream().anyMatch(id -> cluster.node(id).voter() == null);
             case "MusterBrokersRefused" -> Objects.requireNonNull(term).hasRefused();
-            case "MusterLinksBroken", "MusterVoterReportsMissing", "MusterVoterBehind" -> true; // LinkOracle checks each one
+            case "MusterLinksBroken", "MusterVoterReportsMissing", "MusterVoterBehind" ->
+                true; // LinkOracle checks each one
             case "MusterCommitsSlow" -> {
                 ReplicationStatus log = Objects.requireNonNull(cluster.controller())
                         .unit()
