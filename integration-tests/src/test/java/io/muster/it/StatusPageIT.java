@@ -69,7 +69,7 @@ class StatusPageIT {
             browser.inspectLayouts("no-quorum");
             browser.press("Runbook");
             browser.sees("#runbook h3", "MusterNoController");
-            browser.sees("#runbook li code", "/readyz");
+            browser.sees("#runbook li code", "muster health");
             browser.inspectLayouts("runbook");
             openAndCheckSize(browser, own, "#verdict", "Quorum lost: 1 of 3 voters up");
             third.resume();
