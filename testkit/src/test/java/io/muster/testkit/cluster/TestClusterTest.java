@@ -69,6 +69,21 @@ class TestClusterTest {
     }
 
     @MusterTest(nodes = 3)
+    void theControllerFencesItsOwnBrokerIfThatIsCutOff(TestCluster cluster) {
+        cluster.joinAll(Orders::new);
+        cluster.create("orders", 3, 2);
+        int controller = cluster.controller();
+
+        cluster.cut(controller);
+
+        cluster.await("it releases", () -> calls.contains(controller + " releases"));
+        for (int partition = 0; partition < 3; partition++) {
+            assertThat(cluster.leaderOf("orders", partition)).isNotEqualTo(controller);
+        }
+        assertThat(cluster.controller()).isEqualTo(controller);
+    }
+
+    @MusterTest(nodes = 3)
     void theLossOfTheControllerIsSurvived(TestCluster cluster) {
         cluster.joinAll(Orders::new);
         int controller = cluster.controller();
