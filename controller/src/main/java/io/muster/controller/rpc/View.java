@@ -176,7 +176,7 @@ public final class View {
         return infos;
     }
 
-    public static DescribeQuorumReply quorum(MetadataImage image, ReplicationStatus status) {
+    public static DescribeQuorumReply quorum(MetadataImage image, ReplicationStatus status, List<Integer> stalled) {
         DescribeQuorumReply.Builder reply = DescribeQuorumReply.newBuilder()
                 .setClusterId(image.clusterId())
                 .setLeaderId(status.leadership().leaderId())
@@ -205,7 +205,7 @@ public final class View {
                     .setEndpoint(voter.endpoint()));
         }
         long answering = status.voters().stream()
-                .filter(ReplicationStatus.VoterStatus::isRunning)
+                .filter(voter -> voter.isRunning() && !stalled.contains(voter.nodeId()))
                 .count();
         int majority = status.voters().size() / 2 + 1;
         reply.setFailuresLeft((int) Math.max(0, answering - majority));

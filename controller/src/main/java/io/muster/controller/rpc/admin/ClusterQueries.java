@@ -51,8 +51,9 @@ final class ClusterQueries {
         OptionalLong ageMs =
                 request.getAllowRecentConfirmation() ? controller.confirmationAgeMs() : OptionalLong.empty();
         reads.read(request.getStrict() && ageMs.isEmpty(), reply, image -> {
+            List<Integer> stalled = controller.liveness().stalledVoters(nanoClock.getAsLong());
             DescribeQuorumReply.Builder quorum =
-                    View.quorum(image, controller.log().replication()).toBuilder();
+                    View.quorum(image, controller.log().replication(), stalled).toBuilder();
             ageMs.ifPresent(quorum::setConfirmationAgeMs);
             return quorum.addAllDifferences(others.differences()).build();
         });

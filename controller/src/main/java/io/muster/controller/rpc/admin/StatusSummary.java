@@ -23,7 +23,6 @@ import io.muster.metadata.log.ReplicationStatus.VoterStatus;
 import io.muster.rpc.v1.BrokenLinks;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.ClusterStatus;
-import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.rpc.v1.PartitionTrouble;
 import io.muster.rpc.v1.PartitionTrouble.Kind;
 import io.muster.rpc.v1.ReadHistoryReply;
@@ -124,9 +123,7 @@ public final class StatusSummary implements LogListener {
                 status.addStalledVoters(voter.nodeId());
             }
         }
-        DescribeQuorumReply quorum = View.quorum(image, replication);
-        status.setQuorum(quorum.toBuilder()
-                .setFailuresLeft(Math.max(0, quorum.getFailuresLeft() - status.getStalledVotersCount())));
+        status.setQuorum(View.quorum(image, replication, stalled));
         for (Broker broker : image.brokers()) {
             BrokerLiveness life = controller.liveness().view(broker.id(), nanoClock.getAsLong());
             status.addBrokers(View.broker(observation, broker, life, voters).toBuilder()
