@@ -59,7 +59,7 @@ final class QuorumSigns implements VoterSigns, LeaderWatch.Quorum {
 
     @Override
     public boolean isVoter(int node) {
-        return voter(node).isPresent();
+        return log.isVoter(node);
     }
 
     @Override
