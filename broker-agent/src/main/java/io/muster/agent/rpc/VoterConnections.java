@@ -31,6 +31,7 @@ public final class VoterConnections implements AutoCloseable {
     private record Sent(LeaseRequest request, long atNs) {}
 
     private final Channels channels;
+    private final Channels leaseChannels;
     private final ReconnectThrottle throttle;
     private final WatchControllerRequest broker;
     private final ObjLongConsumer<String> onController;
@@ -63,6 +64,7 @@ public final class VoterConnections implements AutoCloseable {
             ObjLongConsumer<String> onController,
             Consumer<LeasePromise> onAnswer) {
         this.channels = channels;
+        this.leaseChannels = channels.forLeases();
         this.throttle = throttle;
         this.broker = broker;
         this.voters = new KnownVoters(bootstrap);
@@ -108,8 +110,11 @@ public final class VoterConnections implements AutoCloseable {
         maintainedNs = nowNs;
         leases.values().forEach(stream -> stream.elapse(stepNs, nowNs));
         voters.update(readWatches(stepNs, nowNs), stepNs);
-        follow(leases, endpoint -> new LeaseCall(endpoint, broker.getClusterId(), this::newestRequest, this::answered));
-        follow(watches, endpoint -> new ControllerWatch(endpoint, broker, onController));
+        follow(
+                leases,
+                leaseChannels,
+                endpoint -> new LeaseCall(endpoint, broker.getClusterId(), this::newestRequest, this::answered));
+        follow(watches, channels, endpoint -> new ControllerWatch(endpoint, broker, onController));
         long timeoutNs = leaseTimeoutNs(stepNs);
         leases.values().forEach(stream -> stream.connectIfDue(timeoutNs, nowNs));
         watches.forEach((endpoint, watch) -> {
@@ -137,7 +142,7 @@ public final class VoterConnections implements AutoCloseable {
     }
 
     private <C extends VoterCall<?, ?>> void follow(
-            Map<String, ReconnectingStream<C>> streams, Function<String, C> newCall) {
+            Map<String, ReconnectingStream<C>> streams, Channels via, Function<String, C> newCall) {
         Set<String> wanted = voters.wanted(endpoint -> {
             ReconnectingStream<C> stream = streams.get(endpoint);
             return stream == null ? -1 : stream.voterId();
@@ -153,7 +158,7 @@ public final class VoterConnections implements AutoCloseable {
         streams.keySet().retainAll(wanted);
         for (String endpoint : wanted) {
             streams.computeIfAbsent(
-                    endpoint, at -> new ReconnectingStream<>(at, channels, throttle, () -> newCall.apply(at), random));
+                    endpoint, at -> new ReconnectingStream<>(at, via, throttle, () -> newCall.apply(at), random));
         }
     }
 

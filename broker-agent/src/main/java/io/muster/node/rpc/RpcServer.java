@@ -204,7 +204,7 @@ public final class RpcServer implements AutoCloseable {
 
     private void watchListeners() {
         listeners.forEach(listener -> listener.closeFuture().addListener(onEnd));
-        loops.group().forEach(loop -> loop.terminationFuture().addListener(onEnd));
+        loops.executors().forEach(loop -> loop.terminationFuture().addListener(onEnd));
     }
 
     private void noteEnd() {
@@ -225,7 +225,7 @@ public final class RpcServer implements AutoCloseable {
         }
         executor.shutdown();
         connections.close().awaitUninterruptibly(CLOSE_MS_MAX);
-        loops.group().forEach(loop -> loop.terminationFuture().removeListener(onEnd));
+        loops.executors().forEach(loop -> loop.terminationFuture().removeListener(onEnd));
         loops.close();
     }
 

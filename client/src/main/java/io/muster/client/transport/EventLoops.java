@@ -24,6 +24,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -43,17 +44,35 @@ public final class EventLoops implements AutoCloseable {
 
     private static final class Group {
         final EventLoopGroup loops;
+
+        /**
+         * For lease renewals. After a failover, the members of a JVM reopen their sessions and feeds at once, which keeps {@link #loops}
+         * busy for longer than a lease.
+         */
+        final EventLoopGroup leaseLoops;
+
         int users;
 
-        Group(int threads, String name) {
+        Group(EventLoopGroup loops, EventLoopGroup leaseLoops) {
+            this.loops = loops;
+            this.leaseLoops = leaseLoops;
+        }
+
+        static EventLoopGroup loops(int threads, String name) {
             AtomicInteger count = new AtomicInteger();
             ThreadFactory factory = task -> SharedThreads.shared(Threads.daemon(name + count.incrementAndGet(), task));
-            loops = new MultiThreadIoEventLoopGroup(
+            return new MultiThreadIoEventLoopGroup(
                     threads, factory, EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         }
 
         boolean isWhole() {
-            return StreamSupport.stream(loops.spliterator(), false).noneMatch(EventExecutor::isShuttingDown);
+            return executors().noneMatch(EventExecutor::isShuttingDown);
+        }
+
+        Stream<EventExecutor> executors() {
+            return Stream.of(loops, leaseLoops)
+                    .distinct()
+                    .flatMap(each -> StreamSupport.stream(each.spliterator(), false));
         }
     }
 
@@ -65,20 +84,27 @@ public final class EventLoops implements AutoCloseable {
     /** The loops that all members of this JVM share. */
     public static synchronized EventLoops shared() {
         if (shared == null || !shared.isWhole()) {
-            shared = new Group(SHARED_THREADS, "muster-io-");
+            shared = new Group(
+                    Group.loops(SHARED_THREADS, "muster-io-"), Group.loops(SHARED_THREADS, "muster-lease-io-"));
         }
         return new EventLoops(shared);
     }
 
     /** Loops for a listener that serves a whole cluster, one for each processor. */
     public static synchronized EventLoops dedicated() {
-        return new EventLoops(
-                new Group(Math.max(SHARED_THREADS, Runtime.getRuntime().availableProcessors()), "muster-rpc-io-"));
+        EventLoopGroup loops =
+                Group.loops(Math.max(SHARED_THREADS, Runtime.getRuntime().availableProcessors()), "muster-rpc-io-");
+        return new EventLoops(new Group(loops, loops));
     }
 
     /** The loops; valid until this is closed. */
     public EventLoopGroup group() {
         return group.loops;
+    }
+
+    /** Every loop, including those for leases. */
+    public Stream<EventExecutor> executors() {
+        return group.executors();
     }
 
     /** False once a loop has ended, as it may after an error. */
@@ -92,9 +118,9 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /** Makes a channel run on these loops. A fixed window saves the ping with which gRPC measures the link after each message. */
-    private ManagedChannelBuilder<?> hosted(ManagedChannelBuilder<?> builder) {
+    private static ManagedChannelBuilder<?> hosted(ManagedChannelBuilder<?> builder, EventLoopGroup loops) {
         if (builder instanceof NettyChannelBuilder netty) {
-            netty.eventLoopGroup(group.loops)
+            netty.eventLoopGroup(loops)
                     .channelType(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class)
                     .offloadExecutor(SharedThreads.BLOCKING)
                     .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW);
@@ -107,23 +133,34 @@ public final class EventLoops implements AutoCloseable {
 
     /** {@code channels}, running on these loops. */
     public Channels hosting(Channels channels) {
+        return hosting(channels, group.loops);
+    }
+
+    private Channels hosting(Channels channels, EventLoopGroup loops) {
         return new Channels() {
             @Override
             public ManagedChannelBuilder<?> to(String endpoint) {
                 HostPort where = HostPort.parse(endpoint);
                 InetAddress literal = NetUtil.createInetAddressFromIpAddressString(where.host());
                 // A lookup would take a thread, and IPv4 has one spelling, which TLS can check.
-                return literal instanceof Inet4Address ? to(literal, where.port()) : hosted(channels.to(endpoint));
+                return literal instanceof Inet4Address
+                        ? to(literal, where.port())
+                        : hosted(channels.to(endpoint), loops);
             }
 
             @Override
             public ManagedChannelBuilder<?> to(InetAddress address, int port) {
-                return hosted(channels.to(address, port));
+                return hosted(channels.to(address, port), loops);
             }
 
             @Override
             public Runnable onChange(Runnable renewal) {
                 return channels.onChange(renewal);
+            }
+
+            @Override
+            public Channels forLeases() {
+                return hosting(channels, group.leaseLoops);
             }
         };
     }
@@ -138,7 +175,9 @@ public final class EventLoops implements AutoCloseable {
     private static synchronized void release(Group group) {
         if (--group.users == 0) {
             shared = shared == group ? null : shared;
-            var unused = group.loops.shutdownGracefully(0, LINGER_MS, TimeUnit.MILLISECONDS);
+            group.executors().forEach(loop -> {
+                var unused = loop.shutdownGracefully(0, LINGER_MS, TimeUnit.MILLISECONDS);
+            });
         }
     }
 }

@@ -56,6 +56,11 @@ public final class SeverableChannels implements Channels, ClientInterceptor {
     }
 
     @Override
+    public Channels forLeases() {
+        return channels.forLeases().map(builder -> builder.intercept(this));
+    }
+
+    @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         Call<Q, A> call = new Call<>(next.newCall(method, options));
         calls.add(call);
