@@ -5,8 +5,8 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} - %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- the starter makes it quieter -->
-  <logger name="org.apache.ratis" level="INFO"/>
+  <!-- Muster makes Ratis quieter than this -->
+  <logger name="org.apache" level="INFO"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>

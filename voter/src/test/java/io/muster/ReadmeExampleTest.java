@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the blocks of README.md and docs/embedding.md; {@link DocBlocksTest} checks that none is left out. */
+/** Runs the blocks of README.md and docs/embedding.md, except those of {@code ReadmeClusterIT}; {@link DocBlocksTest} checks that none is left out. */
 @Timeout(180)
 @Tag("gate")
 class ReadmeExampleTest {
@@ -111,20 +111,6 @@ class ReadmeExampleTest {
         assertThat(version.find()).isTrue();
         assertThat(pom.replace("${muster.version}", version.group(1)))
                 .containsIgnoringWhitespaces(block("```xml dependency\n"));
-    }
-
-    @Test
-    void theFirstExampleLeadsAndReleasesAllPartitions() throws Exception {
-        Path out = dir.resolve("out");
-        Process program = start(block("```java first-example\n"), out);
-        try {
-            await().atMost(SOON).until(() -> !program.isAlive() || printed(out, "leading orders/") == 12);
-            program.destroy();
-            assertThat(program.waitFor()).as(Files.readString(out)).isEqualTo(SIGTERM_CODE);
-            assertThat(printed(out, "released orders/")).isEqualTo(12);
-        } finally {
-            program.destroyForcibly().waitFor();
-        }
     }
 
     private static long printed(Path out, String prefix) throws IOException {

@@ -28,6 +28,7 @@ public final class LocalFiles {
         collect(found, () -> {
             if (StorageDirectory.isFormatted(config.logDir())) {
                 var unused = StorageDirectory.read(config.logDir(), config.nodeId());
+                NamedDirectory.check(config);
             }
         });
         return found;

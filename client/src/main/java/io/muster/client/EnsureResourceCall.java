@@ -4,15 +4,20 @@ import io.muster.client.locate.ControllerCall;
 import io.muster.client.transport.ErrorStatus;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.logging.SafeLogger;
+import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ListResourcesRequest;
 import io.muster.rpc.v1.ResourceInfo;
 import io.muster.text.Lengths;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
-/** One run of {@link MusterAdmin#ensureResource}. All its requests share one deadline. Blocks. Used once, by one thread. */
+/** One run of {@link MusterAdmin#ensureResource} or {@link MusterAdmin#applyResource}. All its requests share one deadline. Blocks. Used once, by one thread. */
 final class EnsureResourceCall {
+    private static final SafeLogger LOG = SafeLogger.of(EnsureResourceCall.class);
+
     /** The wait for brokers ends this long before the deadline at most, so that a creation that follows can complete. */
     private static final long CREATE_RESERVE_MS_MAX = 1000;
 
@@ -31,10 +36,18 @@ final class EnsureResourceCall {
         this.first = first;
     }
 
-    ResourceInfo run() {
+    ResourceInfo ensure() {
+        return createOr(this::checked);
+    }
+
+    ResourceInfo apply() {
+        return createOr(this::altered);
+    }
+
+    private ResourceInfo createOr(UnaryOperator<ResourceInfo> ifExists) {
         Optional<ResourceInfo> existing = find(first);
         if (existing.isPresent()) {
-            return checked(existing.get());
+            return ifExists.apply(existing.get());
         }
         try {
             return createWhenPossible();
@@ -42,7 +55,7 @@ final class EnsureResourceCall {
             if (e.code() != ErrorCode.ALREADY_EXISTS) {
                 throw e;
             }
-            return checked(find(first.next()).orElseThrow(() -> e)); // another caller created it first
+            return ifExists.apply(find(first.next()).orElseThrow(() -> e)); // another caller created it first
         }
     }
 
@@ -103,13 +116,57 @@ final class EnsureResourceCall {
     }
 
     private ResourceInfo checked(ResourceInfo found) {
-        List<String> differences = spec.differences(found);
+        refuseIfAny(
+                spec.differences(found),
+                "MusterAdmin.applyResource or 'muster resources alter' adds partitions; for other changes, delete the resource first.");
+        List<String> differences = new ResourceChange(found, spec).differences();
         if (!differences.isEmpty()) {
-            throw new MusterException(
-                    ErrorCode.FAILED_PRECONDITION,
-                    "The resource " + name + " exists with " + String.join("; ", differences)
-                            + ". 'muster resources alter' adds partitions; for other changes, delete the resource first.");
+            LOG.warn(
+                    "The resource {} differs from its spec and was left unchanged: it has {}. {}",
+                    name,
+                    String.join("; ", differences),
+                    ResourceChange.partitions(found) > spec.partitions()
+                            ? "The partition count cannot decrease, so raise it in the spec; MusterAdmin.applyResource applies other changes."
+                            : "MusterAdmin.applyResource applies the spec.");
         }
         return found;
+    }
+
+    private ResourceInfo altered(ResourceInfo found) {
+        refuseIfAny(spec.unalterable(found), "That cannot be changed; correct the spec, or delete the resource first.");
+        ResourceInfo latest = found;
+        for (AlterResourceRequest request : new ResourceChange(found, spec).requests()) {
+            latest = alter(request);
+        }
+        return latest;
+    }
+
+    private ResourceInfo alter(AlterResourceRequest request) {
+        try {
+            return first.next()
+                    .change(
+                            options,
+                            (stub, sent) -> PolicyLevel.checked(stub, request.getFailures())
+                                    .alterResource(
+                                            request.toBuilder().setOptions(sent).build()))
+                    .getResource();
+        } catch (MusterException e) {
+            if (!e.code().isRefusal() || request.getRemovedPropertiesCount() == 0) {
+                throw e;
+            }
+            // Another caller with the same spec may have removed the properties first.
+            return find(first.next())
+                    .filter(now -> new ResourceChange(now, spec)
+                            .requests().stream().allMatch(AlterResourceRequest::hasPartitions))
+                    .orElseThrow(() -> e);
+        }
+    }
+
+    private void refuseIfAny(List<String> conflicts, String advice) {
+        if (!conflicts.isEmpty()) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "The resource " + name + " exists with " + String.join("; ", conflicts) + ". " + advice);
+        }
     }
 }

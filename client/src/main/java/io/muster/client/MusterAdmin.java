@@ -147,16 +147,31 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
     /**
      * Creates a resource unless it exists. Safe to call from every node at every start.
      *
-     * <p>An existing resource stays as it is: operators may have given it more partitions, other replicas, tags or properties. Only if it
-     * has fewer partitions than {@code spec}, or another state, ownership or replication, this fails with FAILED_PRECONDITION.
+     * <p>An existing resource stays as it is: operators may have given it more partitions, other replicas, tags or properties. A warning
+     * names the differences, which {@link #applyResource} removes. Only if it has fewer partitions than {@code spec}, or another state,
+     * ownership or replication, this fails with FAILED_PRECONDITION.
      *
      * <p>A new resource needs as many eligible brokers as it has replicas. While there are fewer, as in a cluster that is starting, this
      * waits. When the timeout expires, it fails with FAILED_PRECONDITION and the number of eligible brokers; nothing was created. Other
      * refusals, such as an invalid name or an exceeded limit, do not wait.
      */
     public CompletionStage<ResourceInfo> ensureResource(String name, ResourceSpec spec) {
-        return calls.run(() ->
-                new EnsureResourceCall(name, spec, calls.by(ChangeOptions.getDefaultInstance()), calls.call()).run());
+        return calls.run(() -> resourceCall(name, spec).ensure());
+    }
+
+    /**
+     * Makes a resource match {@code spec}: creates it like {@link #ensureResource(String, ResourceSpec)}, or alters it. Idempotent. Whatever
+     * the spec leaves out returns to its default, including properties and settings of operators; a paused resource stays paused.
+     *
+     * <p>Fails with FAILED_PRECONDITION and changes nothing if the spec has fewer partitions, or another state, ownership or replication.
+     * More partitions move keys between partitions. They are added in a second change, so the other settings stay applied if that is refused.
+     */
+    public CompletionStage<ResourceInfo> applyResource(String name, ResourceSpec spec) {
+        return calls.run(() -> resourceCall(name, spec).apply());
+    }
+
+    private EnsureResourceCall resourceCall(String name, ResourceSpec spec) {
+        return new EnsureResourceCall(name, spec, calls.by(ChangeOptions.getDefaultInstance()), calls.call());
     }
 
     /**

@@ -205,9 +205,18 @@ public record ResourceSpec(
      * operators may have changed since are not conflicts.
      */
     List<String> differences(ResourceInfo found) {
+        return conflicts(found, ResourceChange.partitions(found) < partitions);
+    }
+
+    /** The differences that no change of the resource can remove. */
+    List<String> unalterable(ResourceInfo found) {
+        return conflicts(found, ResourceChange.partitions(found) > partitions);
+    }
+
+    private List<String> conflicts(ResourceInfo found, boolean withPartitions) {
         List<String> differences = new ArrayList<>();
-        if (found.getPartitions() < partitions) {
-            compare(differences, "partitions", found.getPartitions(), partitions);
+        if (withPartitions) {
+            compare(differences, "partitions", ResourceChange.partitions(found), partitions);
         }
         compare(differences, "state", found.getStateKind(), stateKind);
         compare(differences, "ownership", found.getOwnership(), ownership);

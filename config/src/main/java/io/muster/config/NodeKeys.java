@@ -19,19 +19,34 @@ public final class NodeKeys {
                     + "directory. With `auto`, the controller assigns a broker-only node an id of 100000 or more at its first "
                     + "start, and the node stores it in that directory. `auto` requires format level 5.");
 
+    /** How far a voter's derived {@code listener} port is below its Raft port. */
+    public static final int LISTENER_PORT_DISTANCE = 10;
+
+    public static final ConfigKey<String> CLUSTER_NAME = optional(
+            "cluster.name",
+            KeyTypes.text(),
+            Role.ALL,
+            "The name of the cluster: the same on all its nodes, and different from that of any other cluster. It determines "
+                    + "the cluster id, so it cannot change; a UUID is used as the id itself. With it, a node formats a blank "
+                    + "`log.dir`, and derives `process.roles`, `listener`, `advertised.listener` and "
+                    + "`controller.quorum.bootstrap.servers` from `controller.quorum.voters` unless they are set "
+                    + "(docs/embedding.md). The system property is ignored if `process.roles` and `listener` are both set, "
+                    + "because other libraries use it too.");
+
     public static final ConfigKey<Set<Role>> PROCESS_ROLES = required(
             "process.roles",
             KeyTypes.roles(),
             Role.ALL,
             "The roles of this node. A `controller` votes in the quorum and may lead it. A `broker` hosts "
-                    + "partitions. A node may have both roles: `controller,broker`.");
+                    + "partitions. A node may have both roles: `controller,broker`. Optional with `cluster.name`: a "
+                    + "node in `controller.quorum.voters` has both, and any other is a broker.");
 
     public static final ConfigKey<Path> LOG_DIR = required(
             "log.dir",
             KeyTypes.directory(),
             Role.ALL,
             "The storage directory. Every node keeps its identity here; a voter also keeps the metadata log and its "
-                    + "snapshots. Format it once with `muster storage format`. A relative path is resolved against "
+                    + "snapshots. Format it once with `muster storage format`, or set `cluster.name`. A relative path is resolved against "
                     + "the working directory of the process.");
 
     public static final ConfigKey<HostPort> LISTENER = required(
@@ -41,7 +56,8 @@ public final class NodeKeys {
             "The address that this node's gRPC server listens on, for sessions, the metadata feed and "
                     + "administration. `:9090` or `0.0.0.0:9090` listens on all interfaces. The controller also "
                     + "probes this port when the broker stops sending heartbeats, so it stays open as long as the "
-                    + "process lives.");
+                    + "process lives. Optional with `cluster.name`: a voter listens " + LISTENER_PORT_DISTANCE
+                    + " below its port in `controller.quorum.voters`.");
 
     public static final ConfigKey<HostPort> ADVERTISED_LISTENER = derived(
             "advertised.listener",
@@ -62,7 +78,7 @@ public final class NodeKeys {
 
     /** In the order of the reference page. */
     static final List<ConfigKey<?>> ALL =
-            List.of(NODE_ID, PROCESS_ROLES, LOG_DIR, LISTENER, ADVERTISED_LISTENER, HTTP_LISTENER);
+            List.of(NODE_ID, CLUSTER_NAME, PROCESS_ROLES, LOG_DIR, LISTENER, ADVERTISED_LISTENER, HTTP_LISTENER);
 
     private NodeKeys() {}
 }

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 class HowToIT {
     private static final Path DOCS = Distribution.home().resolve("docs");
 
-    /** The pages use port 7L0N for listener L of node N, where N is a digit or {@code $n}. */
-    private static final Pattern PORT = Pattern.compile("(?<=127\\.0\\.0\\.1:)7([0-2])0([1-9]|\\$n)");
+    /** The pages use port 70LN for listener L of node N, where N is a digit or {@code $n}. */
+    private static final Pattern PORT = Pattern.compile("(?<=127\\.0\\.0\\.1:)70([0-2])([1-9]|\\$n)");
 
     @TempDir
     Path dir;

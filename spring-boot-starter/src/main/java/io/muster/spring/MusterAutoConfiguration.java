@@ -14,8 +14,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.logging.LogLevel;
-import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -29,8 +27,7 @@ import org.springframework.core.env.Environment;
  * <p>The application joins when its context is ready, the web server included, and leaves before any of that closes. A bean that takes
  * {@link Muster} or {@link MusterAdmin} makes it join while that bean is made; one that takes an {@code ObjectProvider} of them does not.
  *
- * <p>An {@code ApplicationRunner} is the place to create resources. {@link MusterAdmin#ensureResource} waits within its timeout for the
- * brokers of a new cluster; if the nodes may start further apart, call {@link Muster#awaitBrokers} first.
+ * <p>A {@link MusterCustomizer} bean declares resources.
  *
  * <p>A {@link DataDirectory} bean names the data of durable and replicated resources.
  *
@@ -42,8 +39,6 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBean(Workload.class)
 @ConditionalOnProperty(name = "muster.enabled", matchIfMissing = true)
 public class MusterAutoConfiguration {
-    private static final String RATIS = "org.apache.ratis";
-
     /** This application as a member. */
     @Bean
     @Lazy
@@ -53,22 +48,16 @@ public class MusterAutoConfiguration {
             Map<String, Workload> workloads,
             ObjectProvider<MeterRegistry> meters,
             ObjectProvider<DataDirectory> data,
+            ObjectProvider<MusterCustomizer> customizers,
             ExitHandler onFailure) {
-        quietRatis(environment);
         Muster.Builder builder = MemberProperties.builder(environment)
                 .onFailure(onFailure)
                 .shutdownHook(false); // Spring's own closes the context, and that closes the member in its turn
         meters.ifUnique(builder::meterRegistry);
         data.ifAvailable(builder::data);
+        customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         return builder.join(
                 workloads.size() == 1 ? workloads.values().iterator().next() : Workloads.byResource(workloads));
-    }
-
-    /** At INFO, Ratis is verbose. Log levels set by the application take precedence. */
-    private static void quietRatis(Environment environment) {
-        if (!environment.containsProperty("logging.level." + RATIS)) {
-            LoggingSystem.get(MusterAutoConfiguration.class.getClassLoader()).setLogLevel(RATIS, LogLevel.WARN);
-        }
     }
 
     /** The admin client for this member's cluster. It is closed with the member. */

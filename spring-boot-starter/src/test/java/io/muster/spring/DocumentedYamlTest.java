@@ -3,13 +3,10 @@ package io.muster.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
-import io.muster.client.Answers;
-import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
-import io.muster.config.ports.FreePorts;
+import io.muster.config.ports.PortBlock;
 import io.muster.node.config.NodeConfigReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,44 +39,29 @@ class DocumentedYamlTest {
         Map<String, String> keys = new HashMap<>(new Binder(ConfigurationPropertySources.from(load(documented())))
                 .bind("muster", Bindable.mapOf(String.class, String.class))
                 .get());
-        keys.remove("cluster-id"); // belongs to the starter
 
-        assertThat(NodeConfigReader.read(keys).nodeId()).isEqualTo(4);
+        assertThat(NodeConfigReader.read(keys).isController()).isTrue();
 
         keys.remove("security.mode");
         assertThatThrownBy(() -> NodeConfigReader.read(keys)).hasMessageContaining("security.mode");
     }
 
     @Test
-    void joinsANewClusterAndCreatesWorkWithoutWaitingFirst(@TempDir Path dir) throws IOException {
-        FreePorts ports = new FreePorts(new Random());
-        String controller = "127.0.0.1:" + ports.next();
-        PropertySource<?> yaml = load(documented()
-                .replaceAll("listener: .*", "listener: 127.0.0.1:" + ports.next())
-                .replaceAll("servers: .*", "servers: " + controller));
-        Work work = new Work(new CompletableFuture<>());
-        try (Muster voter = Muster.builder()
-                .set("node.id", "1")
-                .set("process.roles", "controller")
-                .set("log.dir", dir.resolve("voter").toString())
-                .set("listener", controller)
-                .set("controller.quorum.voters", "1@127.0.0.1:" + ports.next())
-                .set("controller.quorum.bootstrap.servers", controller)
-                .formatIfBlank(String.valueOf(yaml.getProperty("muster.cluster-id")))
-                .join(work)) {
+    void startsANewClusterAndCreatesADeclaredResource(@TempDir Path dir) throws IOException {
+        try (PortBlock ports = PortBlock.claim(new Random())) {
+            PropertySource<?> yaml =
+                    load(documented().replaceAll("voters: .*", "voters: 1@127.0.0.1:" + ports.port(11)));
+            Work work = new Work(new CompletableFuture<>());
             new ApplicationContextRunner()
                     .withConfiguration(AutoConfigurations.of(MusterAutoConfiguration.class))
                     .withInitializer(context ->
                             context.getEnvironment().getPropertySources().addLast(yaml))
-                    .withPropertyValues("muster.log.dir=" + dir.resolve("broker"))
+                    .withPropertyValues("muster.log.dir=" + dir)
                     .withBean(Workload.class, () -> work)
-                    .run(application -> {
-                        Answers.await(
-                                application.getBean(MusterAdmin.class).ensureResource("orders", ResourceSpec.of(1, 1)));
-                        assertThat(work.leader())
-                                .succeedsWithin(Duration.ofSeconds(30))
-                                .isEqualTo(4);
-                    });
+                    .withBean(MusterCustomizer.class, () -> member -> member.resource("orders", ResourceSpec.of(1, 1)))
+                    .run(application -> assertThat(work.leader())
+                            .succeedsWithin(Duration.ofSeconds(30))
+                            .isEqualTo(1));
         }
     }
 

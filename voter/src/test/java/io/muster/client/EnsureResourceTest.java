@@ -11,6 +11,7 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.logging.RecentLog;
 import io.muster.node.LocalCluster;
 import io.muster.rpc.v1.ResourceInfo;
 import java.nio.file.Path;
@@ -84,6 +85,53 @@ class EnsureResourceTest {
         assertRefusedWithoutWaiting(ResourceSpec.of(0, 3), ErrorCode.INVALID_ARGUMENT, "0 partitions");
         assertRefusedWithoutWaiting(
                 ResourceSpec.of(1_000_000, 7), ErrorCode.FAILED_PRECONDITION, "the limit of a cluster");
+    }
+
+    @Test
+    void aChangedSpecIsReportedAndAppliedOnlyOnRequest() {
+        ResourceSpec plain = ResourceSpec.of(2, 1).durable();
+        ResourceSpec tuned = plain.weighing(200)
+                .property("topic", "secret")
+                .minReady(1)
+                .withUncleanElection()
+                .withoutProofOfDeath()
+                .releaseTimeout(Duration.ofSeconds(7))
+                .replacementDelay(Duration.ofHours(1));
+        try (MusterAdmin admin = connect(SOON)) {
+            ResourceInfo created = Answers.await(admin.applyResource("tuned", plain));
+            Answers.await(admin.ensureResource("tuned", plain));
+            assertThat(RecentLog.text()).doesNotContain("tuned differs");
+
+            assertThat(Answers.await(admin.ensureResource("tuned", tuned)).getWeight())
+                    .isEqualTo(100);
+            assertThat(RecentLog.text().lines().filter(line -> line.contains("tuned differs")))
+                    .singleElement()
+                    .asString()
+                    .contains("WARN", "weight 100, not 200", "no property topic", "applyResource")
+                    .doesNotContain("secret");
+
+            ResourceInfo applied = Answers.await(admin.applyResource("tuned", tuned));
+            assertThat(applied.getFailures()).isEqualTo(tuned.failures());
+            assertThat(applied.getPropertiesMap()).isEqualTo(tuned.properties());
+            assertThat(new ResourceChange(applied, tuned).requests()).isEmpty();
+
+            ResourceInfo grown = Answers.await(
+                    admin.applyResource("tuned", ResourceSpec.of(5, 1).durable()));
+            assertThat(grown).isEqualTo(created.toBuilder().setPartitions(5).build());
+        }
+    }
+
+    @Test
+    void aSpecThatCannotBeAppliedChangesNothing() {
+        try (MusterAdmin admin = connect(SOON)) {
+            Answers.await(admin.applyResource("fixed", ResourceSpec.of(2, 1)));
+            assertThatThrownBy(() -> Answers.await(admin.applyResource(
+                            "fixed", ResourceSpec.of(1, 1).tokenFenced().weighing(200))))
+                    .hasMessageContainingAll("partitions 2, not 1", "ownership LEASED", "cannot be changed");
+            assertThat(Answers.await(admin.ensureResource("fixed", ResourceSpec.of(2, 1)))
+                            .getWeight())
+                    .isEqualTo(100);
+        }
     }
 
     private static void assertRefusedWithoutWaiting(ResourceSpec spec, ErrorCode code, String why) {

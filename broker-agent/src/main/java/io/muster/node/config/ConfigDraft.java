@@ -72,8 +72,8 @@ final class ConfigDraft {
             return own;
         }
         return key.defaultValue()
-                .map(text -> new Written(text, "default"))
-                .or(() -> settings.find(key).map(value -> new Written(String.valueOf(value), "derived")))
-                .orElse(new Written("", "not set"));
+                .map(text -> new Written(text, EffectiveValue.DEFAULT))
+                .or(() -> settings.find(key).map(value -> new Written(String.valueOf(value), EffectiveValue.DERIVED)))
+                .orElse(new Written("", EffectiveValue.NOT_SET));
     }
 }

@@ -21,7 +21,7 @@ public final class ConfigReference {
             * Values are literal: no quotes, `~` or trailing comments. A backslash starts an escape sequence.
             * An unknown key in the file is an error. All errors are reported together, each with its line and a fix.
             * `muster config check FILE` validates a file and prints the effective values with their sources. A node logs
-              them at startup.
+              those that are set at startup, and all of them at DEBUG.
             * Durations are in whole milliseconds.
 
             Examples to copy: `conf/node.properties` (controller and broker), `conf/controller.properties`,

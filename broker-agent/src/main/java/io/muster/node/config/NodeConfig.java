@@ -9,6 +9,9 @@ import io.muster.config.SecurityMode;
 import io.muster.config.Settings;
 import io.muster.config.StatusPageKeys;
 import io.muster.config.Voter;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import io.muster.metadata.storage.ClusterId;
 import io.muster.net.HostPort;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,6 +65,25 @@ public final class NodeConfig {
 
     public int nodeId() {
         return get(NodeKeys.NODE_ID);
+    }
+
+    /** The id that {@code cluster.name} stands for; empty without a name. */
+    public Optional<String> clusterId() {
+        return find(NodeKeys.CLUSTER_NAME).map(ClusterId::ofName);
+    }
+
+    /**
+     * Checks an id that the directory is to be formatted with.
+     *
+     * @throws MusterException INVALID_ARGUMENT if {@code cluster.name} stands for another, so that the node would refuse the directory
+     */
+    public void checkClusterId(String given) {
+        clusterId().filter(named -> !named.equalsIgnoreCase(given)).ifPresent(named -> {
+            throw new MusterException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "The cluster id " + given + " contradicts cluster.name, which stands for " + named
+                            + "; omit the id, or use it as cluster.name.");
+        });
     }
 
     /** This config with the id that {@code node.id=auto} stands for. */

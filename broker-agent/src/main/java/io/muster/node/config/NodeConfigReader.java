@@ -8,6 +8,7 @@ import io.muster.config.Role;
 import io.muster.text.Nearest;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -81,7 +82,16 @@ public final class NodeConfigReader {
         lines.forEach((name, line) -> checkKnown(name, fileName + ":" + line.line()));
         overrides.keySet().forEach(name -> checkKnown(name, "given by the program"));
         ConfigLayers layers = new ConfigLayers(fileName, lines, environment, systemProperties, overrides);
-        ConfigKeys.all().forEach(key -> readKey(key, layers));
+        ConfigKeys.all().stream()
+                .filter(key -> !key.equals(NodeKeys.CLUSTER_NAME))
+                .forEach(key -> readKey(key, layers));
+        // A config that needs no name must not get one from a system property that is meant for another library.
+        Map<String, String> forName = new HashMap<>(systemProperties);
+        if (DerivedTopology.REQUIRED_OTHERWISE.stream().allMatch(draft::isSet)) {
+            forName.remove(NodeKeys.CLUSTER_NAME.name());
+        }
+        readKey(NodeKeys.CLUSTER_NAME, new ConfigLayers(fileName, lines, environment, forName, overrides));
+        requireKeys();
 
         Set<Role> roles = draft.find(NodeKeys.PROCESS_ROLES).orElse(EnumSet.noneOf(Role.class));
         new TopologyChecks(draft, roles).run();
@@ -119,14 +129,25 @@ public final class NodeConfigReader {
                         .orElse("; see docs/configuration.md for the valid keys");
     }
 
+    private void requireKeys() {
+        boolean isNamed = draft.settings().isGiven(NodeKeys.CLUSTER_NAME);
+        for (ConfigKey<?> key : ConfigKeys.all()) {
+            boolean isDerivable = DerivedTopology.REQUIRED_OTHERWISE.contains(key);
+            if (key.isRequired() && !draft.settings().isGiven(key) && !(isNamed && isDerivable)) {
+                draft.problem(
+                        key,
+                        "required on every node (" + key.type().name() + ")"
+                                + (isDerivable ? ", unless cluster.name is set" : ""));
+            }
+        }
+        if (isNamed) {
+            DerivedTopology.complete(draft);
+        }
+    }
+
     private void readKey(ConfigKey<?> key, ConfigLayers layers) {
         try {
-            var written = layers.find(key);
-            if (written.isPresent()) {
-                draft.put(key, written.get());
-            } else if (key.isRequired()) {
-                draft.problem(key, "required on every node (" + key.type().name() + ")");
-            }
+            layers.find(key).ifPresent(written -> draft.put(key, written));
         } catch (IllegalArgumentException e) {
             draft.unresolved(key, String.valueOf(e.getMessage()));
         }

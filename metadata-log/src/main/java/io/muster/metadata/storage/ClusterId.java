@@ -2,11 +2,20 @@ package io.muster.metadata.storage;
 
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.UUID;
 
 /** The id of a cluster: a UUID, so that two clusters never share one by accident. Stateless. */
 public final class ClusterId {
     private ClusterId() {}
+
+    /** The id of the cluster with this name; a UUID stands for itself. Directories store the result, so it must never change. */
+    public static String ofName(String name) {
+        return uuid(name)
+                .orElseGet(() -> UUID.nameUUIDFromBytes(("muster cluster " + name).getBytes(StandardCharsets.UTF_8)))
+                .toString();
+    }
 
     /**
      * Reads a cluster id.
@@ -14,17 +23,18 @@ public final class ClusterId {
      * @throws MusterException INVALID_ARGUMENT if {@code text} is not a UUID
      */
     public static UUID parse(String text) {
+        return uuid(text)
+                .orElseThrow(() -> new MusterException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "Cluster id '" + text + "' is not a UUID; create one with 'muster storage random-uuid' and use the "
+                                + "same for every node of the cluster."));
+    }
+
+    private static Optional<UUID> uuid(String text) {
         try {
-            UUID id = UUID.fromString(text);
-            if (id.toString().equalsIgnoreCase(text)) {
-                return id;
-            }
+            return Optional.of(UUID.fromString(text)).filter(id -> id.toString().equalsIgnoreCase(text));
         } catch (IllegalArgumentException e) {
-            // refused below
+            return Optional.empty();
         }
-        throw new MusterException(
-                ErrorCode.INVALID_ARGUMENT,
-                "Cluster id '" + text + "' is not a UUID; create one with 'muster storage random-uuid' and use the "
-                        + "same for every node of the cluster.");
     }
 }

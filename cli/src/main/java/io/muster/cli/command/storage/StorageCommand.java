@@ -106,7 +106,7 @@ public final class StorageCommand extends GroupCommand {
         @Option(
                 names = "--cluster-id",
                 paramLabel = "ID",
-                description = "The cluster id, the same on every node. Default: a new random id.")
+                description = "The cluster id, the same on every node. Default: the id of cluster.name, or a new random id.")
         private @Nullable String clusterId;
 
         @Option(
@@ -122,6 +122,11 @@ public final class StorageCommand extends GroupCommand {
 
         @Override
         protected StorageIdentity identity(NodeConfig config) {
+            if (clusterId == null) {
+                clusterId = config.clusterId().orElse(null);
+            } else {
+                config.checkClusterId(clusterId);
+            }
             if (ignoreFormatted && StorageDirectory.isFormatted(config.logDir())) {
                 return existing(config);
             }

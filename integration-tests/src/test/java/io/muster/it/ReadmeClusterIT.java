@@ -1,0 +1,171 @@
+package io.muster.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.muster.config.ports.PortBlock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the README's program with the README's commands, on other ports, and reads its log as a new user does. */
+@Timeout(400)
+class ReadmeClusterIT {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final long GAP_S = Long.getLong("muster.readme.gap.seconds", 30);
+    private static final int PARTITIONS = 12;
+    private static final int SIGTERM_CODE = 128 + 15;
+    private static final Pattern PORT = Pattern.compile("(?<=:)70(\\d\\d)");
+
+    /** An application's configuration that knows nothing of Muster or Ratis. */
+    private static final String LOGBACK = """
+            <configuration>
+              <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+                <encoder><pattern>%level %logger - %msg%n</pattern></encoder>
+              </appender>
+              <root level="INFO"><appender-ref ref="out"/></root>
+            </configuration>
+            """;
+
+    @TempDir
+    Path dir;
+
+    @AutoClose
+    private final PortBlock ports = PortBlock.claim(new Random());
+
+    private final List<Node> nodes = new ArrayList<>();
+
+    @BeforeEach
+    void writeProgram() throws IOException {
+        Files.writeString(dir.resolve("Orders.java"), block("```java first-example\n"));
+        Files.writeString(dir.resolve("logback.xml"), LOGBACK);
+    }
+
+    @AfterEach
+    void kill() throws Exception {
+        for (Node node : nodes) {
+            node.process().destroyForcibly().waitFor();
+            System.out.println(node.output() + "\n" + Files.readString(node.output()));
+        }
+    }
+
+    @Test
+    @Tag("gate")
+    void oneNodeLeadsAndReleasesAllPartitions() throws Exception {
+        Node node = start(block("```sh one-node\n").strip());
+        awaitAllLed(List.of(node));
+        assertQuietStart(node, 13);
+        assertThat(node.lines()).noneMatch(line -> line.startsWith("WARN"));
+
+        stopCleanly(node);
+        assertThat(node.led()).isEmpty();
+    }
+
+    @Test
+    @Tag("tools")
+    void threeNodesStartFarApartAndSurviveAKill() throws Exception {
+        for (String command : block("```sh three-nodes\n").lines().toList()) {
+            if (!nodes.isEmpty()) {
+                assertThat(nodes.get(0).process().waitFor(GAP_S, TimeUnit.SECONDS))
+                        .as("the first node has exited")
+                        .isFalse();
+            }
+            start(command);
+        }
+        assertThat(nodes).hasSize(3);
+        await().atMost(SOON).untilAsserted(() -> {
+            for (Node node : nodes) {
+                assertThat(node.led()).hasSize(PARTITIONS / 3);
+            }
+        });
+        for (Node node : nodes) {
+            assertQuietStart(node, 20);
+        }
+
+        nodes.get(0).process().destroyForcibly().waitFor();
+        awaitAllLed(nodes.subList(1, 3));
+
+        stopCleanly(nodes.get(1));
+        stopCleanly(nodes.get(2));
+    }
+
+    private static void awaitAllLed(List<Node> running) {
+        await().atMost(SOON).untilAsserted(() -> {
+            List<String> led = new ArrayList<>();
+            for (Node node : running) {
+                led.addAll(node.led());
+            }
+            assertThat(led).hasSize(PARTITIONS).doesNotHaveDuplicates();
+        });
+    }
+
+    private static void assertQuietStart(Node node, int linesMax) throws IOException {
+        assertThat(node.lines().stream().takeWhile(line -> !line.startsWith("leading ")))
+                .hasSizeLessThanOrEqualTo(linesMax);
+    }
+
+    private static void stopCleanly(Node node) throws Exception {
+        node.process().destroy();
+        assertThat(node.process().waitFor()).isEqualTo(SIGTERM_CODE);
+        assertThat(node.lines())
+                .anyMatch(line -> line.endsWith("has stopped"))
+                .noneMatch(line -> line.matches("(ERROR|SEVERE|\tat ).*"));
+    }
+
+    private Node start(String command) throws IOException {
+        List<String> words = new ArrayList<>(List.of(PORT.matcher(command)
+                .replaceAll(port -> Integer.toString(ports.port(Integer.parseInt(port.group(1)))))
+                .split(" ")));
+        words.set(
+                0, Path.of(System.getProperty("java.home"), "bin", words.get(0)).toString());
+        words.addAll(1, List.of("-XX:TieredStopAtLevel=1", "-Dlogback.configurationFile=logback.xml"));
+        Path output = dir.resolve("terminal-" + (nodes.size() + 1));
+        ProcessBuilder builder = new ProcessBuilder(words)
+                .directory(dir.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        builder.environment().put("CLASSPATH", Distribution.home().resolve("lib") + "/*");
+        Node node = new Node(builder.start(), output);
+        nodes.add(node);
+        return node;
+    }
+
+    private static String block(String fence) throws IOException {
+        return Script.found("(?s)" + fence + "(.*?)```", Files.readString(Path.of("../README.md")))
+                .get(0);
+    }
+
+    private record Node(Process process, Path output) {
+        List<String> lines() throws IOException {
+            return Files.readAllLines(output);
+        }
+
+        /** The partitions that it leads now, by its own account. */
+        Set<String> led() throws IOException {
+            Set<String> led = new HashSet<>();
+            for (String line : lines()) {
+                if (line.startsWith("leading ")) {
+                    led.add(line.split(" ", -1)[1]);
+                } else if (line.startsWith("released ")) {
+                    led.remove(line.split(" ", -1)[1]);
+                }
+            }
+            return led;
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.muster.quorum.engine;
+
+import io.muster.logging.LogLevels;
+import org.apache.ratis.RaftConfigKeys;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The default log levels of Muster's Ratis. Ratis logs hundreds of lines at a start, and warns with a stack trace whenever a peer is down;
+ * Muster reports these events itself. Errors and warnings about the disk remain. Thread-safe.
+ */
+public final class RatisLogLevels {
+    /** From a class, so that a relocated Ratis is found and the application's own is left alone. */
+    private static final String RATIS = RaftConfigKeys.class.getPackageName();
+
+    private RatisLogLevels() {}
+
+    /** Does nothing if the application has set a level for Ratis. Call it before Ratis creates its loggers. */
+    public static synchronized void setDefaults() {
+        LogLevels.adjust(levels -> {
+            if (levels.isSet(RATIS)) {
+                return;
+            }
+            if (LoggerFactory.getLogger(RATIS).isWarnEnabled()) { // never louder than the application wants
+                levels.setDefault(RATIS, "ERROR");
+                levels.setDefault(RATIS + ".server.raftlog", "WARN");
+                levels.setDefault(RATIS + ".server.storage", "WARN");
+            }
+            levels.setDefault(RATIS + ".grpc.server.GrpcLogAppender", "OFF");
+        });
+    }
+}
