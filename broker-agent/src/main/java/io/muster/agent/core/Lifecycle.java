@@ -81,8 +81,10 @@ final class Lifecycle {
         state = to;
         // While it asks one voter after the other for the controller, these two alternate.
         boolean seeking = isSeeking(from) && isSeeking(to);
+        // The new session is logged instead.
+        boolean registered = from == AgentState.REGISTERING && to == AgentState.FENCED;
         LOG.log(
-                seeking ? Level.DEBUG : Level.INFO,
+                seeking || registered ? Level.DEBUG : Level.INFO,
                 "Broker {} epoch {}: {} -> {}, because {}",
                 me,
                 brokerEpoch,

@@ -191,7 +191,7 @@ public final class VoterAdmission {
             until(this::judgeShown, true, roundMs);
             if (!milestones.hasJoined()) {
                 milestones.markJoined();
-                LOG.info(
+                LOG.debug(
                         "Voter {} was admitted to the quorum; directories of the other voters: {}",
                         nodeId,
                         directories);

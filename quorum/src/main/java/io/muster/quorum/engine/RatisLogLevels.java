@@ -1,6 +1,8 @@
 package io.muster.quorum.engine;
 
 import io.muster.logging.LogLevels;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.apache.ratis.RaftConfigKeys;
 import org.slf4j.LoggerFactory;
 
@@ -12,10 +14,16 @@ public final class RatisLogLevels {
     /** From a class, so that a relocated Ratis is found and the application's own is left alone. */
     private static final String RATIS = RaftConfigKeys.class.getPackageName();
 
+    /** Ratis's gRPC logs through the JDK, which forgets the level of a logger that nobody refers to. */
+    private static final Logger TCP_METRICS = Logger.getLogger(RATIS + ".thirdparty.io.grpc.netty.TcpMetrics");
+
     private RatisLogLevels() {}
 
     /** Does nothing if the application has set a level for Ratis. Call it before Ratis creates its loggers. */
     public static synchronized void setDefaults() {
+        if (TCP_METRICS.getLevel() == null) {
+            TCP_METRICS.setLevel(Level.WARNING);
+        }
         LogLevels.adjust(levels -> {
             if (levels.isSet(RATIS)) {
                 return;

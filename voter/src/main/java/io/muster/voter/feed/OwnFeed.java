@@ -187,7 +187,7 @@ public final class OwnFeed implements Feed, LogListener {
                     whole = false;
                     return;
                 }
-                LOG.info(
+                LOG.debug(
                         "This voter's log has caught up at offset {}, following it again",
                         own.get().nextOffset());
                 other.close();
