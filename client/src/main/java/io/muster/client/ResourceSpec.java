@@ -116,7 +116,7 @@ public record ResourceSpec(
         return with(request -> request.clearRequiredTags().putAllRequiredTags(tags));
     }
 
-    /** Adds or replaces a property. */
+    /** Adds or replaces a property. A resource has at most 32, whose names and values total at most 15,936 characters. */
     public ResourceSpec property(String name, String value) {
         return with(request -> request.putProperties(name, value));
     }

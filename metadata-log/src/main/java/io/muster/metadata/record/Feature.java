@@ -24,6 +24,7 @@ public enum Feature {
             "a broker's own drain lasts until its process exits, and it cannot undo an operator's drain (Muster.drain)"),
     AUTO_ID(5, "the controller can assign node ids (node.id=auto)"),
     FORGET(5, "stopped, empty brokers can be forgotten (broker.forget.after.ms)"),
+    LONG_PROPERTIES(6, "a property value can have more than 249 characters"),
     MAJORITY_LEASES(6, "a majority of the voters renews leases, without the controller or a disk");
 
     private final int level;

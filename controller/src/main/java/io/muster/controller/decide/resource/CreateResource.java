@@ -49,7 +49,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
     public Decision<CreateResourceReply> decide(MetadataImage image, DecisionContext context) {
         KnownResources.checkName(request.getName());
         ResourceChecks.checkTags(request.getName(), request.getRequiredTagsMap());
-        ResourceChecks.checkProperties(request.getName(), request.getPropertiesMap());
+        ResourceChecks.checkProperties(request.getName(), request.getPropertiesMap(), image.formatLevel());
         check(
                 request.getPartitions() >= 1 && request.getPartitions() <= MAX_PARTITIONS,
                 request.getPartitions() + " partitions are outside 1 to " + MAX_PARTITIONS

@@ -6,12 +6,17 @@ import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.record.Feature;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 
 /** Validates the tags, properties and policy of a resource. */
 public final class ResourceChecks {
     static final int MAX_TAGS = 32;
+    /** Characters of all names and values of a resource's properties. The limits of batches and replies allow for this many. */
+    static final int MAX_PROPERTIES_CHARS = MAX_TAGS * 2 * KnownResources.MAX_NAME_CHARS;
+
     static final int MAX_WEIGHT = 1_000_000;
 
     private ResourceChecks() {}
@@ -48,24 +53,37 @@ public final class ResourceChecks {
     }
 
     static void checkTags(String name, Map<String, String> tags) {
-        checkSize(name, "tags", tags);
+        int longest = Math.max(longest(tags.keySet()), longest(tags.values()));
+        checkSize(name, "tags", tags.size(), "part", longest);
     }
 
-    static void checkProperties(String name, Map<String, String> properties) {
-        checkSize(name, "properties", properties);
+    static void checkProperties(String name, Map<String, String> properties, int formatLevel) {
+        checkSize(name, "properties", properties.size(), "name", longest(properties.keySet()));
         if (properties.containsKey("")) {
             throw refuse("Resource " + name + " has a property without a name; write name=value.");
         }
+        long total = properties.entrySet().stream()
+                .mapToLong(property ->
+                        (long) property.getKey().length() + property.getValue().length())
+                .sum();
+        if (total > MAX_PROPERTIES_CHARS) {
+            throw refuse("The property names and values of resource " + name + " have " + total
+                    + " characters in total and the limit is " + MAX_PROPERTIES_CHARS
+                    + "; shorten or remove some, or store a reference to the data.");
+        }
+        // Earlier releases replay a longer value, but as the controller they refuse every change of its resource.
+        if (longest(properties.values()) > KnownResources.MAX_NAME_CHARS) {
+            Feature.LONG_PROPERTIES.require(formatLevel);
+        }
     }
 
-    private static void checkSize(String name, String what, Map<String, String> labels) {
-        int longest = 0;
-        for (Map.Entry<String, String> label : labels.entrySet()) {
-            longest = Math.max(
-                    longest, Math.max(label.getKey().length(), label.getValue().length()));
-        }
-        if (labels.size() > MAX_TAGS || longest > KnownResources.MAX_NAME_CHARS) {
-            throw refuse("Resource " + name + " specifies " + labels.size() + " " + what + ", the longest part has "
+    private static int longest(Collection<String> texts) {
+        return texts.stream().mapToInt(String::length).max().orElse(0);
+    }
+
+    private static void checkSize(String name, String what, int count, String part, int longest) {
+        if (count > MAX_TAGS || longest > KnownResources.MAX_NAME_CHARS) {
+            throw refuse("Resource " + name + " specifies " + count + " " + what + ", the longest " + part + " has "
                     + longest + " characters; the limits are " + MAX_TAGS + " and " + KnownResources.MAX_NAME_CHARS
                     + ".");
         }

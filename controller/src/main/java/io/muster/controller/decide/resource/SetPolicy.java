@@ -205,7 +205,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
     private void check(Resource old, Resource altered, MetadataImage image, DecisionContext context) {
         int replicas = altered.replicationFactor();
         ResourceChecks.checkTags(old.name(), altered.requiredTags());
-        ResourceChecks.checkProperties(old.name(), altered.policy().properties());
+        ResourceChecks.checkProperties(old.name(), altered.policy().properties(), image.formatLevel());
         AffinityChecks.problem(image, altered).ifPresent(problem -> {
             throw refused(ErrorCode.FAILED_PRECONDITION, problem);
         });
@@ -248,7 +248,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
             parts.add("required tags " + words(now.requiredTags()) + " instead of " + words(old.requiredTags()));
         }
         if (!now.properties().equals(old.properties())) {
-            parts.add("properties " + words(now.properties()) + " instead of " + words(old.properties()));
+            parts.add(propertyChanges(old.properties(), now.properties()));
         }
         if (now.weight() != old.weight()) {
             parts.add("weight " + now.weight() + " instead of " + old.weight());
@@ -284,6 +284,17 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
                 ? "is no longer " + how + " "
                         + image.resource(old).map(Resource::name).orElse("a deleted resource")
                 : "is " + how + " " + AffinityChecks.name(image, now);
+    }
+
+    /** Omits the unchanged properties, because a long one would crowd the change out of the abbreviated list. */
+    private static String propertyChanges(Map<String, String> old, Map<String, String> now) {
+        Map<String, String> added = new HashMap<>(now);
+        added.entrySet().removeAll(old.entrySet());
+        Map<String, String> removed = new HashMap<>(old);
+        removed.entrySet().removeAll(now.entrySet());
+        int unchanged = now.size() - added.size();
+        return "properties " + words(added) + " instead of " + words(removed)
+                + (unchanged == 0 ? "" : " (" + unchanged + " more unchanged)");
     }
 
     private static String words(Map<String, String> labels) {
