@@ -135,6 +135,14 @@ public final class ControllerKeys {
             "The largest number of these moves that one broker may take part in at the same time, as the one that gets"
                     + " the replica or the one that gives it up. Lower it when each move copies much data.");
 
+    public static final ConfigKey<Boolean> MEMBERS_MANAGE_RESOURCES = withDefault(
+            "security.members.manage.resources",
+            KeyTypes.bool(),
+            "false",
+            Role.VOTERS,
+            "With TLS, whether a node certificate may alter, pause, resume and delete any resource. Accepting data loss "
+                    + "and enabling unclean election still require an operator's certificate.");
+
     /** In the order of the reference page. */
     static final List<ConfigKey<?>> ALL = List.of(
             MAX_LOST_SHARE,
@@ -151,7 +159,8 @@ public final class ControllerKeys {
             FORGET_AFTER_MS,
             BALANCE_INTERVAL_MS,
             MOVES_IN_FLIGHT_MAX,
-            MOVES_PER_BROKER_MAX);
+            MOVES_PER_BROKER_MAX,
+            MEMBERS_MANAGE_RESOURCES);
 
     private ControllerKeys() {}
 }

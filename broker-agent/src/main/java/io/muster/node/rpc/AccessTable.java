@@ -23,8 +23,8 @@ import java.util.Set;
  * refused for all. Stateless.
  */
 final class AccessTable {
-    /** A node may create resources because applications ensure theirs at every start. */
-    private static final Set<Principal.Kind> CREATE = Set.of(NODE, OPERATOR);
+    /** A node may create resources, because applications ensure theirs at every start. The controller decides whether it may do more. */
+    private static final Set<Principal.Kind> RESOURCES = Set.of(NODE, OPERATOR);
 
     private static final Set<Principal.Kind> CHANGE = Set.of(OPERATOR);
     private static final Set<Principal.Kind> READ = Set.of(NODE, OPERATOR, VIEWER);
@@ -59,7 +59,13 @@ final class AccessTable {
                         AdminServiceGrpc.getChangeOperationMethod()));
         // threads and settings are not for viewers
         allow(table, Set.of(OPERATOR), List.of(InspectionServiceGrpc.getDumpNodeMethod()));
-        allow(table, CREATE, List.of(AdminServiceGrpc.getCreateResourceMethod()));
+        allow(
+                table,
+                RESOURCES,
+                List.of(
+                        AdminServiceGrpc.getCreateResourceMethod(),
+                        AdminServiceGrpc.getAlterResourceMethod(),
+                        AdminServiceGrpc.getDeleteResourceMethod()));
         allow(
                 table,
                 READ,
@@ -93,8 +99,6 @@ final class AccessTable {
                 List.of(
                         AdminServiceGrpc.getSetBrokerFenceMethod(),
                         AdminServiceGrpc.getLiftFencingHoldMethod(),
-                        AdminServiceGrpc.getAlterResourceMethod(),
-                        AdminServiceGrpc.getDeleteResourceMethod(),
                         AdminServiceGrpc.getReassignPartitionMethod(),
                         AdminServiceGrpc.getMovePartitionMethod(),
                         AdminServiceGrpc.getElectLeaderMethod(),

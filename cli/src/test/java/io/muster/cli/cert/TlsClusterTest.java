@@ -20,11 +20,14 @@ import io.muster.client.MusterClient;
 import io.muster.client.ResourceSpec;
 import io.muster.client.transport.Channels;
 import io.muster.config.ports.FreePorts;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.net.HostPort;
 import io.muster.quorum.wire.RatisIds;
 import io.muster.rpc.v1.AdminServiceGrpc;
+import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeOperationRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeVotersRequest;
@@ -32,6 +35,7 @@ import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.DescribeQuorumRequest;
+import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.FeedServiceGrpc;
 import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.LeaseRequest;
@@ -47,6 +51,8 @@ import io.muster.rpc.v1.SessionServiceGrpc;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
+import io.muster.rpc.v1.SetSettingsRequest;
+import io.muster.rpc.v1.SettingChange;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.rpc.v1.WatchReply;
 import io.muster.rpc.v1.WatchRequest;
@@ -191,6 +197,59 @@ class TlsClusterTest {
         assertThatThrownBy(() -> Answers.await(own.setBrokerFence(
                         SetBrokerFenceRequest.newBuilder().setId(1).build())))
                 .hasMessageContaining("node/2 may not call");
+    }
+
+    @Test
+    void memberManagesResourcesOnlyWhileAnOperatorPermitsIt() {
+        String key = "security.members.manage.resources";
+        MusterAdmin own = cluster.member(2).admin();
+        Answers.await(own.createResource(CreateResourceRequest.newBuilder()
+                .setName("task")
+                .setPartitions(1)
+                .setReplicas(1)
+                .setStateKind(StateKind.STATE_DURABLE)
+                .build()));
+        AlterResourceRequest task =
+                AlterResourceRequest.newBuilder().setName("task").build();
+        AlterResourceRequest unclean = task.toBuilder()
+                .setFailures(FailurePolicy.newBuilder().setUncleanElection(true))
+                .build();
+        assertThatThrownBy(() -> Answers.await(own.setPaused("task", true))).hasMessageContaining(key + "=true");
+        assertThatThrownBy(() -> Answers.await(own.deleteResource("task"))).hasMessageContaining(key + "=true");
+        assertThatThrownBy(() -> set(own, key, "true")).hasMessageContaining("node/2 may not call");
+
+        try (Credentials carl =
+                        credentials(certificates.issue(Principal.Kind.OPERATOR, "carl", TIMEOUT.multipliedBy(60)));
+                MusterAdmin operator = MusterAdmin.connect(cluster.bootstrap(), TIMEOUT, carl)) {
+            set(operator, key, "true");
+            assertThat(Answers.await(own.setPaused("task", true)).getResource().getPaused())
+                    .isTrue();
+            AlterResourceRequest lossy =
+                    task.toBuilder().setPaused(false).setAcceptLoss(true).build();
+            for (AlterResourceRequest risky : List.of(lossy, unclean)) {
+                assertThatThrownBy(() -> Answers.await(own.alterResource(risky)))
+                        .hasMessageContaining("require an operator's certificate");
+            }
+            assertThatThrownBy(() -> Answers.await(own.electLeader(ElectLeaderRequest.getDefaultInstance())))
+                    .hasMessageContaining("node/2 may not call");
+            Answers.await(own.setPaused("task", false));
+            Answers.await(operator.alterResource(unclean));
+            assertThat(Answers.await(own.alterResource(
+                                    unclean.toBuilder().putProperties("url", "b").build()))
+                            .getResource()
+                            .getPropertiesMap())
+                    .as("repeating the operator's choice enables nothing")
+                    .containsEntry("url", "b");
+            Answers.await(own.deleteResource("task"));
+            set(operator, key, "false");
+        }
+        assertThatThrownBy(() -> Answers.await(own.deleteResource("task"))).hasMessageContaining(key + "=true");
+    }
+
+    private static void set(MusterAdmin admin, String key, String value) {
+        Answers.await(admin.setSettings(SetSettingsRequest.newBuilder()
+                .addChanges(SettingChange.newBuilder().setKey(key).setValue(value))
+                .build()));
     }
 
     @Test

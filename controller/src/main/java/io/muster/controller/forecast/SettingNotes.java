@@ -48,6 +48,7 @@ final class SettingNotes {
         Map<String, String> reasons = new HashMap<>();
         put(reasons, STAYS_AWAY, FLAP_FREE_LOSSES, FLAP_WINDOW_MS, FLAP_WAIT_MS, FLAP_WAIT_MAX_MS);
         put(reasons, "only brokers without replicas are forgotten", ControllerKeys.FORGET_AFTER_MS);
+        put(reasons, "a forecast does not check permissions", ControllerKeys.MEMBERS_MANAGE_RESOURCES);
         put(reasons, LEADS, PARKING_OWNERS, PARKING_WINDOW_MS, PARKING_MAX_SHARE);
         put(
                 reasons,

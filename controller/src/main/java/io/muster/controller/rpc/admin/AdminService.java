@@ -142,13 +142,21 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void alterResource(AlterResourceRequest request, StreamObserver<CreateResourceReply> reply) {
-        changes.change(
-                new AdminChange<>(AlterResource.of(request), request.getOptions(), CreateResourceReply.class), reply);
+        reads.withImage(false, reply, image -> {
+            NodeRights.check(request, image, controller.settings().node());
+            changes.change(
+                    new AdminChange<>(AlterResource.of(request), request.getOptions(), CreateResourceReply.class),
+                    reply);
+        });
     }
 
     @Override
     public void deleteResource(DeleteResourceRequest request, StreamObserver<ChangeReply> reply) {
-        changes.change(new AdminChange<>(new DeleteResource(request), request.getOptions(), ChangeReply.class), reply);
+        reads.withImage(false, reply, image -> {
+            NodeRights.checkManagesResources(image, controller.settings().node());
+            changes.change(
+                    new AdminChange<>(new DeleteResource(request), request.getOptions(), ChangeReply.class), reply);
+        });
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.muster.controller.rpc.admin;
 
+import io.muster.config.ClusterKeys;
+import io.muster.config.ConfigKey;
+import io.muster.config.ControllerKeys;
 import io.muster.config.QuorumKeys;
 import io.muster.config.Settings;
 import io.muster.error.ErrorCode;
@@ -7,6 +10,7 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.OperationKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
+import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeOperationRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeVotersRequest;
@@ -18,7 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** What the holder of a node's certificate may change about that node. Operators, and callers without TLS, pass. Stateless. */
+/** What the holder of a node's certificate may change. Operators, and callers without TLS, pass. Stateless. */
 final class NodeRights {
     private static final String OWN_DRAIN = "drain its own leaderships, and undo that.";
 
@@ -65,6 +69,28 @@ final class NodeRights {
                 node -> own.get(QuorumKeys.AUTO_JOIN) || voters.stream().anyMatch(voter -> node.isNode(voter.nodeId())),
                 "become a voter if the voters have controller.quorum.auto.join.enable=true. Set that, or run 'muster quorum add-voter "
                         + request.getAdd() + "'.");
+    }
+
+    /** @param own the settings of the controller's node */
+    static void check(AlterResourceRequest request, MetadataImage image, Settings own) {
+        checkManagesResources(image, own);
+        boolean enablesUncleanElection = request.getFailures().getUncleanElection()
+                && image.resource(request.getName())
+                        .filter(resource -> resource.policy().failures().getUncleanElection())
+                        .isEmpty();
+        require(
+                node -> !request.getAcceptLoss() && !enablesUncleanElection,
+                "alter, pause, resume and delete resources; accepting data loss and enabling unclean election require an "
+                        + "operator's certificate.");
+    }
+
+    /** @param own the settings of the controller's node */
+    static void checkManagesResources(MetadataImage image, Settings own) {
+        ConfigKey<Boolean> key = ControllerKeys.MEMBERS_MANAGE_RESOURCES;
+        require(
+                node -> ClusterKeys.over(own, image.settings().values()).get(key),
+                "create resources. An operator can permit nodes to alter, pause, resume and delete them: 'muster settings set "
+                        + key.name() + "=true'.");
     }
 
     private static boolean isOwnDrain(Principal node, OperationKind kind, List<Integer> brokers) {
