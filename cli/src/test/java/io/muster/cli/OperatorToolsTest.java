@@ -3,9 +3,14 @@ package io.muster.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.cli.output.Screen;
+import io.muster.client.MusterAdmin;
 import io.muster.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -26,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /** The commands that look at a cluster, against real nodes. */
@@ -60,6 +66,34 @@ class OperatorToolsTest {
 
     private Outcome muster(String line) {
         return Outcome.at(cluster.bootstrap(), line.split(" "));
+    }
+
+    @Test
+    void growingAResourceWarnsThatKeysMove() throws IOException {
+        String warning = "Adding partitions to orders maps existing keys to other partitions";
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(MusterAdmin.class);
+        log.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(log);
+        try {
+            assertThat(muster("resources alter orders --partitions 3 --dry-run").out())
+                    .contains(warning);
+            assertThat(muster("resources alter orders --partitions 2").err()).isEmpty();
+            assertThat(muster("resources alter orders --weight 50").err()).isEmpty();
+            assertThat(muster("resources alter orders --partitions 3").err()).contains("Warning: " + warning);
+            String plan = muster("resources alter orders --partitions 4 --dry-run -o json")
+                    .out();
+            assertThat(muster("plan apply " + Files.writeString(dir.resolve("plan.json"), plan))
+                            .err())
+                    .contains("Warning: " + warning);
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
+        assertThat(log.list)
+                .hasSize(2)
+                .allMatch(event -> event.getFormattedMessage().startsWith(warning));
     }
 
     @Test

@@ -192,12 +192,13 @@ public final class MusterAdmin implements AdminShortcuts, AutoCloseable {
                 (stub, sent) -> PolicyLevel.checked(stub, request.getFailures()).createResource(sent));
     }
 
-    /** Changes a resource's partition count, replica count or policy. */
+    /** Changes a resource's partition count, replica count or policy. Adding partitions moves keys, and logs a warning. */
     @Override
     public CompletionStage<CreateResourceReply> alterResource(AlterResourceRequest request) {
         return calls.change(
                 request,
-                (stub, sent) -> PolicyLevel.checked(stub, request.getFailures()).alterResource(sent));
+                (stub, sent) -> GrowthWarning.logged(
+                        sent, PolicyLevel.checked(stub, request.getFailures()).alterResource(sent)));
     }
 
     /** Deletes a resource and its partitions. */

@@ -22,6 +22,8 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.KeyMoves;
+import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ForecastReply;
 import io.muster.rpc.v1.ForecastRequest;
@@ -192,10 +194,12 @@ public final class Forecast {
     private void alter(AlterResourceRequest request) {
         MetadataImage old = cluster.image();
         cluster.decide(AlterResource.of(request));
-        String effect = SetPolicy.effectOnWrites(
-                old,
-                KnownResources.resource(old, request.getName()),
-                KnownResources.resource(cluster.image(), request.getName()));
+        Resource resource = KnownResources.resource(old, request.getName());
+        if (request.getPartitions() > resource.partitions()) {
+            notes.add(KeyMoves.warning(resource.name()));
+        }
+        String effect =
+                SetPolicy.effectOnWrites(old, resource, KnownResources.resource(cluster.image(), request.getName()));
         if (!effect.isEmpty()) {
             notes.add(Sentences.begin(effect) + ".");
         }

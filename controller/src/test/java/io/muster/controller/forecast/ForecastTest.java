@@ -19,6 +19,7 @@ import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.BrokerLoad;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.ForecastReply;
@@ -216,6 +217,22 @@ class ForecastTest {
                 Supposition.newBuilder().setLostBroker(3));
         assertThat(lost.getReplacementDelayMs()).isEqualTo(90_000);
         assertThat(forecast().getReplacementDelayMs()).isZero();
+    }
+
+    @Test
+    void onlyGrowthWarnsThatKeysMove() {
+        cluster("a", "b");
+        decider.create("keyed", 4, 1);
+        AlterResourceRequest.Builder alter = AlterResourceRequest.newBuilder().setName("keyed");
+
+        assertThat(forecast(Supposition.newBuilder().setAlteration(alter.setPartitions(5)))
+                        .getNotesList())
+                .singleElement()
+                .asString()
+                .contains("keyed maps existing keys to other partitions");
+        assertThat(forecast(Supposition.newBuilder().setAlteration(alter.setPartitions(4)))
+                        .getNotesList())
+                .isEmpty();
     }
 
     @Test

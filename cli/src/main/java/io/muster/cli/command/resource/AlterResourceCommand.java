@@ -3,7 +3,9 @@ package io.muster.cli.command.resource;
 import io.muster.cli.command.ChangeArguments;
 import io.muster.cli.command.ClusterCommand;
 import io.muster.cli.command.resource.ResourcesCommand.Proof;
+import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
+import io.muster.metadata.image.resource.KeyMoves;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.Supposition;
@@ -13,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -36,7 +39,8 @@ public final class AlterResourceCommand extends ClusterCommand<CreateResourceRep
     @Option(
             names = "--partitions",
             paramLabel = "P",
-            description = "New number of partitions; it cannot decrease. Cannot be combined with other changes.")
+            description = "New number of partitions; it cannot decrease. Existing keys then map to other partitions. "
+                    + "Cannot be combined with other changes.")
     private @Nullable Integer partitions;
 
     @Option(names = "--replicas", paramLabel = "R", description = "New number of replicas per partition.")
@@ -155,7 +159,17 @@ public final class AlterResourceCommand extends ClusterCommand<CreateResourceRep
 
     @Override
     protected CompletionStage<CreateResourceReply> ask(MusterAdmin admin) {
-        return admin.alterResource(request());
+        CreateResourceReply reply = Answers.await(admin.alterResource(request()));
+        warnOfGrowth(request(), reply, err());
+        return CompletableFuture.completedStage(reply);
+    }
+
+    /** Warns that keys move if the request has added partitions. */
+    public static void warnOfGrowth(AlterResourceRequest request, CreateResourceReply reply, PrintWriter err) {
+        if (request.hasPartitions() && reply.getOffset() >= 0) {
+            err.println("Warning: " + KeyMoves.warning(request.getName()));
+            err.flush();
+        }
     }
 
     @Override
