@@ -3,6 +3,7 @@ package io.muster.node;
 import io.muster.config.BrokerKeys;
 import io.muster.config.ClusterKeys;
 import io.muster.config.ConfigKey;
+import io.muster.config.ControllerKeys;
 import io.muster.config.QuorumKeys;
 import io.muster.config.Role;
 import io.muster.config.Voter;
@@ -15,6 +16,7 @@ import io.muster.node.config.NodeConfig;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.text.OneLine;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,13 +45,30 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
             BrokerKeys.DRIFT_MARGIN_MS,
             BrokerKeys.HEARTBEAT_INTERVAL_MS,
             BrokerKeys.PROOF_OF_DEATH,
-            QuorumKeys.ELECTION_TIMEOUT_MS);
+            QuorumKeys.ELECTION_TIMEOUT_MS,
+            ControllerKeys.MEMBERS_MANAGE_RESOURCES);
 
-    /** The settings of this node that should be the same on every node. */
-    static Map<String, String> sharedSettings(NodeConfig config) {
+    /** The values that this node offers for comparison, by {@link #sharedName}. */
+    static Map<String, String> sharedSettings(NodeConfig config, MetadataImage image) {
         Map<String, String> values = new TreeMap<>();
-        SHARED.forEach(key -> values.put(key.name(), String.valueOf(config.get(key))));
+        compared(config, image).forEach(key -> values.put(sharedName(key), String.valueOf(config.get(key))));
         return values;
+    }
+
+    /** The keys whose value in this node's config has an effect. */
+    private static List<ConfigKey<?>> compared(NodeConfig config, MetadataImage image) {
+        return SHARED.stream()
+                .filter(key -> uses(config, key) && image.settings().find(key.name()).isEmpty())
+                .toList();
+    }
+
+    private static boolean uses(NodeConfig config, ConfigKey<?> key) {
+        return !Collections.disjoint(key.roles(), config.roles());
+    }
+
+    /** Brokers of earlier releases compare every name that they know, so a key that only voters use gets a prefix. */
+    private static String sharedName(ConfigKey<?> key) {
+        return key.roles().contains(Role.BROKER) ? key.name() : Role.CONTROLLER.word() + "/" + key.name();
     }
 
     /** One sentence for each setting of the config file that has no effect, because the cluster has another value. */
@@ -57,7 +76,8 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
         List<String> found = new ArrayList<>();
         for (SettingRecord set : image.settings().all()) {
             ClusterKeys.find(set.getKey())
-                    .filter(key -> config.settings().isGiven(key)
+                    .filter(key -> uses(config, key)
+                            && config.settings().isGiven(key)
                             && ClusterKeys.isReadable(set.getKey(), set.getValue())
                             && !ClusterKeys.valueIn(config.settings(), key).equals(set.getValue()))
                     .ifPresent(key -> found.add(key.name() + " is "
@@ -141,7 +161,7 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
             found.add(who + ", which is not a voter; correct controller.quorum.bootstrap.servers.");
             return;
         }
-        List<String> own = voters(config.voters());
+        List<String> own = config.isController() ? voters(config.voters()) : List.of();
         if (!own.isEmpty() && node.getQuorumVotersCount() > 0 && !own.equals(node.getQuorumVotersList())) {
             found.add("controller.quorum.voters is " + String.join(",", own) + " here and "
                     + String.join(",", node.getQuorumVotersList()) + " at node " + node.getNodeId()
@@ -153,17 +173,7 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
             found.add(who + ", whose advertised.listener is " + node.getAdvertisedListener()
                     + "; use the same address in both settings.");
         }
-        sharedSettings(config).forEach((key, here) -> {
-            String there = node.getSharedSettingsMap().getOrDefault(key, here);
-            if (!there.equals(here) && image.settings().find(key).isEmpty()) {
-                found.add(key + " is " + here + " here and " + there + " at node " + node.getNodeId()
-                        + ". The controller's value applies, and any voter may become the controller: set it"
-                        + " to the same value on every node"
-                        + (ClusterKeys.find(key).isPresent()
-                                ? ", or for the cluster with 'muster settings set'."
-                                : "."));
-            }
-        });
+        compared(config, image).forEach(key -> compareSetting(key, node, found));
         String noted = node.getKnownDirectoriesMap().get(config.nodeId());
         // The note is about the initial voter. One that replaces it has another directory, and a Raft id such as
         // "2-9f86d081884c".
@@ -172,6 +182,21 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
         if (noted != null && !isReplacement && !noted.equals(identity.directoryId())) {
             found.add("Node " + node.getNodeId() + " knows voter " + config.nodeId() + " with the directory " + noted
                     + ", but " + config.logDir() + " is the directory " + identity.directoryId() + ".");
+        }
+    }
+
+    private void compareSetting(ConfigKey<?> key, DescribeNodeReply voter, List<String> found) {
+        String here = String.valueOf(config.get(key));
+        // Voters of earlier releases use no prefix.
+        String there = voter.getSharedSettingsOrDefault(
+                sharedName(key), voter.getSharedSettingsOrDefault(key.name(), here));
+        if (!there.equals(here)) {
+            found.add(key.name() + " is " + here + " here and " + there + " at node " + voter.getNodeId()
+                    + ". The controller's value applies, and any voter may become the controller: set it"
+                    + " to the same value on every " + (key.roles().contains(Role.BROKER) ? "node" : "voter")
+                    + (ClusterKeys.find(key.name()).isPresent()
+                            ? ", or for the cluster with 'muster settings set'."
+                            : "."));
         }
     }
 

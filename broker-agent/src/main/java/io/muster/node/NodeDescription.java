@@ -19,6 +19,7 @@ final class NodeDescription {
     private final DescribeNodeReply fixed;
     private final StorageDirectory storage;
     private final ConfigDriftMonitor facts;
+    private final NodeConfig config;
     private final Supplier<MetadataImage> image;
     private final @Nullable VoterRole voter;
     private final @Nullable Agent agent;
@@ -32,6 +33,7 @@ final class NodeDescription {
             @Nullable VoterRole voter,
             @Nullable Agent agent) {
         StorageIdentity identity = storage.identity();
+        this.config = config;
         this.storage = storage;
         this.facts = facts;
         this.image = image;
@@ -47,7 +49,6 @@ final class NodeDescription {
                 .setMaxFormatLevel(LogCodec.NEWEST_LEVEL)
                 .setAdvertisedListener(config.advertisedListener().toString())
                 .addAllQuorumVoters(FactComparison.voters(config.voters()))
-                .putAllSharedSettings(FactComparison.sharedSettings(config))
                 .addAllRoles(config.roles().stream().map(Role::word).sorted().toList())
                 .build();
     }
@@ -56,9 +57,8 @@ final class NodeDescription {
         DescribeNodeReply.Builder reply = fixed.toBuilder()
                 .setControllerId(-1)
                 .setNewestGeneration(storage.newestGeneration())
+                .putAllSharedSettings(FactComparison.sharedSettings(config, image.get()))
                 .addAllDifferences(facts.own());
-        // What is set for the cluster need not be the same in the files.
-        image.get().settings().all().forEach(set -> reply.removeSharedSettings(set.getKey()));
         if (voter != null) {
             voter.describe(request, reply);
         } else if (agent != null) {

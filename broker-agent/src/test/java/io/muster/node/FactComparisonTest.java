@@ -188,4 +188,38 @@ class FactComparisonTest {
                 .startsWith(
                         "broker.session.timeout.ms is 4000 in the config of this node, but 6000 is set for the cluster");
     }
+
+    private NodeConfig config(String lines) throws IOException {
+        return NodeConfigReader.read(Files.writeString(
+                dir.resolve("other.properties"),
+                "security.mode=off\nlog.dir=/data\nlistener=h9:9090\n"
+                        + "controller.quorum.bootstrap.servers=h1:9090,h2:9090,h3:9090\n" + lines));
+    }
+
+    @Test
+    void aBrokerComparesNoKeyThatOnlyVotersUse() throws IOException {
+        NodeConfig broker = config("node.id=9\nprocess.roles=broker\ncontroller.quorum.voters=1@h1:7071\n");
+        comparison = new FactComparison(broker, new StorageIdentity("c-1", 9, "d9", 0), "i9");
+        node(2).putSharedSettings("quorum.election.timeout.ms", "1500")
+                .putSharedSettings("broker.proof.of.death.enabled", "false");
+        assertThat(differences(List.of())).isEmpty();
+
+        node(2).putSharedSettings("broker.lease.ms", "1900");
+        assertThat(differences(List.of())).singleElement().asString().startsWith("broker.lease.ms is");
+    }
+
+    @Test
+    void votersCompareTheirKeysWithEveryReleaseAndHideThemFromEarlierBrokers() throws IOException {
+        NodeConfig voter = config("node.id=2\nprocess.roles=controller\nquorum.election.timeout.ms=1500\n"
+                + "controller.quorum.voters=" + String.join(",", VOTERS));
+        Map<String, String> shared = FactComparison.sharedSettings(voter, MetadataImage.EMPTY);
+        assertThat(shared).doesNotContainKeys("quorum.election.timeout.ms", "broker.proof.of.death.enabled");
+        assertThat(FactComparison.sharedSettings(voter, withSessionTimeout("6000")))
+                .doesNotContainKey("broker.session.timeout.ms");
+
+        node(2).putAllSharedSettings(shared);
+        assertTold("quorum.election.timeout.ms is 500 here and 1500 at node 2", "on every voter");
+        node(2).clearSharedSettings().putSharedSettings("quorum.election.timeout.ms", "900");
+        assertTold("quorum.election.timeout.ms is 500 here and 900 at node 2");
+    }
 }
