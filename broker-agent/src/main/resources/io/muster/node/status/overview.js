@@ -131,7 +131,7 @@ function versions(cluster, nodes) {
 
 function history(cluster) {
   const wanted = choices().get('find') ?? '';
-  const matches = ({cause}) => `${cause.sentence} ${cause.actor} ${words(cause.kind)} ${cause.requestId}`.toLowerCase().includes(wanted.toLowerCase());
+  const matches = ({cause, effects}) => `${cause.sentence} ${effects.join(' ')} ${cause.actor} ${words(cause.kind)} ${cause.requestId}`.toLowerCase().includes(wanted.toLowerCase());
   const body = cluster.changes ? changes(cluster.changes.filter(matches), CHANGES_SHOWN) : html`<p class="quiet">Loading…</p>`;
   return card('history', 'Latest changes', 'full', body, html`
     <span><input type="search" aria-label="Filter the changes" placeholder="Filter" .value=${wanted} @input=${e => choose('find', e.target.value)}>

@@ -11,8 +11,7 @@ public final class HistoryPrinter {
     private HistoryPrinter() {}
 
     /**
-     * Prints one change: offset, time, kind, actor and sentence, and below them its effects on the filtered partition,
-     * broker or resource.
+     * Prints one change: offset, time, kind, actor and sentence, and below them its effects.
      */
     public static void line(HistoryChange change, PrintWriter out) {
         var cause = change.getCause();

@@ -42,7 +42,19 @@ final class HistoryFilter {
         List<String> effects = new ArrayList<>();
         boolean concerns = (!wanted.hasBroker() || broker(applied, wanted.getBroker(), effects))
                 && (wanted.getResource().isEmpty() || resource(applied, wanted.getResource(), effects));
-        return concerns ? Optional.of(change(applied, effects)) : Optional.empty();
+        if (!concerns) {
+            return Optional.empty();
+        }
+        if (!wanted.hasPartition()) {
+            effects.addAll(NamedPartitions.of(applied, this::isWanted));
+        }
+        return Optional.of(change(applied, effects));
+    }
+
+    private boolean isWanted(PartitionState state) {
+        return (!wanted.hasBroker() || state.hasReplica(wanted.getBroker()))
+                && (wanted.getResource().isEmpty()
+                        || wanted.getResource().equals(state.resource().name()));
     }
 
     /** Whether its offset, its time and its cause are asked for. */

@@ -13,13 +13,12 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** The newest changes, in memory: the history on the disk costs a replay of the log for each reading. Not thread-safe. */
 public final class RecentChanges {
-    /** A sentence has a few hundred characters, so these take about a megabyte. */
+    /** A change has a few hundred characters, so these take one or two megabytes. */
     static final int KEPT = 2_000;
 
     private static final int NOTABLE_SHOWN = 100;
@@ -31,7 +30,7 @@ public final class RecentChanges {
     private final Map<Integer, HistoryChange> ofBrokers = new HashMap<>();
 
     public void add(Applied applied) {
-        HistoryChange change = HistoryFilter.change(applied, List.of());
+        HistoryChange change = HistoryFilter.change(applied, NamedPartitions.of(applied));
         keep(all, change, KEPT);
         if (!Causes.isRoutine(change.getCause())) {
             if (!isPieceInBetween(applied)) {

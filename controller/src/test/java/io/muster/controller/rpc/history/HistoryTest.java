@@ -24,6 +24,7 @@ import io.muster.rpc.v1.DescribePartitionReply;
 import io.muster.rpc.v1.DescribePartitionRequest;
 import io.muster.rpc.v1.HistoryChange;
 import io.muster.rpc.v1.LoadReport;
+import io.muster.rpc.v1.MovePartitionRequest;
 import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.ReadHistoryReply;
 import io.muster.rpc.v1.ReadHistoryRequest;
@@ -128,6 +129,34 @@ class HistoryTest {
                 .as("broker 1 gained what broker 2 lost")
                 .last()
                 .satisfies(change -> assertThat(change.getEffectsList()).anyMatch(e -> e.startsWith("leads ")));
+    }
+
+    @Test
+    void aChangeOfAFewPartitionsNamesThemAndTheirTarget() {
+        int target = 3 - voter.rig.log.image().partitionAt(0).leader();
+        long from = voter.rig.log.image().nextOffset();
+        admin.movePartition(MovePartitionRequest.newBuilder()
+                .setResource("orders")
+                .setPartition(0)
+                .setTo(target)
+                .build());
+
+        for (var request : List.of(all(), all().setResource("orders"))) {
+            assertThat(read(request.setFromOffset(from)))
+                    .flatExtracting(HistoryChange::getEffectsList)
+                    .containsAnyOf("orders/0 moves to broker " + target, "orders/0 is led by broker " + target);
+        }
+    }
+
+    @Test
+    void aChangeOfManyPartitionsNamesNone() {
+        create("many", 12);
+        long from = voter.rig.log.image().nextOffset();
+        fence(2, true);
+
+        HistoryChange fenced = read(all().setFromOffset(from)).get(0);
+        assertThat(fenced.getPartitionsChanged()).isGreaterThan(5);
+        assertThat(fenced.getEffectsList()).isEmpty();
     }
 
     @Test
