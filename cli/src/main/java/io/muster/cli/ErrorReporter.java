@@ -6,9 +6,7 @@ import io.muster.cli.command.Subcommands;
 import io.muster.cli.output.ExitCodes;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.text.OneLine;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -69,18 +67,12 @@ final class ErrorReporter implements IExecutionExceptionHandler, IParameterExcep
         return code;
     }
 
-    /** For a misspelt command: the whole line with the likeliest name in its place, so that it can be pasted. */
     private static void suggest(ParameterException e, PrintWriter err) {
-        if (e instanceof UnmatchedArgumentException unmatched
-                && !unmatched.isUnknownOption()
-                && !unmatched.getSuggestions().isEmpty()) {
-            List<String> words = new ArrayList<>(unmatched.getUnmatched());
-            words.set(0, unmatched.getSuggestions().get(0));
-            words.replaceAll(word -> word.matches("[\\w./:,=@-]+") ? word : "'" + word.replace("'", "'\\''") + "'");
-            err.println("Did you mean: " + e.getCommandLine().getCommandSpec().qualifiedName() + " "
-                    + OneLine.of(String.join(" ", words)));
-        } else {
+        List<String> lines = e instanceof UnmatchedArgumentException unmatched ? Suggestions.of(unmatched) : List.of();
+        if (lines.isEmpty()) {
             UnmatchedArgumentException.printSuggestions(e, err);
+        } else {
+            err.println("Did you mean: " + String.join(System.lineSeparator() + "          or: ", lines));
         }
     }
 

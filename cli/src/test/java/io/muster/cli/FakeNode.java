@@ -80,6 +80,12 @@ final class FakeNode implements AutoCloseable {
     final List<CreateResourceRequest> created = new CopyOnWriteArrayList<>();
     final List<MovePartitionRequest> moved = new CopyOnWriteArrayList<>();
     final List<BrokerInfo> brokers = new CopyOnWriteArrayList<>();
+    final List<SetBrokerCordonRequest> cordons = new CopyOnWriteArrayList<>();
+    /** Its cordon is refused. */
+    volatile int unknownBroker = -1;
+    /** Its cordon passes a dry run, and is then refused. */
+    volatile int failingBroker = -1;
+
     volatile int controllerId;
     volatile String controller = "";
     volatile boolean silent;
@@ -340,6 +346,12 @@ final class FakeNode implements AutoCloseable {
 
         @Override
         public void setBrokerCordon(SetBrokerCordonRequest request, StreamObserver<ChangeReply> observer) {
+            cordons.add(request);
+            if (request.getId() == unknownBroker
+                    || (request.getId() == failingBroker && !request.getOptions().getDryRun())) {
+                observer.onError(ErrorStatus.of(new MusterException(ErrorCode.NOT_FOUND, "No such broker."), ""));
+                return;
+            }
             changed(
                     observer,
                     "Broker " + request.getId() + (request.getCordoned() ? " is cordoned" : " is no longer cordoned")

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,5 +45,29 @@ class MusterCommandTest {
         Main.run(new PrintWriter(new StringWriter()), new PrintWriter(err), "brokrs", "list");
 
         assertThat(err.toString()).contains("use demo, storage, ", "Did you mean: muster brokers");
+    }
+
+    @Test
+    void everySubcommandIsSuggestedWithoutItsGroup() {
+        Map<String, List<String>> groups = new TreeMap<>();
+        ALL.forEach((group, command) -> command.getSubcommands().forEach((name, sub) -> {
+            if (!ALL.containsKey(name) && !sub.getCommandSpec().usageMessage().hidden()) {
+                groups.computeIfAbsent(name, first -> new ArrayList<>()).add(": muster " + group + " " + name + " 2");
+            }
+        }));
+        assertThat(groups).containsKeys("drain", "list");
+        groups.forEach((name, lines) -> assertThat(Outcome.muster(name, "2").err()).contains(lines));
+    }
+
+    @Test
+    void aSubcommandInTheWrongPlaceIsSuggestedWithItsArguments() {
+        assertThat(Outcome.muster("drain", "2", "--reason", "new disks").err())
+                .contains("Did you mean: muster brokers drain 2 --reason 'new disks'");
+        assertThat(Outcome.muster("quorum", "drain", "2").err()).contains("Did you mean: muster brokers drain 2");
+        assertThat(Outcome.muster("brokers", "health").err()).contains("Did you mean: muster health");
+        assertThat(Outcome.muster("list", "brokers").err())
+                .contains("Did you mean: muster brokers list")
+                .doesNotContain("resources list");
+        assertThat(Outcome.muster("brokers", "list", "drain").err()).doesNotContain("brokers drain");
     }
 }

@@ -9,19 +9,23 @@ import io.muster.error.MusterException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** Where a command finds the cluster. */
 public final class BootstrapOption {
+    private static final String LOCAL = "127.0.0.1:9090";
+
     @Option(
             names = "--bootstrap",
             paramLabel = "HOST:PORT[,HOST:PORT...]",
             converter = Addresses.Converter.class,
             description = {
                 "gRPC addresses of one or more nodes. Any node can direct the command to the controller.",
-                "Default: $MUSTER_BOOTSTRAP, else the current context, else 127.0.0.1:9090."
+                "Default: the addresses in a node's file given with --config, else $MUSTER_BOOTSTRAP, else the current "
+                        + "context, else 127.0.0.1:9090."
             })
     private @Nullable Addresses bootstrap;
 
@@ -29,8 +33,8 @@ public final class BootstrapOption {
             names = {"-c", "--config"},
             paramLabel = "FILE",
             description = {
-                "Connect with TLS, using the certificate configured in this file: the .properties file from 'muster cert "
-                        + "user', or a node's config file.",
+                "The .properties file from 'muster cert user', to connect with TLS. Or a node's config file, to connect "
+                        + "to its cluster, with its certificate if it uses TLS.",
                 "Default: $MUSTER_CONFIG, else the context's file, else no TLS."
             })
     private @Nullable Path config;
@@ -65,21 +69,27 @@ public final class BootstrapOption {
     /** Options win over the environment, and that over the context in use. */
     Target target(Map<String, String> environment) {
         Target base = context == null ? implied(environment) : new Contexts(environment).get(context);
+        Path file = config == null ? base.config() : config;
+        Optional<NodeFile> node = Optional.ofNullable(file).flatMap(NodeFile::read);
+        boolean fileWins = base.bootstrap().isEmpty() || (config != null && context == null);
+        String listed = fileWins && node.isPresent() ? node.get().bootstrap() : base.bootstrap();
         try {
-            Addresses addresses = bootstrap == null ? new Addresses.Converter().convert(base.bootstrap()) : bootstrap;
-            return new Target(addresses.joined(), config == null ? base.config() : config);
+            Addresses addresses = bootstrap == null
+                    ? new Addresses.Converter().convert(listed.isEmpty() ? LOCAL : listed)
+                    : bootstrap;
+            return new Target(addresses.joined(), node.map(NodeFile::usesTls).orElse(true) ? file : null);
         } catch (TypeConversionException e) {
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT, "MUSTER_BOOTSTRAP or the context is invalid: " + e.getMessage(), e);
         }
     }
 
-    /** The certificate of the context in use goes to its own cluster only. */
+    /** The certificate of the context in use goes to its own cluster only. The addresses are empty if nothing names any. */
     private Target implied(Map<String, String> environment) {
         Target target = new Target(environment.getOrDefault("MUSTER_BOOTSTRAP", ""), null);
         if (bootstrap == null && target.bootstrap().isEmpty()) {
             Contexts contexts = new Contexts(environment);
-            target = contexts.current().map(contexts::get).orElse(new Target("127.0.0.1:9090", null));
+            target = contexts.current().map(contexts::get).orElse(target);
         }
         String file = environment.getOrDefault("MUSTER_CONFIG", "");
         return file.isEmpty() ? target : new Target(target.bootstrap(), Path.of(file));

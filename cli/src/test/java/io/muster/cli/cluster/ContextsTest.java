@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,5 +62,40 @@ class ContextsTest {
         assertThatThrownBy(() -> new Contexts(environment).set("a b", PROD)).hasMessageContaining("letters");
         environment.put("MUSTER_BOOTSTRAP", "no-port");
         assertThatThrownBy(this::target).hasMessageContaining("MUSTER_BOOTSTRAP");
+    }
+
+    private static Path brokerFile(Path dir, String more) throws IOException {
+        return Files.writeString(
+                dir.resolve("broker.properties"),
+                "node.id=4\nprocess.roles=broker\nlog.dir=/data\nlistener=127.0.0.1:4\n"
+                        + "controller.quorum.bootstrap.servers=127.0.0.1:1,127.0.0.1:2\n" + more);
+    }
+
+    @Test
+    void theFileOfANodeWithoutTlsProvidesItsAddresses(@TempDir Path dir) throws IOException {
+        String file = brokerFile(dir, "").toString();
+        Target ofNode = new Target("127.0.0.1:1,127.0.0.1:2", null);
+        environment.put("MUSTER_CONFIG", file);
+        assertThat(target()).isEqualTo(ofNode);
+        environment.put("MUSTER_BOOTSTRAP", "demo:1");
+        assertThat(target()).isEqualTo(new Target("demo:1", null));
+        assertThat(target("-c", file)).isEqualTo(ofNode);
+        assertThat(target("-c", file, "--bootstrap", "other:1")).isEqualTo(new Target("other:1", null));
+        assertThat(target("-c", file, "--context", "prod").bootstrap()).isEqualTo("prod:1");
+
+        brokerFile(dir, "listner=x\n");
+        assertThatThrownBy(() -> target("-c", file)).hasMessageContaining("unknown key listner");
+    }
+
+    @Test
+    void aFileWithACertificateKeepsTls(@TempDir Path dir) throws IOException {
+        String files = "security.key.file=k\nsecurity.certificate.file=c\nsecurity.ca.file=a\n";
+        Path node = brokerFile(dir, "security.mode=required\n" + files);
+        assertThat(target("-c", node.toString())).isEqualTo(new Target("127.0.0.1:1,127.0.0.1:2", node));
+
+        for (String text : List.of(files, files + "process.roles=broker\n")) {
+            Path partial = Files.writeString(dir.resolve("partial.properties"), text);
+            assertThat(target("-c", partial.toString())).isEqualTo(new Target("127.0.0.1:9090", partial));
+        }
     }
 }

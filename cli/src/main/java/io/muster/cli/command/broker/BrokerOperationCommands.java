@@ -1,6 +1,5 @@
 package io.muster.cli.command.broker;
 
-import io.muster.cli.command.ChangeCommand;
 import io.muster.cli.command.ReadCommand;
 import io.muster.cli.command.ReasonArgument;
 import io.muster.cli.command.WaitOption;
@@ -12,6 +11,7 @@ import io.muster.client.MusterAdmin;
 import io.muster.log.v1.OperationKind;
 import io.muster.rpc.v1.CanStopReply;
 import io.muster.rpc.v1.CanStopRequest;
+import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.FreeBrokerIdRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
@@ -31,12 +31,9 @@ import picocli.CommandLine.Parameters;
 final class BrokerOperationCommands {
     private BrokerOperationCommands() {}
 
-    /** Cordons a broker, or removes the cordon. */
-    abstract static class SetCordon extends ChangeCommand {
+    /** Cordons brokers, or removes their cordons. */
+    abstract static class SetCordon extends BrokerChangeCommand {
         private final boolean cordoned;
-
-        @Parameters(paramLabel = "ID", description = "The broker's node id.")
-        private int id;
 
         @Mixin
         private ReasonArgument reason = new ReasonArgument();
@@ -45,36 +42,36 @@ final class BrokerOperationCommands {
             this.cordoned = cordoned;
         }
 
-        private SetBrokerCordonRequest request() {
+        private SetBrokerCordonRequest request(int id, ChangeOptions options) {
             return SetBrokerCordonRequest.newBuilder()
                     .setId(id)
                     .setCordoned(cordoned)
                     .setReason(reason.text())
-                    .setOptions(change.toOptions())
+                    .setOptions(options)
                     .build();
         }
 
         @Override
-        protected Optional<Supposition> supposed() {
-            return change.isDryRun()
-                    ? Optional.of(Supposition.newBuilder().setCordon(request()).build())
-                    : Optional.empty();
+        Optional<Supposition> supposition(int id) {
+            return Optional.of(Supposition.newBuilder()
+                    .setCordon(request(id, change.toOptions()))
+                    .build());
         }
 
         @Override
-        protected CompletionStage<ChangeReply> ask(MusterAdmin admin) {
-            return admin.setBrokerCordon(request());
+        CompletionStage<ChangeReply> send(MusterAdmin admin, int id, ChangeOptions options) {
+            return admin.setBrokerCordon(request(id, options));
         }
     }
 
-    @Command(name = "cordon", description = "Cordon a broker: it keeps its partitions and is assigned no new ones.")
+    @Command(name = "cordon", description = "Cordon brokers: they keep their partitions and are assigned no new ones.")
     static final class Cordon extends SetCordon {
         Cordon() {
             super(true);
         }
     }
 
-    @Command(name = "uncordon", description = "Make a cordoned or drained broker eligible for partitions again.")
+    @Command(name = "uncordon", description = "Make cordoned or drained brokers eligible for partitions again.")
     static final class Uncordon extends SetCordon {
         Uncordon() {
             super(false);
@@ -260,15 +257,12 @@ final class BrokerOperationCommands {
     @Command(
             name = "free-id",
             description = "Allow a new broker to use the node id of a removed one. The old log.dir is still rejected.")
-    static final class FreeId extends ChangeCommand {
-        @Parameters(paramLabel = "ID", description = "The node id.")
-        private int id;
-
+    static final class FreeId extends BrokerChangeCommand {
         @Override
-        protected CompletionStage<ChangeReply> ask(MusterAdmin admin) {
+        CompletionStage<ChangeReply> send(MusterAdmin admin, int id, ChangeOptions options) {
             return admin.freeBrokerId(FreeBrokerIdRequest.newBuilder()
                     .setId(id)
-                    .setOptions(change.toOptions())
+                    .setOptions(options)
                     .build());
         }
     }

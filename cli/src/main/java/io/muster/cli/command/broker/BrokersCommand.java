@@ -17,6 +17,7 @@ import io.muster.client.locate.Reachability;
 import io.muster.client.status.BrokerHealth;
 import io.muster.log.v1.OperationState;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.DescribeBrokerReply;
 import io.muster.rpc.v1.DescribeBrokerRequest;
@@ -92,9 +93,9 @@ public final class BrokersCommand extends GroupCommand {
         };
     }
 
-    /** Fetches the operations only if one of {@code brokers} takes part in one. */
+    /** Fetches the operations only if one of {@code brokers} takes part in one or may have been drained. */
     private static List<OperationInfo> operationsOf(List<BrokerInfo> brokers, MusterAdmin admin) {
-        return brokers.stream().anyMatch(BrokerInfo::hasOperation)
+        return brokers.stream().anyMatch(broker -> broker.hasOperation() || broker.getCordoned())
                 ? Answers.await(admin.listOperations(ListOperationsRequest.getDefaultInstance()))
                         .getOperationsList()
                 : List.of();
@@ -160,7 +161,7 @@ public final class BrokersCommand extends GroupCommand {
                     .wide("APPLICATION", broker -> Labels.show(new TreeMap<>(broker.getEndpointsMap())))
                     .wide("DATA-FREE", BrokerReports::dataFree)
                     .text("PROBLEMS", BrokerReports::problems)
-                    .text("REASON", BrokerInfo::getReason)
+                    .text("REASON", broker -> BrokerReason.of(broker, operations))
                     .print(out, reply.getBrokersList());
             reply.getBrokersList().stream()
                     .map(BrokersCommand::addressProblem)
@@ -213,10 +214,14 @@ public final class BrokersCommand extends GroupCommand {
         @Parameters(paramLabel = "ID", description = "The broker's node id.")
         private int id;
 
+        private List<OperationInfo> operations = List.of();
+
         @Override
         protected CompletionStage<DescribeBrokerReply> ask(MusterAdmin admin) {
-            return admin.describeBroker(
-                    DescribeBrokerRequest.newBuilder().setId(id).build());
+            DescribeBrokerReply reply = Answers.await(admin.describeBroker(
+                    DescribeBrokerRequest.newBuilder().setId(id).build()));
+            operations = operationsOf(List.of(reply.getBroker()), admin);
+            return CompletableFuture.completedStage(reply);
         }
 
         @Override
@@ -228,7 +233,7 @@ public final class BrokersCommand extends GroupCommand {
                     .add("Duty", b.getDuty())
                     .add("Cordoned", b.getCordoned() ? "yes" : "no")
                     .add("Operation", b.hasOperation() ? b.getOperation() : "")
-                    .add("Reason", b.getReason())
+                    .add("Reason", BrokerReason.of(b, operations))
                     .add("Since", since(b) + " (" + age(b) + ")")
                     .add("Leaders", b.getLeaders())
                     .add("Replicas", b.getReplicas())
@@ -259,12 +264,9 @@ public final class BrokersCommand extends GroupCommand {
         }
     }
 
-    /** Fences a broker, or removes the fence. */
-    abstract static class SetFence extends ChangeCommand {
+    /** Fences brokers, or removes their fences. */
+    abstract static class SetFence extends BrokerChangeCommand {
         private final boolean fenced;
-
-        @Parameters(paramLabel = "ID", description = "The broker's node id.")
-        private int id;
 
         @Mixin
         private ReasonArgument reason = new ReasonArgument();
@@ -274,18 +276,18 @@ public final class BrokersCommand extends GroupCommand {
         }
 
         @Override
-        protected CompletionStage<ChangeReply> ask(MusterAdmin admin) {
+        CompletionStage<ChangeReply> send(MusterAdmin admin, int id, ChangeOptions options) {
             SetBrokerFenceRequest.Builder request = SetBrokerFenceRequest.newBuilder()
                     .setId(id)
                     .setFenced(fenced)
                     .setReason(reason.text());
-            return admin.setBrokerFence(request.setOptions(change.toOptions()).build());
+            return admin.setBrokerFence(request.setOptions(options).build());
         }
     }
 
     @Command(
             name = "fence",
-            description = "Fence a broker: move all its work to others and give it none until " + "'unfence'.")
+            description = "Fence brokers: move all their work to others and give them none until 'unfence'.")
     static final class Fence extends SetFence {
         Fence() {
             super(true);

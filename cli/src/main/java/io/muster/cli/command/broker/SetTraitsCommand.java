@@ -1,9 +1,9 @@
 package io.muster.cli.command.broker;
 
-import io.muster.cli.command.ChangeCommand;
 import io.muster.cli.command.ReasonArgument;
 import io.muster.client.MusterAdmin;
 import io.muster.log.v1.BrokerTraitsRecord;
+import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.SetBrokerTraitsRequest;
 import io.muster.rpc.v1.Supposition;
@@ -14,18 +14,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code muster brokers set}. */
 @Command(
         name = "set",
         description =
-                "Override the configured capacity, rack or tags of a broker, without a restart. Partitions are rebalanced "
+                "Override the configured capacity, rack or tags of brokers, without a restart. Partitions are rebalanced "
                         + "as required.")
-final class SetTraitsCommand extends ChangeCommand {
-    @Parameters(paramLabel = "ID", description = "The broker's node id.")
-    private int id;
-
+final class SetTraitsCommand extends BrokerChangeCommand {
     @Option(names = "--capacity", paramLabel = "N", description = "Its relative capacity; 100 is one share.")
     private @Nullable Integer capacity;
 
@@ -45,7 +41,7 @@ final class SetTraitsCommand extends ChangeCommand {
     @Mixin
     private ReasonArgument reason = new ReasonArgument();
 
-    private SetBrokerTraitsRequest request() {
+    private SetBrokerTraitsRequest request(int id, ChangeOptions options) {
         BrokerTraitsRecord.Builder traits = BrokerTraitsRecord.newBuilder().setBrokerId(id);
         if (capacity != null) {
             traits.setCapacity(capacity);
@@ -60,19 +56,19 @@ final class SetTraitsCommand extends ChangeCommand {
                 .setTraits(traits)
                 .setReset(reset)
                 .setReason(reason.text())
-                .setOptions(change.toOptions())
+                .setOptions(options)
                 .build();
     }
 
     @Override
-    protected Optional<Supposition> supposed() {
-        return change.isDryRun()
-                ? Optional.of(Supposition.newBuilder().setTraits(request()).build())
-                : Optional.empty();
+    Optional<Supposition> supposition(int id) {
+        return Optional.of(Supposition.newBuilder()
+                .setTraits(request(id, change.toOptions()))
+                .build());
     }
 
     @Override
-    protected CompletionStage<ChangeReply> ask(MusterAdmin admin) {
-        return admin.setBrokerTraits(request());
+    CompletionStage<ChangeReply> send(MusterAdmin admin, int id, ChangeOptions options) {
+        return admin.setBrokerTraits(request(id, options));
     }
 }
