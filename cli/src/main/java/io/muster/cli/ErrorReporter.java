@@ -60,15 +60,15 @@ final class ErrorReporter implements IExecutionExceptionHandler, IParameterExcep
         PrintWriter err = command.getErr();
         int code = report(err, ErrorCode.INVALID_ARGUMENT.name(), words(e), ExitCodes.USAGE);
         if (!asJson) {
-            suggest(e, err);
+            suggest(e, List.of(args), err);
             err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
         }
         err.flush();
         return code;
     }
 
-    private static void suggest(ParameterException e, PrintWriter err) {
-        List<String> lines = e instanceof UnmatchedArgumentException unmatched ? Suggestions.of(unmatched) : List.of();
+    private static void suggest(ParameterException e, List<String> args, PrintWriter err) {
+        List<String> lines = e instanceof UnmatchedArgumentException unmatched ? Suggestions.of(unmatched, args) : List.of();
         if (lines.isEmpty()) {
             UnmatchedArgumentException.printSuggestions(e, err);
         } else {

@@ -12,12 +12,15 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class Suggestions {
     private Suggestions() {}
 
-    static List<String> of(UnmatchedArgumentException e) {
+    /** @param args the whole command line */
+    static List<String> of(UnmatchedArgumentException e, List<String> args) {
         List<String> words = e.getUnmatched();
         if (words.isEmpty() || e.isUnknownOption()) {
             return List.of();
         }
-        List<String> rest = words.subList(1, words.size());
+        // picocli omits a later word that names a subcommand from the unmatched ones.
+        boolean isFirst = args.indexOf(words.get(0)) == 0;
+        List<String> rest = isFirst ? args.subList(1, args.size()) : words.subList(1, words.size());
         List<String> lines = e.getCommandLine().getSubcommands().isEmpty() ? List.of() : misplaced(words.get(0), rest);
         if (!lines.isEmpty() || e.getSuggestions().isEmpty()) {
             return lines;

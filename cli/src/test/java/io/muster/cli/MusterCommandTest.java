@@ -51,7 +51,8 @@ class MusterCommandTest {
     void everySubcommandIsSuggestedWithoutItsGroup() {
         Map<String, List<String>> groups = new TreeMap<>();
         ALL.forEach((group, command) -> command.getSubcommands().forEach((name, sub) -> {
-            if (!ALL.containsKey(name) && !sub.getCommandSpec().usageMessage().hidden()) {
+            if (!ALL.containsKey(name) && !command.getCommandSpec().usageMessage().hidden()
+                    && !sub.getCommandSpec().usageMessage().hidden()) {
                 groups.computeIfAbsent(name, first -> new ArrayList<>()).add(": muster " + group + " " + name + " 2");
             }
         }));
