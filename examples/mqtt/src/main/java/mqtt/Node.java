@@ -12,6 +12,8 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.client.Answers;
 import io.muster.client.ResourceSpec;
+import io.muster.routes.Routes;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +87,7 @@ public final class Node implements Workload, IAuthenticator {
     }
 
     private static int partitionOf(String clientId) {
-        return Math.floorMod(clientId.hashCode(), PARTITIONS);
+        return Routes.partitionOf(clientId.getBytes(StandardCharsets.UTF_8), PARTITIONS);
     }
 
     @Override

@@ -87,9 +87,6 @@ public final class Router {
 
     /** Reads memory, and never waits. */
     private Optional<Leader> leaderOf(String name) {
-        int partitions = cluster.routes().partitionsOf(RESOURCE);
-        return partitions == 0
-                ? Optional.empty()
-                : cluster.leaderOf(RESOURCE, Math.floorMod(name.hashCode(), partitions));
+        return cluster.leaderOf(RESOURCE, cluster.routes().partitionOf(RESOURCE, name));
     }
 }

@@ -41,8 +41,7 @@ final class ShardedCache implements Workload {
     /** Answers {@code GET /key} and {@code PUT /key}. The status 503 tells the client to try again. */
     void answer(HttpExchange exchange, Muster muster) throws IOException {
         String key = exchange.getRequestURI().getPath();
-        int partitions = muster.routes().partitionsOf(RESOURCE);
-        int partition = partitions == 0 ? -1 : Math.floorMod(key.hashCode(), partitions);
+        int partition = muster.routes().partitionOf(RESOURCE, key);
         Shard shard = shards.get(partition);
         if (shard == null) {
             redirect(

@@ -56,7 +56,7 @@ final class ShardedStore implements Workload {
 
     void answer(HttpExchange request, Muster muster) throws IOException {
         String name = request.getRequestURI().getPath();
-        int partition = Math.floorMod(name.hashCode(), PARTITIONS);
+        int partition = muster.routes().partitionOf(RESOURCE, name);
         Ownership ownership = led.get(partition);
         if (ownership == null) {
             Optional<Leader> leader = muster.leaderOf(RESOURCE, partition);

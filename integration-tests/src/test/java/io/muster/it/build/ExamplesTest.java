@@ -64,6 +64,23 @@ class ExamplesTest {
                         .isBetween(1, example.equals("replicated-log") ? BROKER_GLUE_LINES_MAX : GLUE_LINES_MAX));
     }
 
+    /** A program that copies {@code hashCode()} routes a key differently from one that calls {@code partitionOf}. */
+    @Test
+    void noPageOrExampleRoutesByHashCode() throws IOException {
+        for (Path root : List.of(EXAMPLES, Path.of("..", "docs"), Path.of("..", "README.md"))) {
+            try (Stream<Path> all = Files.walk(root)) {
+                List<Path> files = all.filter(file -> file.toString().matches(".*\\.(java|md)"))
+                        .toList();
+                assertThat(files).isNotEmpty();
+                for (Path file : files) {
+                    assertThat(Files.readAllLines(file))
+                            .as("%s must use Routes.partitionOf", file)
+                            .noneMatch(line -> line.contains(".hashCode()"));
+                }
+            }
+        }
+    }
+
     @Test
     void helloIsShort() throws IOException {
         List<String> lines = Files.readAllLines(EXAMPLES.resolve("hello/src/main/java/Hello.java"));
