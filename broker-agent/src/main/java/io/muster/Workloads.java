@@ -6,6 +6,7 @@ import io.muster.agent.Partition;
 import io.muster.agent.Preparation;
 import io.muster.agent.ReplicaView;
 import io.muster.agent.Workload;
+import io.muster.agent.work.Forwarding;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,12 +14,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Combinators for workloads. Stateless. */
+/** Factories and combinators for workloads. Stateless. */
 public final class Workloads {
     private Workloads() {}
 
@@ -39,7 +41,29 @@ public final class Workloads {
         return new OnExecutor(executor, workload);
     }
 
-    private record OnExecutor(ExecutorService executor, Workload workload) implements Workload {
+    /**
+     * A workload that runs {@code job} repeatedly for each partition that this broker leads. With a resource of one partition, that is a
+     * singleton job of the cluster.
+     *
+     * <p>Each run is a {@linkplain Ownership#guard guarded action} on a thread of {@code scheduler}. The first one starts as soon as the broker
+     * leads, so two runs on different brokers may be closer than {@code pause}. A run that throws is logged, and the schedule continues.
+     * Runs are skipped while the ownership is suspended, and are never interrupted.
+     *
+     * @param pause the time from the end of one run to the start of the next
+     * @throws IllegalArgumentException unless {@code pause} is positive
+     */
+    public static Workload periodic(ScheduledExecutorService scheduler, Duration pause, Job job) {
+        return new PeriodicWorkload(scheduler, pause, job);
+    }
+
+    /** The work of a {@link #periodic} workload. */
+    @FunctionalInterface
+    public interface Job {
+        /** Runs once, inside the guard of {@code ownership}. */
+        void run(Ownership ownership) throws Exception;
+    }
+
+    private record OnExecutor(ExecutorService executor, Workload workload) implements Forwarding {
         private interface Call {
             void run() throws Exception;
         }
@@ -129,6 +153,21 @@ public final class Workloads {
         }
 
         @Override
+        public @Nullable Workload targetOf(Partition partition) {
+            return workload;
+        }
+
+        @Override
+        public void beforeRelease(Ownership ownership, Duration timeLeft) throws Exception {
+            call(() -> workload.beforeRelease(ownership, timeLeft));
+        }
+
+        @Override
+        public void propertiesChanged(Partition partition, Map<String, String> properties) throws Exception {
+            call(() -> workload.propertiesChanged(partition, properties));
+        }
+
+        @Override
         public void drop(Partition partition) throws Exception {
             call(() -> workload.drop(partition));
         }
@@ -139,7 +178,7 @@ public final class Workloads {
         }
     }
 
-    private static final class ByResource implements Workload {
+    private static final class ByResource implements Forwarding {
         private final Map<String, Workload> workloads;
 
         ByResource(Map<String, Workload> workloads) {
@@ -215,6 +254,21 @@ public final class Workloads {
         @Override
         public @Nullable LogPosition position(Partition partition) throws Exception {
             return of(partition).position(partition);
+        }
+
+        @Override
+        public @Nullable Workload targetOf(Partition partition) {
+            return workloads.get(partition.resource());
+        }
+
+        @Override
+        public void beforeRelease(Ownership ownership, Duration timeLeft) throws Exception {
+            of(ownership.partition()).beforeRelease(ownership, timeLeft);
+        }
+
+        @Override
+        public void propertiesChanged(Partition partition, Map<String, String> properties) throws Exception {
+            of(partition).propertiesChanged(partition, properties);
         }
 
         @Override

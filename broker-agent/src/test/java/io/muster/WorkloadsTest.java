@@ -7,6 +7,8 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.RetryLater;
 import io.muster.agent.Workload;
+import io.muster.agent.core.CallbackKind;
+import io.muster.agent.work.Application;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +54,28 @@ class WorkloadsTest {
         public String unhealthyReason() {
             return "no disk";
         }
+    }
+
+    @Test
+    void wrappersPassOnOptionalCallsAndShowWhoImplementsThem() throws Exception {
+        Workload configured = new Orders() {
+            @Override
+            public void propertiesChanged(Partition partition, Map<String, String> properties) {
+                threads.add(Thread.currentThread().getName() + properties);
+            }
+        };
+        Workload all =
+                Workloads.byResource(Map.of("orders", Workloads.on(executor, configured), "plain", new Orders()));
+
+        all.propertiesChanged(PARTITION, Map.of("url", "a"));
+
+        assertThat(threads).containsExactly("the application's own{url=a}");
+        assertThat(Application.isImplemented(all, CallbackKind.PROPERTIES_CHANGED, PARTITION))
+                .isTrue();
+        assertThat(Application.isImplemented(all, CallbackKind.BEFORE_RELEASE, PARTITION))
+                .isFalse();
+        assertThat(Application.isImplemented(all, CallbackKind.PROPERTIES_CHANGED, new Partition("plain", 2, 0)))
+                .isFalse();
     }
 
     @Test

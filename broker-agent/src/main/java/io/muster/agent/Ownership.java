@@ -52,7 +52,8 @@ public interface Ownership {
 
     /**
      * Runs {@code action} on this thread if the ownership is valid now. A hand-over waits for running guarded actions, up to the release
-     * timeout. An expired lease does not, so keep them shorter than the lease.
+     * timeout; balancing waits until they end. An expired lease does not wait, so an action that is longer than the lease can overlap with
+     * the next owner after a failure.
      *
      * @return the action's result
      * @throws NotOwnerException if the ownership is not valid; the action was not started

@@ -1,9 +1,16 @@
 package io.muster.agent;
 
+import java.util.Map;
+
 /** One request to prepare a replica, as given to {@link Workload#prepareAsync}. Thread-safe; no method blocks. */
 public interface Preparation {
     /** The partition. */
     Partition partition();
+
+    /** The properties of its resource when this request was made; {@link Workload#propertiesChanged} reports later changes. Immutable. */
+    default Map<String, String> properties() {
+        return Map.of();
+    }
 
     /**
      * Reports progress, in any unit. {@code muster partitions describe} and a drain show it. Frequent calls are cheap: the numbers are only

@@ -1,6 +1,7 @@
 package io.muster.agent;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The application's callbacks. Muster calls these methods when this broker gains or loses a replica of a partition, or its leadership.
  *
  * <p>Calls for one partition never overlap and come in this order: {@link #prepare}, then any number of ({@link #lead}, {@link #release}), then
- * {@link #drop}. If a resource is deleted and created again, the new partition's first call on a broker follows the old one's last. Calls for
+ * {@link #drop}. In a planned hand-over, {@link #beforeRelease} precedes {@code release}. If a resource is deleted and created again, the new partition's first call on a broker follows the old one's last. Calls for
  * different partitions run concurrently. A method that is slow or hangs delays its own partition only. If {@code prepare} or {@code lead}
  * throws anything, including an {@code Error}, the call is retried with increasing backoff (one second to one minute), and other partitions are
  * not affected. After each call Muster clears the thread's interrupt status and restores its name and its context class loader. Reasons and
@@ -55,6 +56,16 @@ public interface Workload {
     }
 
     /**
+     * The properties of the partition's resource have changed. Called on the leader and on every standby, after {@link #prepare}. Changes
+     * during a call are coalesced into the next one, so the last call has the current properties. For the initial ones, see
+     * {@link Preparation#properties} and {@link Ownership#resource}.
+     *
+     * @param properties all properties of the resource; immutable
+     * @throws Exception is logged; the call is not retried
+     */
+    default void propertiesChanged(Partition partition, Map<String, String> properties) throws Exception {}
+
+    /**
      * For a replicated resource: the leader, the replicas, their endpoints or the ready set have changed. Start, redirect or stop copying, and
      * return. Called on every replica after {@link #prepare}, and before {@link #lead} at a new epoch; on a former leader, after
      * {@link #release}. Changes during a call are coalesced into the next one, and a view may equal the last.
@@ -95,10 +106,25 @@ public interface Workload {
     void lead(Ownership ownership) throws Exception;
 
     /**
+     * Called before a planned release (a move, balancing, a drain, a pause or an orderly stop), while the ownership is still valid. Finish the
+     * work here, for example with a last flush in {@link Ownership#guard}. The ownership becomes invalid when this method returns or
+     * {@code timeLeft} has passed, and {@link #release} follows. Routes already show the partition without a leader.
+     *
+     * <p>Correctness must not depend on this call. It is skipped if the lease expires, the broker is fenced, the partition is given up or
+     * deleted, or the replica fails. These events also invalidate the ownership during the call.
+     *
+     * @param ownership the one given to {@link #lead}
+     * @param timeLeft the rest of the release timeout, which this call and {@code release} share
+     * @throws Exception is logged; the hand-over continues
+     */
+    default void beforeRelease(Ownership ownership, Duration timeLeft) throws Exception {}
+
+    /**
      * Called when this broker no longer leads the partition. The ownership is already invalid. Stop the work and return.
      *
      * <p>The next leader starts when this method has returned and the last guarded action has finished. It waits up to the resource's release
-     * timeout ({@code broker.release.timeout.ms} unless set), and then for at most one lease. Other partitions are not affected.
+     * timeout ({@code broker.release.timeout.ms} unless set), and then for at most one lease. Balancing waits for guarded actions without a
+     * limit. Other partitions are not affected.
      *
      * @param ownership the one given to {@link #lead}
      * @param timeLeft how long the cluster waits for this call; zero if the lease or the release timeout has expired

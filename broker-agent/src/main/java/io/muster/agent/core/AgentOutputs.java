@@ -1,5 +1,6 @@
 package io.muster.agent.core;
 
+import io.muster.agent.Partition;
 import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.SessionUp;
 
@@ -22,6 +23,9 @@ public interface AgentOutputs {
 
     /** Send this request to every voter, and pass each answer to {@link AgentCore#promised}. Requests may be lost or reordered. */
     void requestLease(LeaseRequest request);
+
+    /** False if the application leaves this method to its default for the partition. The core then skips the steps that only serve the call. */
+    boolean isImplemented(CallbackKind kind, Partition partition);
 
     /** Make this call into the application and answer with {@link AgentCore#callbackReturned}. */
     void run(Callback callback);

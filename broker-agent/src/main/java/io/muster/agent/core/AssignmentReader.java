@@ -56,12 +56,12 @@ record AssignmentReader(int me) {
             }
         }
         for (Resource altered : applied.delta().altered()) {
-            boolean hasOtherFailurePolicy = applied.before()
+            boolean concernsReplicas = applied.before()
                     .resource(altered.id())
-                    .filter(old ->
-                            !old.policy().failures().equals(altered.policy().failures()))
+                    .filter(old -> !old.policy().failures().equals(altered.policy().failures())
+                            || !old.policy().properties().equals(altered.policy().properties()))
                     .isPresent();
-            if (hasOtherFailurePolicy) {
+            if (concernsReplicas) {
                 image.work(me)
                         .replicaSlots()
                         .filter(slot -> altered.partitionAt(slot) >= 0)

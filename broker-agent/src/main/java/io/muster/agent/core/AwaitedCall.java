@@ -36,6 +36,8 @@ record AwaitedCall(long resourceId, @Nullable CallbackKind kind, long id, long p
             case RELEASE -> "release";
             case DROP -> "drop";
             case REPLICAS_CHANGED -> "replicasChanged";
+            case BEFORE_RELEASE -> "beforeRelease";
+            case PROPERTIES_CHANGED -> "propertiesChanged";
         };
     }
 }

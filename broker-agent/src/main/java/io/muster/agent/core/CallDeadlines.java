@@ -121,7 +121,8 @@ final class CallDeadlines {
         // While earlier calls return, this one may only be waiting for a thread.
         boolean queueAdvances =
                 returned.getOrDefault(new CallQueue(call.resourceId(), call.kind()), Long.MAX_VALUE) < call.id();
-        wait.seconds = queueAdvances ? 0 : wait.seconds + 1;
+        Grant grant = replica.grant();
+        wait.seconds = queueAdvances || (grant != null && grant.outwaitsTimeout()) ? 0 : wait.seconds + 1;
         wait.isOverdue = replica.isReleasing()
                 ? wait.seconds > replica.target().releaseTimeout(releaseTime).toSeconds() + RELEASE_GRACE_SECONDS
                 : controllerRetries && wait.seconds > START_SECONDS;

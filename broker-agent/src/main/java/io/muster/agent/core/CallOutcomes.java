@@ -30,7 +30,7 @@ final class CallOutcomes {
                     case REPLICAS_CHANGED ->
                         !replica.target().leads()
                                 && (failure != null || !replica.attempts().isBackingOff(nowNs));
-                    case RELEASE, DROP -> false;
+                    case BEFORE_RELEASE, RELEASE, DROP, PROPERTIES_CHANGED -> false;
                 };
         if (isRetried && !replica.hasFailed()) {
             repeatIfFailed(replica, call.kind(), failure, nowNs);

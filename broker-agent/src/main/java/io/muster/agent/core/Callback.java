@@ -3,6 +3,7 @@ package io.muster.agent.core;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,10 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param id identifies the call when it returns
  * @param kind which method
  * @param partition for which partition
- * @param ownership set for LEAD and RELEASE
- * @param timeLeft for RELEASE: how long the cluster waits for it; zero when the lease has expired
+ * @param ownership set for LEAD, BEFORE_RELEASE and RELEASE
+ * @param timeLeft for BEFORE_RELEASE and RELEASE: how long the cluster waits for it; zero when the lease has expired
  * @param preparation set for PREPARE
  * @param view set for REPLICAS_CHANGED
+ * @param properties for PROPERTIES_CHANGED: those of the resource
  */
 public record Callback(
         long id,
@@ -23,8 +25,9 @@ public record Callback(
         @Nullable Ownership ownership,
         Duration timeLeft,
         @Nullable PreparationHandle preparation,
-        @Nullable ViewDelivery view) {
-    /** A call without a view. */
+        @Nullable ViewDelivery view,
+        Map<String, String> properties) {
+    /** A call without a view or properties. */
     public Callback(
             long id,
             CallbackKind kind,
@@ -32,7 +35,7 @@ public record Callback(
             @Nullable Ownership ownership,
             Duration timeLeft,
             @Nullable PreparationHandle preparation) {
-        this(id, kind, partition, ownership, timeLeft, preparation, null);
+        this(id, kind, partition, ownership, timeLeft, preparation, null, Map.of());
     }
 
     /** This call as it is made after it has waited for a thread for so long. */
@@ -41,6 +44,13 @@ public record Callback(
         return timeLeft.isZero()
                 ? this
                 : new Callback(
-                        id, kind, partition, ownership, left.isNegative() ? Duration.ZERO : left, preparation, view);
+                        id,
+                        kind,
+                        partition,
+                        ownership,
+                        left.isNegative() ? Duration.ZERO : left,
+                        preparation,
+                        view,
+                        properties);
     }
 }

@@ -11,5 +11,9 @@ public enum CallbackKind {
     /** {@link io.muster.agent.Workload#drop}. */
     DROP,
     /** {@link io.muster.agent.Workload#replicasChanged}, and {@link io.muster.agent.Workload#position} with it. */
-    REPLICAS_CHANGED
+    REPLICAS_CHANGED,
+    /** {@link io.muster.agent.Workload#beforeRelease}. */
+    BEFORE_RELEASE,
+    /** {@link io.muster.agent.Workload#propertiesChanged}. */
+    PROPERTIES_CHANGED
 }

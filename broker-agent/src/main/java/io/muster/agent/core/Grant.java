@@ -5,6 +5,8 @@ final class Grant {
     private enum State {
         /** Open at the last check; the application may have closed it since. */
         OPEN,
+        /** Revoked, and still open for {@code beforeRelease}. */
+        FINISHING,
         /** Guards reject new actions, and a hand-over waits for the running ones. */
         CLOSED,
         /** It has outlasted the release timeout, and no lease covers it any more. */
@@ -14,9 +16,37 @@ final class Grant {
     private final OwnershipHandle ownership;
     private State state = State.OPEN;
     private long closedAtNs;
+    private long revokeOffset;
+    private boolean outwaitsTimeout;
 
     Grant(OwnershipHandle ownership) {
         this.ownership = ownership;
+    }
+
+    /** True if the image has just revoked this valid ownership, and nothing else ends it. */
+    boolean isRevokedByPlan(ReplicaTarget target, Standing standing) {
+        return state == State.OPEN && isOnlyRevoked(target, standing) && ownership.isValid();
+    }
+
+    private boolean isOnlyRevoked(ReplicaTarget target, Standing standing) {
+        return target.releases()
+                && target.leaderEpoch() == ownership.epoch()
+                && standing.mayLead()
+                && !standing.leaving()
+                && ownership.givenUpFor() == null
+                && ownership.lease().holds();
+    }
+
+    /**
+     * @param offset the next offset of an image that shows the revoke
+     * @param staysOpen whether {@code beforeRelease} is to be called
+     */
+    void beginPlannedHandOver(long offset, boolean staysOpen) {
+        ownership.beginPlannedHandOver();
+        revokeOffset = offset;
+        if (staysOpen) {
+            state = State.FINISHING;
+        }
     }
 
     /**
@@ -25,10 +55,14 @@ final class Grant {
      * @return true if it was open
      */
     boolean closeIfLost(ReplicaTarget target, Standing standing, long nowNs) {
-        if (state != State.OPEN) {
+        if (ownership.isInPlannedHandOver() && !isOnlyRevoked(target, standing)) {
+            ownership.endPlannedHandOver();
+        }
+        if (!isOpen() || (isFinishing() && ownership.isInPlannedHandOver() && !ownership.isClosed())) {
             return false;
         }
-        if (!ownership.isClosed()
+        if (state == State.OPEN
+                && !ownership.isClosed()
                 && target.leadsAt(ownership.epoch())
                 && standing.mayLead()
                 && !standing.leaving()
@@ -45,6 +79,27 @@ final class Grant {
         return true;
     }
 
+    private boolean isOpen() {
+        return state == State.OPEN || isFinishing();
+    }
+
+    boolean isFinishing() {
+        return state == State.FINISHING;
+    }
+
+    long revokeOffset() {
+        return revokeOffset;
+    }
+
+    /** True while an optional hand-over waits for a guarded action beyond the release timeout. */
+    boolean outwaitsTimeout() {
+        return outwaitsTimeout;
+    }
+
+    void outwaitTimeout(boolean waits) {
+        outwaitsTimeout = waits;
+    }
+
     void abandon() {
         state = State.ABANDONED;
     }
@@ -54,7 +109,7 @@ final class Grant {
     }
 
     boolean isDrained() {
-        return state != State.OPEN && ownership.isDrained();
+        return !isOpen() && ownership.isDrained();
     }
 
     OwnershipHandle ownership() {

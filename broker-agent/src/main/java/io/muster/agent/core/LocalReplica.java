@@ -2,6 +2,7 @@ package io.muster.agent.core;
 
 import io.muster.agent.Partition;
 import io.muster.metadata.image.PartitionState;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +23,13 @@ final class LocalReplica {
     private ReplicaPhase phase = ReplicaPhase.EMPTY;
     private ReplicaValidity validity = ReplicaValidity.CURRENT;
     private @Nullable Grant grant;
-    /** The call in progress. {@code replicasChanged} runs without a change of phase. */
+    /** The call in progress. {@code replicasChanged}, {@code propertiesChanged} and {@code beforeRelease} run without a change of phase. */
     private @Nullable Callback call;
     /** The partition's leader epoch when the last {@code prepare} began. */
     private long preparedAtEpoch;
+
+    /** The properties that the application was last given. */
+    private Map<String, String> knownProperties = Map.of();
 
     /** Null unless the resource is replicated. */
     private @Nullable Replication replication;
@@ -214,15 +218,33 @@ final class LocalReplica {
         if (owesView(standing, nowNs)) {
             return Optional.of(CallbackKind.REPLICAS_CHANGED);
         }
+        if (owesProperties()) {
+            return Optional.of(CallbackKind.PROPERTIES_CHANGED);
+        }
         return onlyIf(
                 target.leads() && standing.mayLead() && standing.tenure().holds() && attempts.isDue(nowNs),
                 CallbackKind.LEAD);
     }
 
     private Optional<CallbackKind> nextCallOfLeader(Standing standing, long nowNs) {
-        return isReleasing()
-                ? Optional.of(CallbackKind.RELEASE)
-                : onlyIf(owesView(standing, nowNs), CallbackKind.REPLICAS_CHANGED);
+        if (isReleasing()) {
+            return Optional.of(CallbackKind.RELEASE);
+        }
+        if (grant != null && grant.isFinishing()) {
+            return Optional.of(CallbackKind.BEFORE_RELEASE);
+        }
+        return owesView(standing, nowNs)
+                ? Optional.of(CallbackKind.REPLICAS_CHANGED)
+                : onlyIf(owesProperties(), CallbackKind.PROPERTIES_CHANGED);
+    }
+
+    boolean owesProperties() {
+        return !knownProperties.equals(target.properties());
+    }
+
+    /** The application gets the current properties now, or does not want them. */
+    void noteProperties() {
+        knownProperties = target.properties();
     }
 
     /**
@@ -260,6 +282,7 @@ final class LocalReplica {
             case PREPARE -> {
                 startOver(phase == ReplicaPhase.EMPTY ? ReplicaPhase.CREATING : ReplicaPhase.PREPARING);
                 preparedAtEpoch = target.leaderEpoch();
+                noteProperties();
                 if (replication != null) {
                     replication.outdateView();
                 }
@@ -273,6 +296,8 @@ final class LocalReplica {
                 }
             }
             case REPLICAS_CHANGED -> Objects.requireNonNull(replication).begin(Objects.requireNonNull(next.view()));
+            case PROPERTIES_CHANGED -> noteProperties();
+            case BEFORE_RELEASE -> {}
         }
     }
 
@@ -294,6 +319,8 @@ final class LocalReplica {
             case RELEASE -> enter(ReplicaPhase.STANDBY);
             case DROP -> enter(ReplicaPhase.EMPTY);
             case REPLICAS_CHANGED -> Objects.requireNonNull(replication).told(failure);
+            case BEFORE_RELEASE -> Objects.requireNonNull(ownership()).close();
+            case PROPERTIES_CHANGED -> {}
         }
     }
 

@@ -19,18 +19,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An ownership within one {@link Tenure}. Thread-safe; guards take no lock. One word holds "closed" and the number of guarded actions in
- * flight.
+ * flight. It counts them in two generations, so that {@link LongActions} can tell one long action from many short ones.
  *
  * <p>Why nothing slips through: an action first counts itself in and only then looks at the closed bit (in the same atomic
  * step) and at the lease. So whoever closes either sees the action in the count and waits for it, or the action sees the
  * closed bit and does not start. Once closed and at zero it stays so: later entrants count in and out without starting.
  *
  * <p>Closing it also binds it to the lease of that moment. A later lease of the tenure does not cover its actions, because the partition
- * may have gone to another broker between the two.
+ * may have gone to another broker between the two. A planned hand-over binds it in the same way before it is closed.
  */
 public final class OwnershipHandle implements Ownership {
     private static final long CLOSED = 1;
     private static final long ONE_ACTION = 2;
+    private static final long ONE_ACTION_OF_OTHER_GENERATION = 1L << 32;
 
     /** How far ahead {@link #validUntilNanos} is while no lease limits the ownership. */
     private static final long UNLIMITED_NS = Duration.ofDays(1).toNanos();
@@ -40,6 +41,12 @@ public final class OwnershipHandle implements Ownership {
     private volatile Tenure tenure;
     private final Host host;
     private final AtomicLong word = new AtomicLong();
+    /** What a new action adds to the word. */
+    private volatile long generation = ONE_ACTION;
+
+    private final AtomicBoolean isWatched = new AtomicBoolean();
+    private volatile boolean isInPlannedHandOver;
+
     /** Set before the closed bit. */
     private volatile @Nullable Lease lastLease;
 
@@ -61,6 +68,9 @@ public final class OwnershipHandle implements Ownership {
 
         /** The application has reported a load for the first time. */
         void reportsLoad(OwnershipHandle ownership);
+
+        /** A guarded action has begun, and the ownership is not watched yet. */
+        void acts(OwnershipHandle ownership);
     }
 
     OwnershipHandle(Partition partition, long epoch, Tenure tenure, Host host) {
@@ -101,17 +111,19 @@ public final class OwnershipHandle implements Ownership {
 
     @Override
     public long validUntilNanos() {
-        return outlivesLease && !isClosed() ? lease().nanoTimeIn(UNLIMITED_NS) : lease().untilNanoTime();
+        return outlivesLease && lastLease == null ? lease().nanoTimeIn(UNLIMITED_NS) : lease().untilNanoTime();
     }
 
     @Override
     public boolean isValid() {
-        return (outlivesLease || tenure.holds()) && !isClosed();
+        boolean isLeased = outlivesLease || tenure.holds();
+        Lease last = lastLease; // second: if the tenure has a later lease, this one is already set
+        return (last == null ? isLeased : last.holds()) && !isClosed();
     }
 
     @Override
     public boolean isSuspended() {
-        return !outlivesLease && !tenure.holds() && !tenure.isOver() && !isClosed();
+        return !outlivesLease && !tenure.holds() && !tenure.isOver() && lastLease == null;
     }
 
     @Override
@@ -130,11 +142,11 @@ public final class OwnershipHandle implements Ownership {
 
     @Override
     public <T> T guard(Callable<T> action) throws Exception {
-        begin();
+        long counted = begin();
         try {
             return action.call();
         } finally {
-            end();
+            end(counted);
         }
     }
 
@@ -151,11 +163,11 @@ public final class OwnershipHandle implements Ownership {
 
     @Override
     public Hold hold() {
-        begin();
+        long counted = begin();
         AtomicBoolean isOpen = new AtomicBoolean(true);
         return () -> {
             if (isOpen.getAndSet(false)) {
-                end();
+                end(counted);
             }
         };
     }
@@ -210,38 +222,83 @@ public final class OwnershipHandle implements Ownership {
     }
 
     /**
-     * A guarded action begins; {@link #end} must follow, from any thread.
+     * A guarded action begins; {@link #end} must follow with the result, from any thread.
      *
      * @throws NotOwnerException if it may not begin; then {@link #end} must not be called
      */
-    public void begin() {
-        long before = word.getAndAdd(ONE_ACTION);
+    private long begin() {
+        long counted = generation;
+        long before = word.getAndAdd(counted);
         String refusal = (before & CLOSED) != 0 ? "it was released" : isCovered() ? "" : "the lease has expired";
         if (!refusal.isEmpty()) {
-            end();
+            end(counted);
             throw new NotOwnerException(this, refusal);
         }
+        if (!isWatched.get() && !isWatched.getAndSet(true)) {
+            host.acts(this);
+        }
+        return counted;
     }
 
     /** A guarded action has ended. */
-    public void end() {
-        if (word.addAndGet(-ONE_ACTION) == CLOSED) {
+    private void end(long counted) {
+        if (word.addAndGet(-counted) == CLOSED) {
             host.changed(this);
         }
     }
 
+    /** Begins the next generation of actions. Returns false, and does nothing, while an action of the previous one still runs. */
+    boolean nextGeneration() {
+        boolean isFirst = generation == ONE_ACTION;
+        long actions = word.get() & ~CLOSED;
+        if ((isFirst ? actions / ONE_ACTION_OF_OTHER_GENERATION : actions % ONE_ACTION_OF_OTHER_GENERATION) != 0) {
+            return false;
+        }
+        generation = isFirst ? ONE_ACTION_OF_OTHER_GENERATION : ONE_ACTION;
+        return true;
+    }
+
+    /** Returns true if no action runs; the next one is then announced through {@link Host#acts}. */
+    boolean unwatchIfIdle() {
+        isWatched.set(false);
+        return !hasActions() || isWatched.getAndSet(true);
+    }
+
+    /** True while a guarded action runs. */
+    public boolean hasActions() {
+        return word.get() >= ONE_ACTION;
+    }
+
     /** True while a guarded action runs under a valid lease. Nobody else may own the partition then, even if this handle is closed. */
     public boolean isActing() {
-        return word.get() >= ONE_ACTION && lease().holds();
+        return hasActions() && lease().holds();
+    }
+
+    /** The image has revoked it while its work was running well. From now on, only the current lease makes it valid. */
+    void beginPlannedHandOver() {
+        bindToLease();
+        isInPlannedHandOver = true;
+    }
+
+    /** A failure has overtaken the hand-over. */
+    void endPlannedHandOver() {
+        isInPlannedHandOver = false;
+    }
+
+    /** True if it was revoked while its work was running well, and nothing has failed since. */
+    public boolean isInPlannedHandOver() {
+        return isInPlannedHandOver;
+    }
+
+    private synchronized void bindToLease() {
+        if (lastLease == null) {
+            lastLease = tenure.lease();
+        }
     }
 
     /** Refuses every new action; those that are running go on. Idempotent. */
     void close() {
-        synchronized (this) {
-            if (lastLease == null) {
-                lastLease = tenure.lease();
-            }
-        }
+        bindToLease();
         word.getAndUpdate(w -> w | CLOSED);
         tenure.signal();
         ReadySetHandle kept = readySet;

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Ownerships {
     private final OwnershipHandle.Host host;
     private final ReplicatedReplicas replicated;
+    private final AgentOutputs outputs;
     private final AgentListener listener;
     private final ReleaseTimeouts timeouts;
 
@@ -37,7 +38,13 @@ final class Ownerships {
     private int open;
 
     /** @param releaseTime how long the cluster waits for {@code release} while the lease holds */
-    Ownerships(OwnershipHandle.Host host, ReplicatedReplicas replicated, Duration releaseTime, AgentListener listener) {
+    Ownerships(
+            OwnershipHandle.Host host,
+            ReplicatedReplicas replicated,
+            Duration releaseTime,
+            AgentOutputs outputs,
+            AgentListener listener) {
+        this.outputs = outputs;
         this.host = host;
         this.replicated = replicated;
         this.releaseTime = releaseTime;
@@ -72,8 +79,17 @@ final class Ownerships {
 
     void closeIfLost(LocalReplica replica, Standing standing, long nowNs) {
         Grant grant = replica.grant();
+        boolean leads = replica.phase() == ReplicaPhase.LEADING;
+        if (grant != null
+                && (leads || replica.phase() == ReplicaPhase.STARTING)
+                && grant.isRevokedByPlan(replica.target(), standing)) {
+            grant.beginPlannedHandOver(
+                    host.image().nextOffset(),
+                    leads && outputs.isImplemented(CallbackKind.BEFORE_RELEASE, replica.partition()));
+        }
         if (grant != null && grant.closeIfLost(replica.target(), standing, nowNs)) {
             open--;
+            replicated.closed(replica);
         }
         noteOutliving(replica);
     }
@@ -112,7 +128,7 @@ final class Ownerships {
         return standing.leaving() ? ReleaseOutcome.LEFT : ReleaseOutcome.HANDED_OVER;
     }
 
-    /** How long the cluster waits for a {@code release} that begins now. */
+    /** How long the cluster waits for a {@code beforeRelease} or {@code release} that begins now. */
     Duration timeLeft(LocalReplica replica, long nowNs) {
         return Objects.requireNonNull(replica.ownership()).lease().holds()
                 ? timeouts.left(replica, nowNs).orElse(replica.target().releaseTimeout(releaseTime))
@@ -123,11 +139,12 @@ final class Ownerships {
         return timeouts;
     }
 
-    /** Closes the partition's guard, if it has one, and does nothing else. */
+    /** Closes the guard of a failed replica, if it has one, and does nothing else. */
     void closeGuard(Partition partition) {
         OwnershipHandle ownership = guards.get(partition);
         if (ownership != null) {
             ownership.close();
+            ownership.endPlannedHandOver();
         }
     }
 

@@ -3,6 +3,7 @@ package io.muster.agent.core;
 import io.muster.agent.Partition;
 import io.muster.agent.Preparation;
 import io.muster.rpc.v1.PrepareProgress;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** One call of {@code prepare}: its cancellation and its progress. Thread-safe. */
 public final class PreparationHandle implements Preparation {
     private final Partition partition;
+    private final Map<String, String> properties;
     private final Consumer<PreparationHandle> onFirstProgress;
 
     private boolean started;
@@ -24,14 +26,21 @@ public final class PreparationHandle implements Preparation {
     private @Nullable CompletableFuture<?> cancelActions;
 
     /** @param onFirstProgress called once, on the application's thread */
-    public PreparationHandle(Partition partition, Consumer<PreparationHandle> onFirstProgress) {
+    public PreparationHandle(
+            Partition partition, Map<String, String> properties, Consumer<PreparationHandle> onFirstProgress) {
         this.partition = partition;
+        this.properties = properties;
         this.onFirstProgress = onFirstProgress;
     }
 
     @Override
     public Partition partition() {
         return partition;
+    }
+
+    @Override
+    public Map<String, String> properties() {
+        return properties;
     }
 
     @Override

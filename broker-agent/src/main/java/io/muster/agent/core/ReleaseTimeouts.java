@@ -14,14 +14,21 @@ import java.util.TreeSet;
 /**
  * Limits how long a hand-over waits for this broker, one partition at a time. When the release timeout has passed, renewals no longer
  * cover that ownership. When its last lease has ended too, the release is acknowledged, although {@code release} or a guarded action
- * still runs. That is as safe as the end of the whole lease, and costs no other partition. Not thread-safe.
+ * still runs. That is as safe as the end of the whole lease, and costs no other partition.
+ *
+ * <p>The timeout also ends an ownership that is still open for {@code beforeRelease}. An optional hand-over then keeps waiting for as long
+ * as a guarded action runs. Not thread-safe.
  */
 final class ReleaseTimeouts {
     private static final SafeLogger LOG = SafeLogger.of(ReleaseTimeouts.class);
 
+    /** How often a hand-over that waits for a guarded action checks whether it is still optional. */
+    private static final long RECHECK_NS = 100_000_000L;
+
     /** What a timer waits for. */
     private enum Awaits {
         TIMEOUT,
+        GUARDED_ACTIONS,
         END_OF_LEASE
     }
 
@@ -31,10 +38,15 @@ final class ReleaseTimeouts {
     private final Map<LocalReplica, Timer> byReplica = new HashMap<>();
     private final NavigableSet<Timer> timers =
             new TreeSet<>(Comparator.comparingLong(Timer::dueNs).thenComparingLong(Timer::number));
+    private final OptionalMoves optional = new OptionalMoves();
     private long count;
 
     ReleaseTimeouts(int me) {
         this.me = me;
+    }
+
+    OptionalMoves optional() {
+        return optional;
     }
 
     /** A hand-over waits for {@code grant}. Does nothing if its timer runs. */
@@ -65,8 +77,9 @@ final class ReleaseTimeouts {
         }
     }
 
-    /** Does what is due, and returns the replicas that have something to report now. */
+    /** Does what is due, and returns the replicas that have a step to take now. */
     List<LocalReplica> expire(long nowNs) {
+        List<LocalReplica> due = new ArrayList<>();
         List<LocalReplica> abandoned = new ArrayList<>();
         while (nextNs() <= nowNs) {
             Timer timer = timers.first();
@@ -74,13 +87,12 @@ final class ReleaseTimeouts {
             OwnershipHandle ownership = timer.grant().ownership();
             stop(replica);
             switch (timer.awaits()) {
-                case TIMEOUT -> {
-                    ownership.stopRenewals();
-                    add(
-                            replica,
-                            timer.grant(),
-                            Awaits.END_OF_LEASE,
-                            ownership.lease().untilNanos());
+                case TIMEOUT, GUARDED_ACTIONS -> {
+                    if (timer.grant().isFinishing()) {
+                        ownership.close();
+                        due.add(replica);
+                    }
+                    timedOut(replica, timer.grant(), nowNs);
                 }
                 case END_OF_LEASE -> {
                     ownership.lease().end();
@@ -97,7 +109,28 @@ final class ReleaseTimeouts {
                     abandoned.get(0).partition(),
                     abandoned.size() > 1 ? " and " + (abandoned.size() - 1) + " more" : "");
         }
-        return abandoned;
+        due.addAll(abandoned);
+        return due;
+    }
+
+    /** The ownership is closed, so no further action can begin. */
+    private void timedOut(LocalReplica replica, Grant grant, long nowNs) {
+        OwnershipHandle ownership = grant.ownership();
+        // A lead that does not return has a deadline, even inside a guard.
+        if (!ownership.lease().holds() || replica.phase() == ReplicaPhase.STARTING) {
+            ownership.endPlannedHandOver();
+        }
+        grant.outwaitTimeout(ownership.isInPlannedHandOver()
+                && ownership.hasActions()
+                && optional.mayBeOptional(replica.partition(), grant.revokeOffset()));
+        if (grant.outwaitsTimeout()) {
+            add(replica, grant, Awaits.GUARDED_ACTIONS, nowNs + RECHECK_NS);
+        } else {
+            ownership.stopRenewals();
+            // The controller leaves the deadline of an optional hand-over to this broker.
+            boolean needsNoLease = replica.target().isTokenFenced() && optional.isListed(replica.partition());
+            add(replica, grant, Awaits.END_OF_LEASE, needsNoLease ? nowNs : ownership.lease().untilNanos());
+        }
     }
 
     /** When {@link #expire} has something to do; {@link Nanos#NEVER} for never. */

@@ -25,17 +25,29 @@ final class ReplicaCalls {
     }
 
     void start(LocalReplica replica, CallbackKind kind, long nowNs) {
+        Map<String, String> properties = replica.target().properties();
+        boolean releases = kind == CallbackKind.RELEASE || kind == CallbackKind.BEFORE_RELEASE;
         Callback call = new Callback(
                 nextId++,
                 kind,
                 replica.partition(),
                 replica.ownership(),
-                kind == CallbackKind.RELEASE ? ownerships.timeLeft(replica, nowNs) : Duration.ZERO,
-                kind == CallbackKind.PREPARE ? new PreparationHandle(replica.partition(), reports::addProgress) : null,
-                kind == CallbackKind.REPLICAS_CHANGED ? replicated.viewOf(replica) : null);
+                releases ? ownerships.timeLeft(replica, nowNs) : Duration.ZERO,
+                kind == CallbackKind.PREPARE
+                        ? new PreparationHandle(replica.partition(), properties, reports::addProgress)
+                        : null,
+                kind == CallbackKind.REPLICAS_CHANGED ? replicated.viewOf(replica) : null,
+                properties);
         replica.begin(call);
         running.put(call.id(), replica);
         outputs.run(call);
+    }
+
+    /** An application without {@code propertiesChanged} is not called. */
+    void skipUnwanted(LocalReplica replica) {
+        if (replica.owesProperties() && !outputs.isImplemented(CallbackKind.PROPERTIES_CHANGED, replica.partition())) {
+            replica.noteProperties();
+        }
     }
 
     /** Forgets a call that has returned. Returns its replica, or null if the call is unknown. */

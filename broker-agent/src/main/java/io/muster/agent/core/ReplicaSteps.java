@@ -212,6 +212,7 @@ final class ReplicaSteps {
                     me,
                     replica.partition());
         }
+        calls.skipUnwanted(replica);
         replica.nextCall(standing, nowNs)
                 .filter(kind -> admits(replica, kind, nowNs))
                 .ifPresent(kind -> call(replica, kind, nowNs));
@@ -254,7 +255,7 @@ final class ReplicaSteps {
             case PREPARE -> prepareAdmission.admits(replica);
             case LEAD -> leadAdmission.admits(replica, nowNs);
             case REPLICAS_CHANGED -> replicated.hasView(replica);
-            case RELEASE, DROP -> true;
+            case BEFORE_RELEASE, RELEASE, DROP, PROPERTIES_CHANGED -> true;
         };
     }
 

@@ -1,9 +1,11 @@
 package io.muster.agent.core;
 
+import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +106,14 @@ record ReplicaTarget(
     /** A replicated partition catches up with its leader at any time instead. */
     boolean copiesInPrepare() {
         return isDurable() && !isReplicated();
+    }
+
+    boolean isTokenFenced() {
+        return resource != null && resource.ownership() == OwnershipMode.TOKEN_FENCED;
+    }
+
+    Map<String, String> properties() {
+        return resource == null ? Map.of() : resource.policy().properties();
     }
 
     boolean servesWithoutQuorum() {

@@ -1,6 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Follower;
+import io.muster.agent.Partition;
 import io.muster.agent.ReplicaView;
 import io.muster.client.follow.RouteBoard;
 import io.muster.metadata.image.Applied;
@@ -23,6 +24,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The replicas of replicated resources on this broker: makes their views and ready sets from the image, and times the lag checks. Not thread-safe. */
@@ -33,6 +35,7 @@ final class ReplicatedReplicas {
     private final LongSupplier brokerEpoch;
     private final LongSupplier clock;
     private final Executor completions;
+    private final Predicate<Partition> hasBeforeRelease;
     private final Set<LocalReplica> all = new LinkedHashSet<>();
     private final PriorityQueue<Check> checks = new PriorityQueue<>(Comparator.comparingLong(Check::atNs));
 
@@ -42,8 +45,15 @@ final class ReplicatedReplicas {
     /**
      * @param brokerEpoch that of this process
      * @param completions runs the application's reactions to its stages, not on the agent's thread
+     * @param hasBeforeRelease whether the application implements that method
      */
-    ReplicatedReplicas(OwnershipHandle.Host host, LongSupplier brokerEpoch, LongSupplier clock, Executor completions) {
+    ReplicatedReplicas(
+            OwnershipHandle.Host host,
+            LongSupplier brokerEpoch,
+            LongSupplier clock,
+            Executor completions,
+            Predicate<Partition> hasBeforeRelease) {
+        this.hasBeforeRelease = hasBeforeRelease;
         this.host = host;
         this.brokerEpoch = brokerEpoch;
         this.clock = clock;
@@ -56,7 +66,11 @@ final class ReplicatedReplicas {
         if (replication == null) {
             return;
         }
-        replication.outdateView();
+        // To the replicas, a leader in beforeRelease still leads: its last writes need the followers' acknowledgements.
+        boolean mayFlush = state != null && mayFlush(state) && hasBeforeRelease.test(replica.partition());
+        if (!mayFlush || replica.target().releases()) {
+            replication.outdateView();
+        }
         replication.dispensable(state != null
                 && state.leader() != PartitionState.NONE
                 && !state.isBelowMinReady()
@@ -68,7 +82,23 @@ final class ReplicatedReplicas {
         }
         if (state != null && replica.leadEpoch() != LocalReplica.NONE) {
             replication.lead(host.nodeId(), replica.leadEpoch(), ReadyState.of(host.image(), state), completions);
-        } else {
+        } else if (!mayFlush || readySetOf(replica) == null) {
+            replication.stopLeading();
+        }
+    }
+
+    private boolean mayFlush(PartitionState state) {
+        return state.isHandingOver()
+                && host.image()
+                        .broker(state.releasing())
+                        .filter(broker -> !broker.isFenced())
+                        .isPresent();
+    }
+
+    /** The replica's ownership was closed. */
+    void closed(LocalReplica replica) {
+        Replication replication = replica.replication();
+        if (replication != null && !replica.target().leads()) {
             replication.stopLeading();
         }
     }

@@ -221,7 +221,7 @@ final class Inbox implements SessionClient.Events, FeedListener {
                             var unused = actions.whenComplete((done, error) -> callbackReturned(callback, failure));
                         },
                         () -> core.callbackReturned(callback.id(), failure, nowNs));
-        if (callback.kind() == CallbackKind.RELEASE) {
+        if (callback.kind() == CallbackKind.RELEASE || callback.kind() == CallbackKind.BEFORE_RELEASE) {
             addUrgent(returned);
         } else {
             add(returned);

@@ -1,7 +1,9 @@
 package io.muster.agent.shell;
 
+import io.muster.agent.Partition;
 import io.muster.agent.core.AgentOutputs;
 import io.muster.agent.core.Callback;
+import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.OwnershipHandle;
 import io.muster.agent.rpc.SessionClient;
 import io.muster.agent.rpc.VoterConnections;
@@ -40,6 +42,11 @@ record Outputs(
     @Override
     public void requestLease(LeaseRequest request) {
         voters.requestLease(request);
+    }
+
+    @Override
+    public boolean isImplemented(CallbackKind kind, Partition partition) {
+        return Application.isImplemented(application.workload(), kind, partition);
     }
 
     @Override

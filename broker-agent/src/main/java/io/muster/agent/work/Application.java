@@ -8,7 +8,9 @@ import io.muster.agent.core.ApplicationText;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.PreparationHandle;
+import java.time.Duration;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -19,36 +21,62 @@ import org.jspecify.annotations.Nullable;
 
 /** The embedded application. Every call of a {@link Workload} method is made here, through the {@link Boundary}. Thread-safe. */
 public final class Application {
+    /** The methods that a class of workloads leaves to the defaults of {@link Workload}, which do nothing. */
+    private static final ClassValue<Set<CallbackKind>> DEFAULTS = new ClassValue<>() {
+        @Override
+        protected Set<CallbackKind> computeValue(Class<?> type) {
+            Set<CallbackKind> kinds = EnumSet.noneOf(CallbackKind.class);
+            if (isDefault(type, "prepare", Partition.class) && isDefault(type, "prepareAsync", Preparation.class)) {
+                kinds.add(CallbackKind.PREPARE);
+            }
+            if (isDefault(type, "drop", Partition.class)) {
+                kinds.add(CallbackKind.DROP);
+            }
+            if (isDefault(type, "beforeRelease", Ownership.class, Duration.class)) {
+                kinds.add(CallbackKind.BEFORE_RELEASE);
+            }
+            if (isDefault(type, "propertiesChanged", Partition.class, Map.class)) {
+                kinds.add(CallbackKind.PROPERTIES_CHANGED);
+            }
+            return kinds;
+        }
+    };
+
     private final Workload workload;
     private final Boundary boundary = new Boundary();
-    /** What the application leaves to the defaults of {@link Workload}, which do nothing. */
-    private final Set<CallbackKind> unused = EnumSet.noneOf(CallbackKind.class);
 
     public Application(Workload workload) {
         this.workload = Objects.requireNonNull(workload, "the workload");
-        if (isDefault("prepare", Partition.class) && isDefault("prepareAsync", Preparation.class)) {
-            unused.add(CallbackKind.PREPARE);
-        }
-        if (isDefault("drop", Partition.class)) {
-            unused.add(CallbackKind.DROP);
-        }
     }
 
-    private boolean isDefault(String method, Class<?>... parameters) {
+    public Workload workload() {
+        return workload;
+    }
+
+    private static boolean isDefault(Class<?> type, String method, Class<?>... parameters) {
         try {
-            return workload.getClass().getMethod(method, parameters).getDeclaringClass() == Workload.class;
+            return type.getMethod(method, parameters).getDeclaringClass() == Workload.class;
         } catch (NoSuchMethodException e) {
             throw new AssertionError(e);
         }
     }
 
     boolean hasHealthCheck() {
-        return !isDefault("unhealthyReason");
+        return !isDefault(workload.getClass(), "unhealthyReason");
     }
 
     /** True if a call of this kind would do nothing: a million replicas need not wait for a thread each. */
     public boolean ignores(CallbackKind kind) {
-        return unused.contains(kind);
+        return DEFAULTS.get(workload.getClass()).contains(kind);
+    }
+
+    /** True if the workload that finally gets the partition's calls overrides the method. */
+    public static boolean isImplemented(Workload workload, CallbackKind kind, Partition partition) {
+        if (workload instanceof Forwarding forwarding) {
+            Workload target = forwarding.targetOf(partition);
+            return target != null && isImplemented(target, kind, partition);
+        }
+        return !DEFAULTS.get(workload.getClass()).contains(kind);
     }
 
     /** Makes the call on this thread. Completes with what it threw or its stage failed with; with null if it succeeded. Throws nothing. */
@@ -102,6 +130,12 @@ public final class Application {
                 workload.prepare(callback.partition());
             }
             case LEAD -> workload.lead(ownership(callback));
+            case PROPERTIES_CHANGED -> workload.propertiesChanged(callback.partition(), callback.properties());
+            case BEFORE_RELEASE -> {
+                if (ownership(callback).isValid()) { // it may have ended while the call waited for a thread
+                    workload.beforeRelease(ownership(callback), callback.timeLeft());
+                }
+            }
             case RELEASE -> workload.release(ownership(callback), callback.timeLeft());
             case DROP -> workload.drop(callback.partition());
             case REPLICAS_CHANGED -> Objects.requireNonNull(callback.view()).tell(workload);

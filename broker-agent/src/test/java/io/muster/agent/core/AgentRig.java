@@ -1,6 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
 import io.muster.agent.script.LogScript;
 import io.muster.config.Settings;
 import io.muster.log.v1.BrokerState;
@@ -10,13 +11,16 @@ import io.muster.metadata.image.Applied;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.LeaseRequest;
+import io.muster.rpc.v1.OptionalReleases;
 import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.Registered;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionRefused;
 import io.muster.rpc.v1.SessionUp;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +50,12 @@ final class AgentRig implements AgentOutputs, AgentListener {
     final List<Long> generations = new ArrayList<>();
     final List<Callback> cancelled = new ArrayList<>();
     final List<String> leaseEvents = new ArrayList<>();
+    /** The optional callbacks of the application. */
+    final Set<CallbackKind> implemented = EnumSet.noneOf(CallbackKind.class);
+    /** What the controller says of optional hand-overs; null for one of an earlier release. */
+    @Nullable
+    OptionalReleases optionalReleases;
+
     final AgentSettings settings;
     final AgentCore core;
 
@@ -90,6 +100,11 @@ final class AgentRig implements AgentOutputs, AgentListener {
     public void requestLease(LeaseRequest request) {
         leaseRequests.add(request);
         whileSendingLeaseRequest.run();
+    }
+
+    @Override
+    public boolean isImplemented(CallbackKind kind, Partition partition) {
+        return implemented.contains(kind);
     }
 
     @Override
@@ -229,8 +244,11 @@ final class AgentRig implements AgentOutputs, AgentListener {
     }
 
     LeaseRenewal.Builder renewal(long sequence) {
-        return LeaseRenewal.newBuilder()
-                .setSequence(sequence)
+        LeaseRenewal.Builder renewal = LeaseRenewal.newBuilder();
+        if (optionalReleases != null) {
+            renewal.setOptionalReleases(optionalReleases);
+        }
+        return renewal.setSequence(sequence)
                 .setLeaseMs(2000)
                 .setState(BrokerState.UNFENCED)
                 .setCommittedOffset(log.image().nextOffset());

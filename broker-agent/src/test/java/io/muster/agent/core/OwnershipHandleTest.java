@@ -32,6 +32,9 @@ class OwnershipHandleTest {
     private OwnershipHandle handle(Lease under) {
         return new OwnershipHandle(PARTITION, 42, new Tenure(clock::get, under, 0), new OwnershipHandle.Host() {
             @Override
+            public void acts(OwnershipHandle acting) {}
+
+            @Override
             public int nodeId() {
                 return 2;
             }

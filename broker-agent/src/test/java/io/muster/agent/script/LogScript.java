@@ -130,6 +130,14 @@ public final class LogScript {
                 .build());
     }
 
+    public Applied setProperty(String name, String key, String value) {
+        var resource = image.resource(name).orElseThrow();
+        return append(Record.newBuilder()
+                .setResourcePolicy(
+                        resource.policy().toRecord(resource.id()).toBuilder().putProperties(key, value))
+                .build());
+    }
+
     public Applied delete(String name) {
         return append(Record.newBuilder()
                 .setResourceRemoved(ResourceRemovedRecord.newBuilder()

@@ -155,12 +155,12 @@ class CallbackRunnerTest {
     private Callback run(CallbackKind kind, String resource, int number) {
         Partition partition = new Partition(resource, resource.hashCode(), number);
         PreparationHandle preparation =
-                kind == CallbackKind.PREPARE ? new PreparationHandle(partition, each -> {}) : null;
+                kind == CallbackKind.PREPARE ? new PreparationHandle(partition, Map.of(), each -> {}) : null;
         ViewDelivery view = kind == CallbackKind.REPLICAS_CHANGED
                 ? new ViewDelivery(new ReplicaView(partition, new Follower(1, 1, 1, 1), null, List.of(), 1), false)
                 : null;
         Callback callback =
-                new Callback(nextId++, kind, partition, new Named(partition), Duration.ofSeconds(5), preparation, view);
+                new Callback(nextId++, kind, partition, new Named(partition), Duration.ofSeconds(5), preparation, view, Map.of());
         runner.run(callback);
         return callback;
     }
@@ -191,7 +191,7 @@ class CallbackRunnerTest {
 
     @Test
     void makesEveryKindOfCallOfAReplica() {
-        for (CallbackKind kind : EnumSet.complementOf(EnumSet.of(CallbackKind.REPLICAS_CHANGED))) {
+        for (CallbackKind kind : EnumSet.range(CallbackKind.PREPARE, CallbackKind.DROP)) {
             run(kind, "orders", 0);
         }
         await().until(() -> returned.size() == 4);
@@ -301,7 +301,7 @@ class CallbackRunnerTest {
                     return null;
                 });
         Partition partition = new Partition("orders", 1, 0);
-        PreparationHandle preparation = new PreparationHandle(partition, each -> {});
+        PreparationHandle preparation = new PreparationHandle(partition, Map.of(), each -> {});
 
         assertThat(new Application(proxy)
                         .call(new Callback(1, CallbackKind.PREPARE, partition, null, Duration.ZERO, preparation))

@@ -4,15 +4,19 @@ import io.muster.controller.decide.handover.ExpiredLease;
 import io.muster.controller.decide.handover.GrantOverdue;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.liveness.FailureDetector;
+import io.muster.controller.observed.OptionalHandOvers;
 import io.muster.controller.submit.Errors;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -20,7 +24,10 @@ import java.util.function.LongSupplier;
  *
  * <p>Where the application's storage fences by epoch, the next owner is granted at the release timeout. Otherwise a broker that has
  * applied the revoke acknowledges by itself, and keeps its lease. One that stays behind gets no lease until it has; if its lease ends
- * first, what it has still to release is granted to others. Not thread-safe.
+ * first, what it has still to release is granted to others.
+ *
+ * <p>An {@linkplain OptionalHandOvers optional} hand-over waits for the broker in both modes, because only the broker knows whether a
+ * guarded action still runs. Not thread-safe.
  */
 final class ReleaseDeadlines {
     private static final SafeLogger LOG = SafeLogger.of(ReleaseDeadlines.class);
@@ -30,6 +37,9 @@ final class ReleaseDeadlines {
     private final BalancePace pace;
     private final DutyEvents events;
     private final Releases releases;
+    private final OptionalHandOvers optional;
+    /** By slot, the overdue hand-overs of token-fenced partitions that are not granted yet because they are optional. */
+    private final Map<Integer, PartitionState> overdue = new TreeMap<>();
     /** Brokers that the failure detector knows to be late. */
     private final Set<Integer> late = new HashSet<>();
     /** Brokers whose work is being granted to others because their lease is over. */
@@ -42,20 +52,25 @@ final class ReleaseDeadlines {
             DutyCommands commands,
             FailureDetector failures,
             LongSupplier timeoutMs,
+            OptionalHandOvers optional,
             BalancePace pace,
             DutyEvents events) {
         this.commands = commands;
         this.failures = failures;
         this.releases = new Releases(timeoutMs);
+        this.optional = optional;
         this.pace = pace;
         this.events = events;
     }
 
     void load(MetadataImage image, long nowNs) {
         releases.start(image, nowNs);
+        optional.load(image);
+        overdue.clear();
     }
 
     void follow(Applied applied, long nowNs) {
+        optional.follow(applied);
         HandOverEnd end = HandOverEnd.of(applied.batch().getCause().getKind());
         releases.follow(applied, nowNs, sinceNs -> events.onHandOver(end, nowNs - sinceNs));
     }
@@ -74,6 +89,9 @@ final class ReleaseDeadlines {
                 check(committed, broker, nowNs);
             }
         }
+        if (!overdue.isEmpty()) {
+            takeRequired(committed).forEach((broker, states) -> grantOverdue(broker, states, nowNs));
+        }
     }
 
     private void check(MetadataImage committed, int broker, long nowNs) {
@@ -88,29 +106,50 @@ final class ReleaseDeadlines {
     private void miss(MetadataImage committed, int broker, List<Releases.Owed> missed, long nowNs) {
         List<PartitionState> states =
                 missed.stream().map(owed -> committed.partitionAt(owed.slot())).toList();
-        LOG.warn(
-                "Broker {} missed the release deadline of {}{}",
-                broker,
-                states.get(0).name(),
-                missed.size() > 1 ? " and " + (missed.size() - 1) + " more" : "");
+        String names = states.get(0).name() + (missed.size() > 1 ? " and " + (missed.size() - 1) + " more" : "");
+        if (states.stream().allMatch(optional::isOptional)) {
+            LOG.info("Balancing waits beyond the release timeout for broker {} to release {}", broker, names);
+        } else {
+            LOG.warn("Broker {} missed the release deadline of {}", broker, names);
+        }
         late.add(broker);
         pace.strained(broker, nowNs);
         failures.missedRelease(
                 broker, missed.stream().mapToLong(Releases.Owed::offset).max().orElseThrow());
-        List<PartitionState> tokenFenced = states.stream()
+        states.stream()
                 .filter(state -> state.resource().ownership() == OwnershipMode.TOKEN_FENCED)
-                .toList();
-        if (!tokenFenced.isEmpty()) {
-            commands.urgent(
-                    GrantOverdue.of(broker, tokenFenced),
-                    nowNs,
-                    done -> {},
-                    error -> LOG.warn(
-                            "Could not reassign the token-fenced partitions that broker {} is late to release; waiting for its "
-                                    + "acknowledgement or lease expiry: {}",
-                            broker,
-                            error.getMessage()));
+                .forEach(state -> overdue.put(state.slot(), state));
+    }
+
+    /** Removes the overdue hand-overs that have ended or are required, and returns the required ones by broker. */
+    private Map<Integer, List<PartitionState>> takeRequired(MetadataImage committed) {
+        Map<Integer, List<PartitionState>> required = new TreeMap<>();
+        for (PartitionState missed : List.copyOf(overdue.values())) {
+            PartitionState now = committed
+                    .partition(missed.resource().id(), missed.partition())
+                    .filter(state -> state.isHandingOver() && state.leaderEpoch() == missed.leaderEpoch())
+                    .orElse(null);
+            if (now == null) {
+                overdue.remove(missed.slot());
+            } else if (!optional.isOptional(now)) {
+                overdue.remove(missed.slot());
+                required.computeIfAbsent(now.releasing(), broker -> new ArrayList<>())
+                        .add(now);
+            }
         }
+        return required;
+    }
+
+    private void grantOverdue(int broker, List<PartitionState> tokenFenced, long nowNs) {
+        commands.urgent(
+                GrantOverdue.of(broker, tokenFenced),
+                nowNs,
+                done -> {},
+                error -> LOG.warn(
+                        "Could not reassign the token-fenced partitions that broker {} is late to release; waiting for its "
+                                + "acknowledgement or lease expiry: {}",
+                        broker,
+                        error.getMessage()));
     }
 
     private void endLease(ExpiredLease lease, long nowNs) {

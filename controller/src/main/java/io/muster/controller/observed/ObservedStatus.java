@@ -36,6 +36,7 @@ public final class ObservedStatus {
 
     private final RefusedBrokers refused = new RefusedBrokers();
     private final SetbackTracker setbacks = new SetbackTracker();
+    private final OptionalHandOvers optionalHandOvers = new OptionalHandOvers();
     private final ServiceHistory history = new ServiceHistory();
     private volatile long sampledNs;
     private volatile long intervalNs = SAMPLE_INTERVAL_NS;
@@ -71,6 +72,10 @@ public final class ObservedStatus {
 
     public SetbackTracker setbacks() {
         return setbacks;
+    }
+
+    public OptionalHandOvers optionalHandOvers() {
+        return optionalHandOvers;
     }
 
     public RefusedBrokers refusals() {

@@ -16,6 +16,7 @@ import io.muster.rpc.v1.ReplicaStatus.State;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
@@ -35,7 +36,8 @@ public final class SetbackTracker {
     private final AvoidedBrokers avoided = new AvoidedBrokers();
     private final FailedLeads leads = new FailedLeads();
     private final StalledReplicas replicas = new StalledReplicas(avoided);
-    private volatile Setbacks current = new Setbacks(0, Map.of(), Map.of(), leads.view(), Map.of());
+    private final BusyPartitions busy = new BusyPartitions();
+    private volatile Setbacks current = new Setbacks(0, Map.of(), Map.of(), leads.view(), Map.of(), Set.of());
 
     public Setbacks current() {
         return current;
@@ -46,6 +48,11 @@ public final class SetbackTracker {
         if (!failed.isEmpty() || !unready.isEmpty()) {
             inbox.offer(new Report(broker, failed, unready));
         }
+    }
+
+    /** The broker's partitions with a long guarded action; the next sample uses them. Any thread may call this. */
+    public void reportBusy(int broker, List<PartitionRefs> partitions) {
+        busy.report(broker, partitions);
     }
 
     /** Records the queued reports. Call it before each decision. */
@@ -105,6 +112,8 @@ public final class SetbackTracker {
     public boolean isIdle(MetadataImage image) {
         return image.sets().notReadyCount() == 0
                 && replicas.isEmpty()
+                && busy.isEmpty()
+                && current.busy().isEmpty()
                 && current.stalls().isEmpty()
                 && current.trust().isEmpty()
                 && current.leads().isEmpty();
@@ -142,8 +151,9 @@ public final class SetbackTracker {
     private void publish(MetadataImage image, Map<ReplicaId, Setbacks.Stall> stalls, boolean isPruned, long nowNs) {
         Setbacks last = current;
         Map<Integer, Setbacks.Trust> trust = avoided.trust(image, nowNs);
-        if (isPruned || !trust.equals(last.trust()) || !stalls.equals(last.stalls())) {
-            current = new Setbacks(last.version() + 1, stalls, trust, last.leads(), replicas.triedTargets());
+        Set<Integer> busySlots = busy.slots(image);
+        if (isPruned || !trust.equals(last.trust()) || !stalls.equals(last.stalls()) || !busySlots.equals(last.busy())) {
+            current = new Setbacks(last.version() + 1, stalls, trust, last.leads(), replicas.triedTargets(), busySlots);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.muster.controller.placement;
 import io.muster.metadata.image.PartitionState;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,15 +15,17 @@ import org.jspecify.annotations.Nullable;
  * @param trust by broker id; a broker that is not listed is {@link Trust#FULL}
  * @param leads by slot; a live view, because an outage can put every partition in it
  * @param triedTargets by slot, the targets from which its move was redirected, the most recent last
+ * @param busy the slots of partitions with a long guarded action; a hand-over would leave them unserved until it ends
  */
 public record Setbacks(
         long version,
         Map<ReplicaId, Stall> stalls,
         Map<Integer, Trust> trust,
         Map<Integer, LeadFailures> leads,
-        Map<Integer, List<Integer>> triedTargets) {
+        Map<Integer, List<Integer>> triedTargets,
+        Set<Integer> busy) {
     /** Nothing has failed. */
-    public static final Setbacks NONE = new Setbacks(0, Map.of(), Map.of(), Map.of(), Map.of());
+    public static final Setbacks NONE = new Setbacks(0, Map.of(), Map.of(), Map.of(), Map.of(), Set.of());
 
     /** What to do about a replica. */
     public enum Stall {

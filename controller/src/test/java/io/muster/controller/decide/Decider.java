@@ -159,7 +159,8 @@ public final class Decider {
                 targets.stream().collect(Collectors.toMap(id -> id, id -> Setbacks.Stall.WAIT)),
                 Map.of(),
                 Map.of(),
-                Map.of());
+                Map.of(),
+                Set.of());
         evidence = new Evidence() {
             @Override
             public boolean isResponding(int broker) {

@@ -6,6 +6,7 @@ import io.muster.agent.Partition;
 import io.muster.agent.Preparation;
 import io.muster.agent.ReplicaView;
 import io.muster.agent.Workload;
+import io.muster.agent.work.Forwarding;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Passes every call on to the workload of the test, and knows what that leads. Thread-safe. */
-final class WatchedWorkload implements Workload {
+final class WatchedWorkload implements Forwarding {
     private final Workload workload;
     private final Map<Partition, Ownership> led = new ConcurrentHashMap<>();
 
@@ -79,6 +80,21 @@ final class WatchedWorkload implements Workload {
     @Override
     public @Nullable LogPosition position(Partition partition) throws Exception {
         return workload.position(partition);
+    }
+
+    @Override
+    public @Nullable Workload targetOf(Partition partition) {
+        return workload;
+    }
+
+    @Override
+    public void beforeRelease(Ownership ownership, Duration timeLeft) throws Exception {
+        workload.beforeRelease(ownership, timeLeft);
+    }
+
+    @Override
+    public void propertiesChanged(Partition partition, Map<String, String> properties) throws Exception {
+        workload.propertiesChanged(partition, properties);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.muster.testkit.invariant;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.core.OwnershipHandle;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
@@ -34,6 +35,8 @@ final class OwnerInvariants {
     /** Partitions for which more than one broker has an ownership, valid or not. */
     private final Set<Partition> contested = new HashSet<>();
 
+    private final BalanceHandOvers balancing = new BalanceHandOvers();
+
     private record Effect(int broker, long epoch) {}
 
     private record Held(int broker, Ownership ownership) {
@@ -60,6 +63,22 @@ final class OwnerInvariants {
                     && after.leaderEpoch() == applied.offset()
                     && !tokenFenced.contains(after.resource().id())) {
                 checkGrant(after);
+            }
+        }
+        boolean isAcknowledged = applied.batch().getCause().getKind() == CauseKind.HAND_OVER;
+        balancing.follow(applied).forEach(handedOver -> checkNoGuardIsOverridden(handedOver, isAcknowledged));
+    }
+
+    /** Without an acknowledgement, the owner may have lost its lease and not have noticed yet. */
+    private void checkNoGuardIsOverridden(PartitionState handedOver, boolean isAcknowledged) {
+        for (Held old : held.getOrDefault(LogInvariants.name(handedOver), List.of())) {
+            tally.checked(5);
+            if (old.ownership() instanceof OwnershipHandle handle
+                    && handle.epoch() == handedOver.leaderEpoch()
+                    && handle.isInPlannedHandOver()
+                    && (isAcknowledged ? handle.hasActions() : handle.isActing())) {
+                throw tally.broken(
+                        5, "an optional move of " + handedOver + " overrode a guarded action on broker " + old.broker());
             }
         }
     }

@@ -97,6 +97,7 @@ final class BalanceRound {
         emptyLeaving(plan);
         leaveSuspects(plan);
         if (clockMs >= image.balancePausedUntilMs() && throttle.changesMax() > 0) {
+            leaveBusy(plan);
             budget.within(throttle.changesMax(), throttle::of, () -> {
                 returnLeaders(plan, leader -> true);
                 leaveCancelled(plan);
@@ -147,6 +148,15 @@ final class BalanceRound {
                 }
             }
             plan.freeze(state);
+        }
+    }
+
+    /** Balance moves other partitions instead of waiting for a long guarded action. */
+    private void leaveBusy(ClusterPlan plan) {
+        for (int slot : transitions.brokers().setbacks().busy()) {
+            if (image.isUsed(slot)) {
+                plan.freeze(transitions.now(slot));
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import io.muster.agent.core.AgentSettings;
 import io.muster.agent.core.AgentSettingsBuilder;
 import io.muster.agent.core.AgentState;
 import io.muster.agent.core.Callback;
+import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.OwnershipHandle;
 import io.muster.agent.core.ReleaseOutcome;
 import io.muster.agent.core.SuspendAwareClock;
@@ -340,6 +341,11 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         public void die() {
             host.die();
         }
+    }
+
+    @Override
+    public boolean isImplemented(CallbackKind kind, Partition partition) {
+        return work.isImplemented(kind, partition);
     }
 
     @Override

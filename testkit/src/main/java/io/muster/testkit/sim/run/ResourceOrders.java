@@ -248,7 +248,7 @@ final class ResourceOrders {
         }
     }
 
-    /** Another number of replicas, another weight, a pause, or another resource to go with or to avoid. */
+    /** Another number of replicas, another weight or property, a pause, or another resource to go with or to avoid. */
     void alter(MetadataImage image) {
         if (image.resourceCount() > 0) {
             Resource altered = any(image);
@@ -279,6 +279,7 @@ final class ResourceOrders {
                             .setServeWithoutQuorum(
                                     (altered.stateKind() == StateKind.STATE_NONE || altered.servesWithoutQuorum())
                                             && random.nextInt(4) > 0));
+                case 10 -> request.putProperties("config", "v" + random.nextInt(100));
                 default -> request.setReplicas(1 + random.nextInt(3));
             }
             ask(request, requests.options());

@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.work;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.LocalData;
@@ -54,8 +55,9 @@ public abstract class BrokerWork {
                 switch (callback.kind()) {
                     case PREPARE -> random.nextLong(300 * MS);
                     case LEAD -> random.nextLong(faults.isThrowing() && random.nextInt(20) == 0 ? 3000 * MS : 20 * MS);
+                    case BEFORE_RELEASE -> random.nextLong(longest(random.nextInt(10) == 0 ? 3000 * MS : 100 * MS) / 2);
                     case RELEASE -> random.nextLong(longest(random.nextInt(10) == 0 ? 1500 * MS : 50 * MS));
-                    case DROP, REPLICAS_CHANGED -> random.nextLong(10 * MS);
+                    case DROP, REPLICAS_CHANGED, PROPERTIES_CHANGED -> random.nextLong(10 * MS);
                 };
         if (callback.kind() == CallbackKind.RELEASE && faults.isReleaseSlow()) {
             takesNs += 6000 * MS;
@@ -74,6 +76,9 @@ public abstract class BrokerWork {
     final long longest(long ns) {
         return faults.isThrowing() ? ns : Math.min(ns, host.releaseNs() / 2);
     }
+
+    /** See {@link io.muster.agent.core.AgentOutputs#isImplemented}. */
+    public abstract boolean isImplemented(CallbackKind kind, Partition partition);
 
     abstract void run(Callback callback, long takesNs);
 

@@ -24,6 +24,8 @@ public final class CallFaults {
         RELEASE,
         DROP,
         REPLICAS_CHANGED,
+        BEFORE_RELEASE,
+        PROPERTIES_CHANGED,
         GUARDED_ACTION;
 
         static Blocked of(CallbackKind kind) {
@@ -33,6 +35,8 @@ public final class CallFaults {
                 case RELEASE -> RELEASE;
                 case DROP -> DROP;
                 case REPLICAS_CHANGED -> REPLICAS_CHANGED;
+                case BEFORE_RELEASE -> BEFORE_RELEASE;
+                case PROPERTIES_CHANGED -> PROPERTIES_CHANGED;
             };
         }
     }

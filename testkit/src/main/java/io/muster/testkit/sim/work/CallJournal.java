@@ -47,7 +47,7 @@ public final class CallJournal {
             return actions > 0;
         }
 
-        /** Rises with every call that succeeds, except {@code replicasChanged}, and when a failed replica is removed. */
+        /** Rises when a failed replica is removed, and with every call that succeeds, except those that only notify the application. */
         public long changes() {
             return changes;
         }
@@ -83,7 +83,7 @@ public final class CallJournal {
         switch (callback.kind()) {
             case PREPARE, DROP -> entry.prepared = false;
             case RELEASE -> entry.led = null;
-            case LEAD, REPLICAS_CHANGED -> {}
+            case LEAD, REPLICAS_CHANGED, BEFORE_RELEASE, PROPERTIES_CHANGED -> {}
         }
     }
 
@@ -91,7 +91,9 @@ public final class CallJournal {
         Entry entry = of(callback.partition());
         CallbackKind kind = callback.kind();
         entry.running = null;
-        if (kind == CallbackKind.REPLICAS_CHANGED) {
+        if (kind == CallbackKind.REPLICAS_CHANGED
+                || kind == CallbackKind.BEFORE_RELEASE
+                || kind == CallbackKind.PROPERTIES_CHANGED) {
             return;
         }
         boolean isError =

@@ -6,7 +6,6 @@ import io.muster.agent.RetryLater;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.LocalData;
-import io.muster.agent.core.OwnershipHandle;
 import io.muster.agent.core.PreparationHandle;
 import io.muster.agent.core.UnfinishedLead;
 import io.muster.agent.work.Application;
@@ -57,6 +56,12 @@ final class MadeUpWork extends BrokerWork {
         return data;
     }
 
+    /** Two resources in three use the optional callbacks. */
+    @Override
+    public boolean isImplemented(CallbackKind kind, Partition partition) {
+        return partition.resourceId() % 3 != 0;
+    }
+
     @Override
     void run(Callback callback, long takesNs) {
         Ownership led = callback.kind() == CallbackKind.LEAD ? callback.ownership() : null;
@@ -87,6 +92,9 @@ final class MadeUpWork extends BrokerWork {
             }
             if (led != null && failure == null) {
                 copies.lead(led);
+            } else if (callback.kind() == CallbackKind.BEFORE_RELEASE && failure == null) {
+                write(Objects.requireNonNull(callback.ownership()));
+                copies.writeAll();
             } else if (callback.kind() == CallbackKind.DROP
                     || (callback.kind() == CallbackKind.RELEASE && bugs.dropsOnRelease())) {
                 copies.drop(callback.partition());
@@ -220,25 +228,25 @@ final class MadeUpWork extends BrokerWork {
             faults.countThrown();
             owned.get(first).giveUp("planted");
         }
-        if (!owned.isEmpty() && owned.get(first) instanceof OwnershipHandle ownership && ownership.isValid()) {
-            act(ownership);
+        if (!owned.isEmpty() && owned.get(first).isValid()) {
+            act(owned.get(first));
         }
     }
 
     /** A long guarded action: it takes almost a lease, or now and then several. */
-    private void act(OwnershipHandle ownership) {
-        ownership.begin();
+    private void act(Ownership ownership) {
+        Ownership.Hold hold = ownership.hold();
         journal().actionBegan(ownership.partition());
         long longestNs = random.nextInt(8) == 0 ? 4 * host.leaseNs() : host.leaseNs() * 19 / 20;
-        host.process().after(random.nextLong(longest(longestNs)), () -> endAction(ownership));
+        host.process().after(random.nextLong(longest(longestNs)), () -> endAction(ownership, hold));
     }
 
-    private void endAction(OwnershipHandle ownership) {
+    private void endAction(Ownership ownership, Ownership.Hold hold) {
         if (faults.blocks(host.brokerId(), CallFaults.Blocked.GUARDED_ACTION)) {
-            host.process().after(BLOCKED_POLL_NS, () -> endAction(ownership));
+            host.process().after(BLOCKED_POLL_NS, () -> endAction(ownership, hold));
         } else {
             journal().actionEnded(ownership.partition());
-            host.input(ownership::end);
+            host.input(hold::close);
         }
     }
 

@@ -1,8 +1,10 @@
 package io.muster.testkit.sim.work;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.agent.core.Callback;
+import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.LocalData;
 import io.muster.agent.work.Application;
 import java.util.Objects;
@@ -27,6 +29,11 @@ final class RealWork extends BrokerWork {
         super(host, faults, copies, random);
         this.data = data;
         this.workload = workload;
+    }
+
+    @Override
+    public boolean isImplemented(CallbackKind kind, Partition partition) {
+        return Application.isImplemented(workload, kind, partition);
     }
 
     /** Makes the call after a short delay, with some time before and after its effects. */
@@ -56,7 +63,7 @@ final class RealWork extends BrokerWork {
                     copies.lead(Objects.requireNonNull(callback.ownership()));
                 }
             }
-            case RELEASE, REPLICAS_CHANGED -> {}
+            case BEFORE_RELEASE, RELEASE, REPLICAS_CHANGED, PROPERTIES_CHANGED -> {}
             case DROP -> copies.drop(callback.partition());
         }
     }

@@ -223,7 +223,7 @@ class HealingSimulationTest {
         return setbacks((image, real) -> {
             Map<ReplicaId, Stall> stalls = new LinkedHashMap<>(real.stalls());
             edit.accept(image, stalls);
-            return new Setbacks(real.version(), stalls, real.trust(), real.leads(), real.triedTargets());
+            return new Setbacks(real.version(), stalls, real.trust(), real.leads(), real.triedTargets(), real.busy());
         });
     }
 

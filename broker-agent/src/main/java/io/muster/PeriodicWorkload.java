@@ -1,0 +1,62 @@
+package io.muster;
+
+import io.muster.agent.NotOwnerException;
+import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
+import io.muster.agent.Workload;
+import io.muster.logging.SafeLogger;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** See {@link Workloads#periodic}. Thread-safe. */
+final class PeriodicWorkload implements Workload {
+    private static final SafeLogger LOG = SafeLogger.of(PeriodicWorkload.class);
+
+    private final ScheduledExecutorService scheduler;
+    private final long pauseNs;
+    private final Workloads.Job job;
+    private final Map<Partition, Future<?>> schedules = new ConcurrentHashMap<>();
+
+    PeriodicWorkload(ScheduledExecutorService scheduler, Duration pause, Workloads.Job job) {
+        if (pause.isNegative() || pause.isZero()) {
+            throw new IllegalArgumentException(
+                    "The pause of a periodic job is " + pause + "; specify a positive duration.");
+        }
+        this.scheduler = Objects.requireNonNull(scheduler, "the scheduler");
+        this.pauseNs = TimeUnit.NANOSECONDS.convert(pause);
+        this.job = Objects.requireNonNull(job, "the job");
+    }
+
+    @Override
+    public void lead(Ownership ownership) {
+        schedules.put(
+                ownership.partition(),
+                scheduler.scheduleWithFixedDelay(() -> run(ownership), 0, pauseNs, TimeUnit.NANOSECONDS));
+    }
+
+    private void run(Ownership ownership) {
+        try {
+            ownership.guard(() -> {
+                job.run(ownership);
+                return true;
+            });
+        } catch (Throwable e) { // an Error too: the scheduler would silently end the schedule
+            if (!(e instanceof NotOwnerException) || ownership.isValid()) {
+                LOG.warn("The periodic job of {} failed; it runs again after its pause", ownership.partition(), e);
+            }
+        }
+    }
+
+    @Override
+    public void release(Ownership ownership, Duration timeLeft) {
+        Future<?> schedule = schedules.remove(ownership.partition());
+        if (schedule != null) {
+            schedule.cancel(false);
+        }
+    }
+}

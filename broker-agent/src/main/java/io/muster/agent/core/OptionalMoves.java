@@ -1,0 +1,37 @@
+package io.muster.agent.core;
+
+import io.muster.agent.Partition;
+import io.muster.rpc.v1.LeaseRenewal;
+import io.muster.rpc.v1.PartitionRefs;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Which of this broker's hand-overs are optional, according to the controller's latest answer. Not thread-safe. */
+final class OptionalMoves {
+    private record Key(long resourceId, int number) {}
+
+    private final Set<Key> optional = new HashSet<>();
+    /** The answer covers every revoke below this offset. A controller of an earlier release has no optional hand-overs at any offset. */
+    private long offset = Long.MAX_VALUE;
+
+    void update(LeaseRenewal renewal) {
+        optional.clear();
+        offset = renewal.hasOptionalReleases() ? renewal.getOptionalReleases().getOffset() : Long.MAX_VALUE;
+        for (PartitionRefs refs : renewal.getOptionalReleases().getPartitionsList()) {
+            refs.getPartitionsList().forEach(number -> optional.add(new Key(refs.getResourceId(), number)));
+        }
+    }
+
+    /**
+     * True unless the controller has said that the hand-over is required, so a late answer never overrides a guarded action.
+     *
+     * @param revokeOffset the next offset of an image that shows the revoke
+     */
+    boolean mayBeOptional(Partition partition, long revokeOffset) {
+        return offset < revokeOffset || isListed(partition);
+    }
+
+    boolean isListed(Partition partition) {
+        return optional.contains(new Key(partition.resourceId(), partition.number()));
+    }
+}

@@ -1,0 +1,108 @@
+package io.muster.agent.core;
+
+import static io.muster.agent.core.AgentRig.ME;
+import static io.muster.metadata.image.PartitionState.NONE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.agent.Ownership;
+import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.OptionalReleases;
+import io.muster.rpc.v1.PartitionRefs;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Balancing waits for a guarded action; a required hand-over keeps its deadline. */
+class AgentOptionalMoveTest {
+    private final AgentRig rig = new AgentRig().leading(1, ME, 2);
+    private final Ownership ownership = rig.owned();
+
+    private void controllerSays(boolean isOptional) {
+        OptionalReleases.Builder answer =
+                OptionalReleases.newBuilder().setOffset(rig.log.image().nextOffset());
+        if (isOptional) {
+            answer.addPartitions(PartitionRefs.newBuilder()
+                    .setResourceId(ownership.partition().resourceId())
+                    .addPartitions(0));
+        }
+        rig.optionalReleases = answer.build();
+    }
+
+    private void revoke() {
+        rig.apply(rig.log.change("orders", edit -> edit.leader(NONE).releasing(ME)));
+    }
+
+    private Ownership.Hold waitingMove() {
+        Ownership.Hold action = ownership.hold();
+        revoke();
+        controllerSays(true);
+        rig.returnAll();
+        assertThat(rig.heartbeatsDuring(60_000))
+                .allMatch(heartbeat -> heartbeat.getReleasedCount() == 0 && heartbeat.getBecameUnreadyCount() == 0);
+        return action;
+    }
+
+    private boolean acknowledgesWithin(long ms) {
+        return rig.heartbeatsDuring(ms).stream().anyMatch(heartbeat -> heartbeat.getReleasedCount() > 0);
+    }
+
+    @Test
+    void itEndsWithTheAction() {
+        waitingMove().close();
+        rig.core.ownershipChanged(rig.changed.get(0), rig.nowNs);
+
+        assertThat(acknowledgesWithin(100)).isTrue();
+        assertThat(rig.outcomes).containsExactly(ReleaseOutcome.HANDED_OVER);
+    }
+
+    @Test
+    void itGetsADeadlineWhenItBecomesRequired() {
+        waitingMove();
+        controllerSays(false);
+
+        assertThat(acknowledgesWithin(3_000)).isTrue();
+    }
+
+    @Test
+    void itGetsADeadlineWhenTheReplicaFails() {
+        waitingMove();
+        rig.core.failReplica(ownership.partition(), false, "its job hangs", rig.nowNs);
+
+        assertThat(acknowledgesWithin(3_000)).isTrue();
+    }
+
+    @Test
+    void anAnswerFromBeforeTheRevokeOverridesNothing() {
+        controllerSays(false);
+        ownership.hold();
+        revoke();
+
+        assertThat(acknowledgesWithin(10_000)).isFalse();
+    }
+
+    @Test
+    void aReleaseThatHangsOutsideAGuardKeepsItsDeadline() {
+        revoke();
+        controllerSays(true);
+
+        assertThat(acknowledgesWithin(3_100)).isTrue();
+    }
+
+    @Test
+    void oneLongActionIsReportedAndOverlappingShortOnesAreNot() {
+        Ownership.Hold running = ownership.hold();
+        for (int i = 0; i < 50; i++) {
+            Ownership.Hold next = ownership.hold();
+            running.close();
+            running = next;
+            rig.passWithLease(100);
+        }
+        assertThat(rig.heartbeats()).allMatch(heartbeat -> heartbeat.getLongActionsCount() == 0);
+
+        rig.passWithLease(2_500);
+        assertThat(rig.heartbeat().getLongActions(0).getPartitionsList()).containsExactly(0);
+
+        running.close();
+        List<Heartbeat> later = rig.heartbeatsDuring(1_000);
+        assertThat(later.get(later.size() - 1).getLongActionsList()).isEmpty();
+    }
+}

@@ -1,0 +1,97 @@
+package io.muster.controller.observed;
+
+import io.muster.log.v1.CauseKind;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.OptionalReleases;
+import io.muster.rpc.v1.PartitionRefs;
+import java.util.Map;
+import java.util.PrimitiveIterator;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tells which hand-overs only serve balance, and therefore wait for guarded actions without a deadline. That follows from the newest image,
+ * so a later drain, stop or fence makes a waiting hand-over required.
+ *
+ * <p>The image does not show that an operator has moved a leader, or that a leader has failed. This class remembers it for one term. The next
+ * controller treats such a hand-over as optional, which costs time but overrides no guard.
+ *
+ * <p>One thread calls {@link #load} and {@link #follow}; any thread may ask.
+ */
+public final class OptionalHandOvers {
+    /** The slots of hand-overs that are required because of their cause. */
+    private final Set<Integer> ordered = ConcurrentHashMap.newKeySet();
+
+    private volatile MetadataImage image = MetadataImage.EMPTY;
+
+    public void load(MetadataImage loaded) {
+        ordered.clear();
+        image = loaded;
+    }
+
+    public void follow(Applied applied) {
+        CauseKind cause = applied.batch().getCause().getKind();
+        boolean isOrder = cause == CauseKind.OPERATOR || cause == CauseKind.LEAD_FAILED;
+        if (isOrder || !ordered.isEmpty()) {
+            for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
+                PartitionState before = change.before();
+                PartitionState after = change.after();
+                if (after != null && after.isHandingOver()) {
+                    if (isOrder) {
+                        ordered.add(after.slot());
+                    }
+                } else if (before != null) {
+                    ordered.remove(before.slot());
+                }
+            }
+        }
+        image = applied.after();
+    }
+
+    /** For a partition that is being handed over. */
+    public boolean isOptional(PartitionState state) {
+        MetadataImage now = image;
+        return mayKeepWork(now, state.releasing()) && isOptional(now, state);
+    }
+
+    private boolean isOptional(MetadataImage now, PartitionState state) {
+        boolean isReassigned = now.sets().isPinned(state.slot()) && !state.keeps(state.releasing());
+        boolean lacksReplicas = state.resource().isReplicated() && state.readyCount() < state.minReady();
+        return !ordered.contains(state.slot())
+                && now.mayBeLed(state)
+                && state.isReady(state.releasing())
+                && !isReassigned
+                && !lacksReplicas;
+    }
+
+    private static boolean mayKeepWork(MetadataImage now, int broker) {
+        return now.broker(broker).filter(Broker::isUnfenced).isPresent()
+                && now.operations().openOn(broker).isEmpty();
+    }
+
+    /** The optional hand-overs of one broker. */
+    public OptionalReleases of(int broker) {
+        MetadataImage now = image;
+        OptionalReleases.Builder answer = OptionalReleases.newBuilder().setOffset(now.nextOffset());
+        if (now.work(broker).releasingCount() > 0 && mayKeepWork(now, broker)) {
+            Map<Long, PartitionRefs.Builder> byResource = new TreeMap<>();
+            PrimitiveIterator.OfInt slots = now.work(broker).releasing();
+            while (slots.hasNext()) {
+                PartitionState state = now.partitionAt(slots.nextInt());
+                if (isOptional(now, state)) {
+                    byResource
+                            .computeIfAbsent(state.resource().id(), id -> PartitionRefs.newBuilder()
+                                    .setResourceId(id))
+                            .addPartitions(state.partition());
+                }
+            }
+            byResource.values().forEach(answer::addPartitions);
+        }
+        return answer.build();
+    }
+}

@@ -1,0 +1,60 @@
+package io.muster.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.muster.Workloads;
+import io.muster.agent.Workload;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class PeriodicWorkloadTest {
+    @AutoClose("shutdownNow")
+    private final ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1);
+
+    private final FakeOwnership ownership = FakeOwnership.of("report", 0, 7);
+    /** For each run, the number of guarded actions in progress. */
+    private final BlockingQueue<Integer> runs = new LinkedBlockingQueue<>();
+
+    @Test
+    void runsAreGuardedAndContinueAfterAnErrorAndASuspension() throws Exception {
+        Workload workload = Workloads.periodic(scheduler, Duration.ofMillis(1), owner -> {
+            runs.add(ownership.running());
+            ownership.suspend();
+            throw new AssertionError("the report is empty");
+        });
+        workload.lead(ownership);
+        assertThat(runs.take()).isEqualTo(1);
+        scheduler.submit(() -> {}).get();
+        assertThat(runs).isEmpty();
+
+        ownership.resume();
+
+        assertThat(runs.take()).isEqualTo(1);
+    }
+
+    @Test
+    void releaseEndsTheSchedule() throws Exception {
+        scheduler.setRemoveOnCancelPolicy(true);
+        Workload workload = Workloads.periodic(scheduler, Duration.ofHours(1), owner -> {});
+        workload.lead(ownership);
+        assertThat(scheduler.submit(() -> scheduler.getQueue().size()).get()).isEqualTo(1);
+
+        workload.release(ownership, Duration.ZERO);
+
+        assertThat(scheduler.getQueue()).isEmpty();
+    }
+
+    @Test
+    void thePauseMustBePositive() {
+        assertThatThrownBy(() -> Workloads.periodic(scheduler, Duration.ZERO, owner -> {}))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("positive");
+    }
+}
