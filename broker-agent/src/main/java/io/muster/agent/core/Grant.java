@@ -55,7 +55,7 @@ final class Grant {
      * @return true if it was open
      */
     boolean closeIfLost(ReplicaTarget target, Standing standing, long nowNs) {
-        if (ownership.isInPlannedHandOver() && !isOnlyRevoked(target, standing)) {
+        if (!isAbandoned() && ownership.isInPlannedHandOver() && !isOnlyRevoked(target, standing)) {
             ownership.endPlannedHandOver();
         }
         if (!isOpen() || (isFinishing() && ownership.isInPlannedHandOver() && !ownership.isClosed())) {

@@ -285,7 +285,7 @@ public final class OwnershipHandle implements Ownership {
         isInPlannedHandOver = false;
     }
 
-    /** True if it was revoked while its work was running well, and nothing has failed since. */
+    /** True if it was revoked while its work was running well, and nothing failed while the hand-over waited for it. */
     public boolean isInPlannedHandOver() {
         return isInPlannedHandOver;
     }

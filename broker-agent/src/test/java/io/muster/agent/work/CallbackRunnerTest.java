@@ -102,6 +102,16 @@ class CallbackRunnerTest {
         }
 
         @Override
+        public void beforeRelease(Ownership ownership, Duration timeLeft) throws Exception {
+            call("beforeRelease", ownership.partition());
+        }
+
+        @Override
+        public void propertiesChanged(Partition partition, Map<String, String> properties) throws Exception {
+            call("propertiesChanged", partition);
+        }
+
+        @Override
         public void drop(Partition partition) throws Exception {
             call("drop", partition);
         }
@@ -191,12 +201,18 @@ class CallbackRunnerTest {
 
     @Test
     void makesEveryKindOfCallOfAReplica() {
-        for (CallbackKind kind : EnumSet.range(CallbackKind.PREPARE, CallbackKind.DROP)) {
+        for (CallbackKind kind : EnumSet.complementOf(EnumSet.of(CallbackKind.REPLICAS_CHANGED))) {
             run(kind, "orders", 0);
         }
-        await().until(() -> returned.size() == 4);
+        await().until(() -> returned.size() == 6);
         assertThat(began)
-                .containsExactlyInAnyOrder("prepare orders/0", "lead orders/0", "release orders/0", "drop orders/0");
+                .containsExactlyInAnyOrder(
+                        "prepare orders/0",
+                        "propertiesChanged orders/0",
+                        "lead orders/0",
+                        "beforeRelease orders/0",
+                        "release orders/0",
+                        "drop orders/0");
         assertThat(returned.values()).containsOnly("ok");
     }
 

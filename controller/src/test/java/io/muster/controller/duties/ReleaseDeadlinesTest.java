@@ -15,6 +15,7 @@ import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.MovePartitionRequest;
+import io.muster.rpc.v1.OptionalReleases;
 import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.Released;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
@@ -77,6 +78,16 @@ class ReleaseDeadlinesTest {
                 .build()));
         assertThat(partition().leader()).isEqualTo(PartitionState.NONE);
         assertThat(partition().releasing()).isEqualTo(old.id);
+    }
+
+    @Test
+    void anOperatorsMoveIsNotOptional() {
+        move();
+        passWithHeartbeats(600);
+
+        OptionalReleases answer = old.last().getRenewal().getOptionalReleases();
+        assertThat(answer.getOffset()).isEqualTo(rig.log.image().nextOffset());
+        assertThat(answer.getPartitionsList()).isEmpty();
     }
 
     @Test

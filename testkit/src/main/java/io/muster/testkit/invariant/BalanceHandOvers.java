@@ -31,7 +31,9 @@ final class BalanceHandOvers {
                 if (slots.remove(before.slot()) && hasNoOtherReason(applied.after(), before)) {
                     ended.add(before);
                 }
-            } else if (!before.isHandingOver() && (cause == CauseKind.BALANCE || cause == CauseKind.READY_CHANGE)) {
+            } else if (!before.isHandingOver()
+                    && after.isReady(after.releasing())
+                    && (cause == CauseKind.BALANCE || cause == CauseKind.READY_CHANGE)) {
                 slots.add(after.slot());
             }
         }
@@ -46,7 +48,6 @@ final class BalanceHandOvers {
                 && image.operations().openOn(owner).isEmpty()
                 && image.mayBeLed(state)
                 && !image.sets().isPinned(state.slot())
-                && state.isReady(owner)
                 && (!state.resource().isReplicated() || state.readyCount() >= state.minReady());
     }
 }
