@@ -17,6 +17,7 @@ record StopSequence(
         NodeResources resources,
         @Nullable VoterRole voter,
         @Nullable Agent agent,
+        @Nullable BrokerLeave leave,
         @Nullable DataFlush dataFlush) {
     private static final SafeLogger LOG = SafeLogger.of(StopSequence.class);
 
@@ -25,13 +26,21 @@ record StopSequence(
 
     void graceful() {
         LOG.info("Node {} is stopping", config.nodeId());
+        long deadlineNs = Waits.deadlineNs(shutdownTimeout());
+        Duration handOverMin = shutdownTimeout().dividedBy(4);
+        if (leave != null && config.get(BrokerKeys.LEAVE_ON_SHUTDOWN)) {
+            leave.moveReplicas(shutdownTimeout().minus(handOverMin), () -> false);
+        }
         if (voter != null) {
             // Not on this thread: it reads the disk, which may hang.
             Threads.startOrRun("muster-exit-notice", true, voter::announceExit);
         }
-        leaveCluster(true, shutdownTimeout());
+        stopAgent(true, Duration.ofNanos(Math.max(deadlineNs - System.nanoTime(), handOverMin.toNanos())));
         if (dataFlush != null) {
             dataFlush.run(flushTimeout());
+        }
+        if (leave != null) {
+            leave.finish(); // before the voter stops: the quorum may need it
         }
         closeWithTimeout(() -> {
             if (voter != null) {
@@ -45,7 +54,7 @@ record StopSequence(
 
     /** Stops without handing over, like a crash, but closes every guard before the port. */
     void abort() {
-        leaveCluster(false, Duration.ZERO);
+        stopAgent(false, Duration.ZERO);
         closeWithTimeout(() -> {
             if (voter != null) {
                 voter.abort();
@@ -55,7 +64,7 @@ record StopSequence(
     }
 
     void abandonStart() {
-        leaveCluster(false, Duration.ZERO);
+        stopAgent(false, Duration.ZERO);
         resources.closeAll();
     }
 
@@ -65,7 +74,12 @@ record StopSequence(
                 .plus(lease.multipliedBy(2))
                 .plus(CLOSE_TIMEOUT)
                 .plus(CLOSE_TIMEOUT)
+                .plus(mayLeave() ? BrokerLeave.OVERHEAD : Duration.ZERO)
                 .plus(dataFlush == null ? Duration.ZERO : flushTimeout());
+    }
+
+    private boolean mayLeave() {
+        return leave != null && (leave.isRequested() || config.get(BrokerKeys.LEAVE_ON_SHUTDOWN));
     }
 
     private Duration flushTimeout() {
@@ -80,7 +94,7 @@ record StopSequence(
      * Returns when nothing runs under any ownership, or no ownership can be valid any more. Before that, the port must stay open and
      * the directory locked: a closed port or a free lock proves to others that this broker owns nothing.
      */
-    private void leaveCluster(boolean graceful, Duration timeout) {
+    private void stopAgent(boolean graceful, Duration timeout) {
         if (agent != null) {
             agent.close(graceful, timeout);
         }

@@ -134,6 +134,15 @@ public final class BrokerKeys {
             "The maximum time that a node spends handing over its partitions at shutdown. If the application is still "
                     + "working under a lease after this timeout, the node waits for that lease to expire.");
 
+    public static final ConfigKey<Boolean> LEAVE_ON_SHUTDOWN = withDefault(
+            "broker.leave.on.shutdown",
+            KeyTypes.bool(),
+            "false",
+            Role.BROKERS,
+            "Whether a graceful shutdown moves this broker's replicas to other brokers and unregisters it, as "
+                    + "`Muster.leave` does. The moves may take three quarters of `shutdown.timeout.ms`. Enable it for "
+                    + "brokers that do not return, such as the pods of a Deployment. Requires format level 6.");
+
     public static final ConfigKey<Boolean> PROOF_OF_DEATH = withDefault(
             "broker.proof.of.death.enabled",
             KeyTypes.bool(),
@@ -166,6 +175,7 @@ public final class BrokerKeys {
             RELEASE_TIMEOUT_MS,
             PREPARE_INTERRUPT,
             SHUTDOWN_TIMEOUT_MS,
+            LEAVE_ON_SHUTDOWN,
             PROOF_OF_DEATH);
 
     private BrokerKeys() {}

@@ -540,7 +540,11 @@ class TlsClusterTest {
         for (CompletionStage<?> refused : List.of(
                 own.startOperation(drain.toBuilder().addBrokers(1).build()),
                 own.startOperation(
-                        drain.toBuilder().setKind(OperationKind.DECOMMISSION).build()),
+                        drain.toBuilder().setKind(OperationKind.REMOVE).build()),
+                own.startOperation(drain.toBuilder()
+                        .setKind(OperationKind.DECOMMISSION)
+                        .setBrokers(0, 1)
+                        .build()),
                 own.changeOperation(ChangeOperationRequest.newBuilder().setId(1).build()),
                 own.setBrokerCordon(SetBrokerCordonRequest.newBuilder().setId(1).build()))) {
             assertThatThrownBy(() -> Answers.await(refused)).hasMessageContaining("node/3 may only");

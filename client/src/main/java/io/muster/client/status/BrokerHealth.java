@@ -16,6 +16,9 @@ public final class BrokerHealth {
         if (broker.getObserved().getSilent()) {
             return broker.getState() + ", silent";
         }
+        if (broker.getObserved().getDeparted()) {
+            return broker.getState() + ", departed";
+        }
         return broker.getState()
                 + (broker.getState() == BrokerState.UNFENCED && !isUp(broker) ? ", no heartbeat yet" : "");
     }

@@ -137,7 +137,7 @@ public final class Findings {
         for (BrokerInfo broker : cluster.getBrokersList()) {
             if (broker.getState() != BrokerState.UNFENCED) {
                 explained.add(broker.getId());
-                if (!isInMaintenance(cluster, broker)) {
+                if (!isInMaintenance(cluster, broker) && !broker.getObserved().getDeparted()) {
                     fenced.add(broker);
                 }
             }

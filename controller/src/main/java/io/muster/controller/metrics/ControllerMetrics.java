@@ -187,6 +187,11 @@ public final class ControllerMetrics implements ControllerEvents {
                 controller,
                 u -> u.observe(u.image()).brokersUp());
         gauge(
+                "muster.brokers.departed",
+                "Fenced brokers that have stopped gracefully and will be forgotten; no partition waits for their data",
+                controller,
+                u -> u.observe(u.image()).brokersDeparted());
+        gauge(
                 "muster.brokers.refused",
                 "Brokers whose registration this controller has rejected within the last minute",
                 controller,

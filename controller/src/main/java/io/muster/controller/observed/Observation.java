@@ -90,6 +90,17 @@ public final class Observation implements Evidence {
                 .count();
     }
 
+    /** See {@link DepartedBrokers}. */
+    public boolean hasDeparted(Broker broker) {
+        return source.departed().contains(image, broker);
+    }
+
+    public int brokersDeparted() {
+        return (int) StreamSupport.stream(image.brokers().spliterator(), false)
+                .filter(this::hasDeparted)
+                .count();
+    }
+
     public Service service(PartitionState partition) {
         if (partition.resource().isPaused() || (hasIncompleteResources && isBeingDeleted(partition))) {
             return Service.PAUSED;
@@ -137,6 +148,7 @@ public final class Observation implements Evidence {
         ObservedBroker broker = broker(registered.id());
         BrokerStatus.Builder status = BrokerStatus.newBuilder()
                 .setUp(isUp(registered))
+                .setDeparted(hasDeparted(registered))
                 .setSilent(broker.isSilent() && !broker.isFenced())
                 .setFailingReplicas(slots(broker, State.FAILING).getCardinality())
                 .setStuckReplicas(slots(broker, State.STUCK).getCardinality());

@@ -26,6 +26,7 @@ public final class ObservedStatus {
     private final BiFunction<Integer, Long, BrokerLiveness> liveness;
 
     private final LongSupplier leaseNs;
+    private final DepartedBrokers departed;
     private final long startNs;
     /** Null while this voter is a follower. */
     private final @Nullable RecentGrants grants;
@@ -44,8 +45,10 @@ public final class ObservedStatus {
     private ObservedStatus(
             BiFunction<Integer, Long, BrokerLiveness> liveness,
             LongSupplier leaseNs,
+            DepartedBrokers departed,
             @Nullable RecentGrants grants,
             long nowNs) {
+        this.departed = departed;
         this.liveness = liveness;
         this.leaseNs = leaseNs;
         this.grants = grants;
@@ -54,14 +57,18 @@ public final class ObservedStatus {
     }
 
     /** For a follower, which hears no broker and finds none silent. */
-    public static ObservedStatus none(BiFunction<Integer, Long, BrokerLiveness> liveness) {
-        return new ObservedStatus(liveness, () -> 0, null, 0);
+    public static ObservedStatus none(BiFunction<Integer, Long, BrokerLiveness> liveness, DepartedBrokers departed) {
+        return new ObservedStatus(liveness, () -> 0, departed, null, 0);
     }
 
     /** For a term that begins with {@code image}. */
     public static ObservedStatus begin(
-            BiFunction<Integer, Long, BrokerLiveness> liveness, LongSupplier leaseNs, MetadataImage image, long nowNs) {
-        return new ObservedStatus(liveness, leaseNs, new RecentGrants(image.nextOffset()), nowNs);
+            BiFunction<Integer, Long, BrokerLiveness> liveness,
+            LongSupplier leaseNs,
+            DepartedBrokers departed,
+            MetadataImage image,
+            long nowNs) {
+        return new ObservedStatus(liveness, leaseNs, departed, new RecentGrants(image.nextOffset()), nowNs);
     }
 
     /** A heartbeat of the broker's current session has arrived. */
@@ -86,7 +93,12 @@ public final class ObservedStatus {
         return refused.current(nowNs);
     }
 
+    DepartedBrokers departed() {
+        return departed;
+    }
+
     public void onApplied(Applied applied) {
+        departed.onApplied(applied);
         if (grants != null) {
             grants.add(applied);
         }

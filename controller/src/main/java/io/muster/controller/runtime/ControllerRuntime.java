@@ -8,6 +8,7 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.handover.ElectLeader;
+import io.muster.controller.decide.operation.Forgetting;
 import io.muster.controller.duties.Duties;
 import io.muster.controller.lease.LeaseQuorum;
 import io.muster.controller.lease.Promises;
@@ -15,6 +16,7 @@ import io.muster.controller.lease.ReportSource;
 import io.muster.controller.liveness.DeathSigns;
 import io.muster.controller.liveness.Liveness;
 import io.muster.controller.loop.DecisionLoop;
+import io.muster.controller.observed.DepartedBrokers;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.observed.UnservedTime;
@@ -72,6 +74,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     private final Promises promises;
     private final Liveness liveness;
     private final StrictReads strictReads;
+    private final DepartedBrokers departed;
     private final TermConfirmations confirmations = new TermConfirmations();
     private final DecisionLoop loop;
     private final SessionContext sessions;
@@ -118,7 +121,9 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
                 new LeaseQuorum(promises, this::askVoters, log::transferTo, log::resign, environment.nanoClock()),
                 environment.wakeLiveness(),
                 environment.wakeLoop());
-        this.observed = ObservedStatus.none(liveness::view);
+        this.departed = new DepartedBrokers((image, broker) ->
+                Forgetting.appliesTo(image, broker, inForce.now().duties().forgetAfterMs()));
+        this.observed = ObservedStatus.none(liveness::view, departed);
         this.strictReads = new StrictReads(appends, environment.wakeLiveness());
         this.loop = new DecisionLoop(
                 settings.loop(),
@@ -444,7 +449,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         liveness.deactivate("This node was re-elected in epoch " + newEpoch + ".");
         liveness.activate(newEpoch, image, nowNs);
         observed = ObservedStatus.begin(
-                liveness::view, () -> settings.now().liveness().leaseNs(), image, nowNs);
+                liveness::view, () -> settings.now().liveness().leaseNs(), departed, image, nowNs);
         strictReads.start(newEpoch, nowNs);
         epoch = newEpoch;
         environment.loop().execute(() -> loop.onLeading(newEpoch, image, nowNs));
@@ -455,7 +460,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     public void onNotLeading(String why) {
         epoch = 0;
         liveness.deactivate("This node does not lead the quorum: " + why);
-        observed = ObservedStatus.none(liveness::view);
+        observed = ObservedStatus.none(liveness::view, departed);
         strictReads.stop();
         environment.loop().execute(() -> loop.onNotLeading(why));
     }

@@ -14,6 +14,7 @@ import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.decide.suspicion.ReportLeads;
 import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.controller.observed.BrokerReport;
+import io.muster.controller.observed.DepartedBrokers;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.ReplicaId;
@@ -120,6 +121,7 @@ final class HealingCluster {
         observed = ObservedStatus.begin(
                 (id, nowNs) -> new BrokerLiveness(0, 2_000, true, true, AddressState.ADDRESS_STATE_UNSPECIFIED, ""),
                 () -> 2_000_000_000L,
+                new DepartedBrokers((image, broker) -> false),
                 decider.image(),
                 nowNs());
         duty = new SetbackDuty(observed, this::settings, nowNs());

@@ -25,6 +25,7 @@ public enum Feature {
     AUTO_ID(5, "the controller can assign node ids (node.id=auto)"),
     FORGET(5, "stopped, empty brokers can be forgotten (broker.forget.after.ms)"),
     LONG_PROPERTIES(6, "a property value can have more than 249 characters"),
+    OWN_LEAVE(6, "a broker can move its replicas and unregister (Muster.leave)"),
     MAJORITY_LEASES(6, "a majority of the voters renews leases, without the controller or a disk");
 
     private final int level;

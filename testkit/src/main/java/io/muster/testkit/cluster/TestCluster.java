@@ -10,6 +10,7 @@ import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.PortBlock;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.exit.LeaveResult;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.storage.FileTree;
 import io.muster.routes.Routes;
@@ -197,6 +198,11 @@ public final class TestCluster implements AutoCloseable {
     /** Stops a member gracefully: it hands its partitions over first. */
     public void stop(int id) {
         running(id).stop();
+    }
+
+    /** Makes a member leave for good; see {@link Muster#leave}. */
+    public LeaveResult leave(int id, Duration timeout) {
+        return running(id).leave(timeout);
     }
 
     /** Restarts a killed, stopped or failed member with its existing directory. Returns at once; see {@link #awaitActive}. */

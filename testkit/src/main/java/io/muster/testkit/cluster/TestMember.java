@@ -4,7 +4,9 @@ import io.muster.MemberState;
 import io.muster.Muster;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
+import io.muster.exit.LeaveResult;
 import io.muster.exit.NodeExit;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,12 @@ final class TestMember {
 
     void stop() {
         end("stopped", Muster::close);
+    }
+
+    LeaveResult leave(Duration timeout) {
+        LeaveResult result = muster.leave(timeout);
+        ended = "stopped";
+        return result;
     }
 
     private void end(String how, Consumer<Muster> way) {

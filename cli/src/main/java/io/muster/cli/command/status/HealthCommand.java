@@ -65,11 +65,14 @@ public final class HealthCommand extends ReadCommand<StatusReport> {
             DescribeQuorumReply quorum = cluster.getQuorum();
             long up =
                     cluster.getBrokersList().stream().filter(BrokerHealth::isUp).count();
+            int expected = (int) cluster.getBrokersList().stream()
+                    .filter(broker -> !broker.getObserved().getDeparted())
+                    .count();
             out.print(": node " + quorum.getLeaderId() + " is the controller; "
                     + (quorum.getCurrentVotersCount() - cluster.getSilentVotersCount()) + " of "
                     + ResourcesCommand.count(quorum.getCurrentVotersCount(), "voter") + " up; tolerates "
                     + ResourcesCommand.count(quorum.getFailuresLeft(), "more failure") + "; " + up + " of "
-                    + ResourcesCommand.count(cluster.getBrokersCount(), "broker") + " up; "
+                    + ResourcesCommand.count(expected, "broker") + " up; "
                     + ResourcesCommand.count(cluster.getPartitions(), "partition") + service(cluster));
         }
         out.println();

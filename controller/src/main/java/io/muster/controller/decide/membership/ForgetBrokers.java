@@ -4,9 +4,8 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.operation.Forgetting;
 import io.muster.controller.placement.Blocker;
-import io.muster.log.v1.BrokerRemovedRecord;
-import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
@@ -43,7 +42,8 @@ public record ForgetBrokers(List<Integer> silent, long afterMs) implements Comma
                 .filter(broker ->
                         broker.isFenced() && clockMs - broker.absence().stateSinceMs() >= afterMs)
                 .filter(broker -> image.work(broker.id()).replicas() == 0 && image.hasNothing(broker.id()))
-                .filter(broker -> !hasOrders(image, broker))
+                .filter(broker -> !Forgetting.hasOrders(broker)
+                        && image.operations().openOn(broker.id()).isEmpty())
                 .limit(BATCH_MAX)
                 .toList();
         // After a restore or a recovery, a broker without replicas may still have the only copy of a partition.
@@ -54,30 +54,13 @@ public record ForgetBrokers(List<Integer> silent, long afterMs) implements Comma
                 : List.of();
     }
 
-    private static boolean hasOrders(MetadataImage image, Broker broker) {
-        BrokerTraitsRecord traits = broker.orderedTraits();
-        return broker.isHeld()
-                || broker.isCordonedByOperator()
-                || traits.hasRack()
-                || traits.hasTags()
-                || traits.hasCapacity()
-                || image.operations().openOn(broker.id()).isPresent();
-    }
-
     @Override
     public Decision<Integer> decide(MetadataImage image, DecisionContext context) {
         List<Broker> due = due(image, context.clockMs());
         if (due.isEmpty() || context.hold().isActive()) {
             return Decision.nothing(0);
         }
-        List<Record> records = due.stream()
-                .map(broker -> Record.newBuilder()
-                        .setBrokerRemoved(BrokerRemovedRecord.newBuilder()
-                                .setBrokerId(broker.id())
-                                .setBrokerEpoch(broker.epoch())
-                                .setForgotten(true))
-                        .build())
-                .toList();
+        List<Record> records = due.stream().map(Forgetting::record).toList();
         String sentence = "Forgot "
                 + Sentences.brokers(due.stream().map(Broker::id).toList()) + ": no replicas, and down for at least "
                 + Lengths.words(Duration.ofMillis(afterMs)) + " (broker.forget.after.ms)";

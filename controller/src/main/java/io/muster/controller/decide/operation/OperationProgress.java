@@ -97,13 +97,16 @@ public final class OperationProgress {
                 : done == 0 ? -1 : tookMs * left / done;
         return info.setDone(done)
                 .setLeftMs(operation.getState() == OperationState.PAUSED ? -1 : leftMs)
-                .setStaying(movesLeadersOnly(operation) ? staying(image, operation, clockMs) : 0)
+                .setStaying(staying(image, operation, clockMs))
                 .setWaitsFor(waitsFor(image, operation, left))
                 .build();
     }
 
-    /** Partitions that a broker goes on leading because nobody else can. */
+    /** Partitions that a broker goes on leading because nobody else can, or the replicas that a leaving broker cannot give away. */
     private static int staying(MetadataImage image, OperationRecord operation, long clockMs) {
+        if (!movesLeadersOnly(operation)) {
+            return OwnLeave.is(operation) ? OwnLeave.staying(image, operation.getBrokers(0)) : 0;
+        }
         PartitionTransitions transitions = new PartitionTransitions(image, DecisionContext.at(clockMs));
         int staying = 0;
         for (int id : operation.getBrokersList()) {
@@ -139,6 +142,9 @@ public final class OperationProgress {
             if (unconfirmed.isPresent() && !movesLeadersOnly(operation)) {
                 return "Waiting for " + unconfirmed.get().name() + ": "
                         + Blocker.UNCONFIRMED.explain(unconfirmed.get());
+            }
+            if (OwnLeave.is(operation)) {
+                return "Waiting for broker " + operation.getBrokers(0) + " to stop";
             }
             return operation.getKind() == OperationKind.MAINTENANCE
                     ? "Waiting for the maintenance window to end"

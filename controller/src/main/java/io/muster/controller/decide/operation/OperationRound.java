@@ -68,7 +68,9 @@ final class OperationRound {
             }
             case REPLACE_NOW -> replaceNow(operation);
             case DECOMMISSION, REMOVE -> {
-                if (isEmpty(operation)) {
+                if (isEmpty(operation) && OwnLeave.is(operation)) {
+                    image.broker(operation.getBrokers(0)).ifPresent(broker -> forgetOnceStopped(operation, broker));
+                } else if (isEmpty(operation)) {
                     remove(operation);
                 } else if (operation.getAcceptsLoss()) {
                     giveUpData(operation);
@@ -189,6 +191,19 @@ final class OperationRound {
                             .build()));
         }
         end(operation, "; removed " + Sentences.brokers(operation.getBrokersList()));
+    }
+
+    /** A process that still runs would register again at once, and get work. */
+    private void forgetOnceStopped(OperationRecord leave, Broker broker) {
+        if (!broker.isFenced() || context.evidence().isResponding(broker.id())) {
+            return;
+        }
+        if (Forgetting.hasOrders(broker)) {
+            end(leave, "; it stays registered because of an operator's fence, cordon or overrides");
+        } else {
+            records.add(Forgetting.record(broker));
+            end(leave, "; it has left the cluster");
+        }
     }
 
     /** Without a cordon, balance would give the brokers work again at once. */

@@ -10,6 +10,7 @@ import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.ChangeOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Tells a broker's own drain or cordon from an operator's. Below format level 5 the log cannot, and both are treated alike. Stateless. */
 public final class OwnDrain {
@@ -29,15 +30,20 @@ public final class OwnDrain {
                 .build();
     }
 
+    /** The record that cancels the broker's own operation, if it has one. */
+    static Optional<Record> cancellation(MetadataImage image, int broker) {
+        return image.operations()
+                .openOn(broker)
+                .filter(OperationRecord::getByBroker)
+                .map(own -> Record.newBuilder()
+                        .setOperation(own.toBuilder().setState(OperationState.CANCELLED))
+                        .build());
+    }
+
     /** The records that end the drain and the cordon that the broker's last process asked for. */
     public static List<Record> end(MetadataImage image, int broker) {
         List<Record> records = new ArrayList<>();
-        image.operations()
-                .openOn(broker)
-                .filter(OperationRecord::getByBroker)
-                .ifPresent(drain -> records.add(Record.newBuilder()
-                        .setOperation(drain.toBuilder().setState(OperationState.CANCELLED))
-                        .build()));
+        cancellation(image, broker).ifPresent(records::add);
         if (image.broker(broker).filter(Broker::isCordonedByItself).isPresent()) {
             records.add(cordon(broker, false, false));
         }

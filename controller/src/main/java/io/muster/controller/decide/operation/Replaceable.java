@@ -38,7 +38,7 @@ final class Replaceable {
         while (slots.hasNext()) {
             PartitionState state = image.partitionAt(slots.nextInt());
             boolean moves = state.isMoving() && !Blocker.blocksMoves(image, state);
-            if (moves || state.isHandingOver() || (!mustStay(image, state, broker) && hasTaker(state, broker))) {
+            if (moves || state.isHandingOver() || (!mustStay(image, state, broker) && hasTaker(brokers, state, broker))) {
                 return true;
             }
         }
@@ -50,10 +50,10 @@ final class Replaceable {
         return state.dependsOn(broker) || Blocker.blocksMoves(image, state);
     }
 
-    private boolean hasTaker(PartitionState state, int dead) {
+    static boolean hasTaker(BrokerIndex brokers, PartitionState state, int from) {
         for (int b = 0; b < brokers.size(); b++) {
             int id = brokers.id(b);
-            if (id != dead
+            if (id != from
                     && !state.hasReplica(id)
                     && brokers.mayGetReplica(b, state.resource().requiredTags())) {
                 return true;

@@ -19,6 +19,7 @@ import io.muster.log.v1.OperationState;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.OperationReply;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.text.Lengths;
@@ -87,16 +88,27 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         }
         List<Broker> brokers =
                 ids.stream().map(id -> KnownBrokers.named(image, id)).toList();
-        ids.forEach(id -> checkFree(image, id));
+        boolean isOwn = ids.size() == 1 && OwnDrain.isAsked(request.getOptions(), image);
+        boolean isLeave = request.getKind() == OperationKind.DECOMMISSION
+                && ids.size() == 1
+                && request.getOptions().getByBroker();
+        List<Record> records = new ArrayList<>();
+        if (isLeave) {
+            Feature.OWN_LEAVE.require(image.formatLevel());
+            OwnDrain.cancellation(image, ids.get(0)).ifPresent(records::add);
+        }
+        if (records.isEmpty()) {
+            ids.forEach(id -> checkFree(image, id));
+        }
         checkKind(image, brokers, context);
-        checkQuorum(image, ids);
+        if (!isLeave) { // a voter that leaves stops in any case, and its data is safer elsewhere
+            checkQuorum(image, ids);
+        }
         OperationRecord.Builder record = OperationRecord.newBuilder()
                 .setKind(request.getKind())
                 .addAllBrokers(ids)
                 .setAcceptsLoss(request.getAcceptsLoss())
-                .setByBroker(request.getKind() == OperationKind.DRAIN_LEADERS
-                        && ids.size() == 1
-                        && OwnDrain.isAsked(request.getOptions(), image))
+                .setByBroker(isOwn && (isLeave || request.getKind() == OperationKind.DRAIN_LEADERS))
                 .setState(OperationState.RUNNING)
                 .setReason(Sentences.clause(request.getReason()));
         if (request.getKind() == OperationKind.REPLACE) {
@@ -109,7 +121,6 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
                 .build();
         String why = begun.getReason().isEmpty() ? "" : ": " + begun.getReason();
         String sentence = "The " + OperationNames.of(begun) + " started" + forHowLong() + why;
-        List<Record> records = new ArrayList<>();
         if (begun.hasReplacement()
                 && image.broker(begun.getReplacement()).map(Broker::isCordoned).orElse(false)) {
             records.add(OwnDrain.cordon(begun.getReplacement(), false, false));

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 
 /** What the holder of a node's certificate may change. Operators, and callers without TLS, pass. Stateless. */
 final class NodeRights {
-    private static final String OWN_DRAIN = "drain its own leaderships, and undo that.";
+    private static final String OWN_DRAIN = "drain its own leaderships or leave the cluster, and undo that.";
 
     private NodeRights() {}
 
@@ -45,6 +45,7 @@ final class NodeRights {
                 node -> image.operations()
                         .find(request.getId())
                         .filter(operation -> isOwnDrain(node, operation.getKind(), operation.getBrokersList()))
+                        .filter(operation -> operation.getKind() != OperationKind.DECOMMISSION || operation.getByBroker())
                         .isPresent(),
                 OWN_DRAIN);
     }
@@ -94,7 +95,7 @@ final class NodeRights {
     }
 
     private static boolean isOwnDrain(Principal node, OperationKind kind, List<Integer> brokers) {
-        return kind == OperationKind.DRAIN_LEADERS
+        return (kind == OperationKind.DRAIN_LEADERS || kind == OperationKind.DECOMMISSION)
                 && Set.copyOf(brokers).size() <= 1
                 && brokers.stream().allMatch(node::isNode);
     }

@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.client.status.Findings;
 import io.muster.controller.Rig;
 import io.muster.controller.decide.MetadataQuota;
+import io.muster.controller.decide.membership.FenceBroker;
+import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.lease.Promises;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.observed.UnservedTime;
 import io.muster.controller.rpc.View;
+import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.BrokerVitals;
+import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.Finding.Severity;
@@ -26,6 +31,7 @@ import io.muster.rpc.v1.ReplicaStatus;
 import io.muster.rpc.v1.ReplicaStatus.State;
 import io.muster.rpc.v1.ReplicaUpdate;
 import io.muster.rpc.v1.ServiceCounts;
+import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.rpc.v1.StatusReport;
 import io.muster.rpc.v1.StatusUpdate;
 import java.util.HashMap;
@@ -231,6 +237,48 @@ class ObservedStatusTest {
         assertThat(observe().status(first()).getReplicasList())
                 .extracting(ReplicaStatus::getState)
                 .containsExactlyInAnyOrder(State.SUSPENDED, State.UNKNOWN, State.UNKNOWN);
+    }
+
+    private void stopGracefully(int id) {
+        brokers.remove(id);
+        long epoch = rig.log.image().broker(id).orElseThrow().epoch();
+        rig.ask(new FenceBroker(id, epoch, CauseKind.GRACEFUL_STOP, "It shut down gracefully."));
+        pass(500);
+    }
+
+    private void leave(int id) {
+        rig.ask(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DECOMMISSION)
+                .addBrokers(id)
+                .setAsFarAsPossible(true)
+                .setOptions(ChangeOptions.newBuilder().setByBroker(true))
+                .build()));
+    }
+
+    @Test
+    void aStoppedBrokerIsDownUnlessItWillBeForgottenAndHasNoLastCopy() {
+        stopGracefully(3);
+        assertThat(runbooks()).contains("MusterBrokersFenced");
+
+        leave(3);
+        assertThat(observe().brokersDeparted()).isOne();
+        assertThat(runbooks()).contains("MusterUnderReplicated").doesNotContain("MusterBrokersFenced");
+
+        stopGracefully(2);
+        leave(1);
+        stopGracefully(1);
+        assertThat(observe().hasDeparted(rig.log.image().broker(1).orElseThrow()))
+                .isFalse();
+    }
+
+    @Test
+    void aBrokerThatFailsWhileLeavingIsDown() {
+        leave(3);
+        brokers.remove(3);
+        pass(5_000);
+
+        assertThat(observe().brokersDeparted()).isZero();
+        assertThat(runbooks()).contains("MusterBrokersFenced");
     }
 
     @Test

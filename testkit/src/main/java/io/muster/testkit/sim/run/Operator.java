@@ -60,6 +60,7 @@ final class Operator {
     private final OperatorRequests requests;
     private final ResourceOrders resources;
     private final ClusterOrders orders;
+    private final LeavingBrokers leaving;
     private final Runbook runbook;
 
     /**
@@ -83,6 +84,7 @@ final class Operator {
         this.random = random;
         this.requests = new OperatorRequests(cluster, random, () -> active);
         this.resources = new ResourceOrders(cluster, random, requests);
+        this.leaving = new LeavingBrokers(cluster, random, requests);
         this.orders = new ClusterOrders(cluster, random, requests);
         this.runbook = new Runbook(cluster, random, requests);
     }
@@ -235,6 +237,7 @@ final class Operator {
             case ADD_BROKER -> orders.addBroker();
             case SCALE_IN -> orders.scaleIn();
             case OWN_DRAIN -> orders.ownDrain(image, anyBroker(image));
+            case LEAVE -> leaving.leave(anyBroker(image));
         }
     }
 

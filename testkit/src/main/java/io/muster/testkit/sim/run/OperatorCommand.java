@@ -39,6 +39,8 @@ enum OperatorCommand {
     SCALE_IN,
     /** A broker drains itself, or ends its own drain. */
     OWN_DRAIN,
+    /** A broker leaves for good, and later joins again. */
+    LEAVE,
     /** Leaves the controller without free metadata quota for some seconds; it counts when growth is rejected. */
     EXCEED_QUOTA,
     /** An invalid request; it counts when it is rejected. */

@@ -203,7 +203,11 @@ final class TruthOracle {
                 !broker.isSilent() || !broker.registered().isUnfenced() || has(report, "MusterBrokersFenced"),
                 () -> "health omits the silent broker " + id);
         SimBroker process = broker.process();
-
+        boolean isShownDeparted = report.getCluster().getBrokersList().stream()
+                .anyMatch(info -> info.getId() == id && info.getObserved().getDeparted());
+        require(
+                !isShownDeparted || (broker.registered().isFenced() && (process == null || process.isLeaving())),
+                () -> "a broker is wrongly shown as departed: " + id);
         if (process != null && broker.isSteady() && process.outagesAged(REPORTED_NS, LAPSE_WINDOW_NS) >= LAPSES_MIN) {
             require(has(report, "MusterLeasesLapse"), () -> "health omits the repeated lapses of broker " + id);
         }
