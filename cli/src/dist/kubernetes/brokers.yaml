@@ -1,4 +1,4 @@
-# Brokers without state, for an autoscaler. They join the three nodes of muster.yaml; see docs/kubernetes.md.
+# Brokers for an autoscaler. They join the three nodes of muster.yaml, and move their replicas away before they stop; see docs/autoscaling.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -9,10 +9,12 @@ data:
     process.roles=broker
     log.dir=/var/lib/muster/data
     listener=0.0.0.0:9090
-    advertised.listener=${POD_IP}:9090
+    advertised.listener=[${POD_IP}]:9090
     http.listener=0.0.0.0:9091
     controller.quorum.bootstrap.servers=muster-1.muster:9090,muster-2.muster:9090,muster-3.muster:9090
     security.mode=off
+    broker.leave.on.shutdown=true
+    shutdown.timeout.ms=60000
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -27,7 +29,7 @@ spec:
       labels: {app: muster-broker}
     spec:
       enableServiceLinks: false # they would set variables that begin with MUSTER_
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 120 # shutdown.timeout.ms, plus the time to unregister and close
       securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: muster
@@ -47,9 +49,12 @@ spec:
               valueFrom:
                 configMapKeyRef: {name: muster-cluster, key: id}
             - {name: MUSTER_LOG_FORMAT, value: json}
+            - {name: MUSTER_HEAP_OPTS, value: "-Xms256m -Xmx512m"} # at most half of the memory limit
+            # Set broker.version with each new image, so that a rollout moves partitions to the new pods:
+            # - {name: MUSTER_BROKER_VERSION, value: "1.4.0"}
           resources:
-            requests: {cpu: 250m, memory: 512Mi}
-            limits: {memory: 512Mi}
+            requests: {cpu: 250m, memory: 1024Mi}
+            limits: {memory: 1024Mi}
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}

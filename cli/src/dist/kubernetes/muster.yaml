@@ -86,6 +86,7 @@ spec:
               valueFrom:
                 configMapKeyRef: {name: muster-cluster, key: id}
             - {name: MUSTER_LOG_FORMAT, value: json}
+            - {name: MUSTER_HEAP_OPTS, value: "-Xms256m -Xmx512m"} # at most half of the memory limit
           resources: # no CPU limit: a throttled node misses its heartbeats
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}

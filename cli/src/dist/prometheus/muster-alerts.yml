@@ -26,8 +26,8 @@ groups:
   - name: muster-quorum
     rules:
       - alert: MusterNoController
-        # When every node is down, there is no series to sum. Each cluster seen in the last hour then counts as 0.
-        expr: (sum by (job) (muster_controller_active) or 0 * sum by (job) (last_over_time(muster_controller_active[1h]))) < 1
+        # When every node is down, there is no series to sum. A cluster then counts as 0 for a day, and after that for as long as it has targets.
+        expr: (sum by (job) (muster_controller_active) or 0 * sum by (job) (last_over_time(muster_controller_active[1d])) or 0 * sum by (job) (up and on (job) last_over_time(ALERTS{alertname="MusterNoController"}[1d]))) < 1
         for: 15s
         labels:
           severity: critical
@@ -92,7 +92,8 @@ groups:
           description: "They are running, but if one dies, failover takes the session timeout. 'muster brokers list' shows them."
           runbook: docs/runbooks/MusterBrokersUnreachable.md
       - alert: MusterBrokersFenced
-        expr: (muster_brokers{state="fenced"} > 0 or muster_brokers{state="unfenced"} - ignoring (state) muster_brokers_up > 0) and on (job, instance) muster_controller_active == 1
+        # Departed brokers do not count. Earlier releases do not report them.
+        expr: ((muster_brokers{state="fenced"} - ignoring (state) group_left muster_brokers_departed or muster_brokers{state="fenced"}) > 0 or muster_brokers{state="unfenced"} - ignoring (state) muster_brokers_up > 0) and on (job, instance) muster_controller_active == 1
         for: 5m
         labels:
           severity: warning
@@ -297,7 +298,8 @@ groups:
           description: "Without reports from a majority of the voters, a silent broker cannot fail over."
           runbook: docs/runbooks/MusterVoterReportsMissing.md
       - alert: MusterNodeDown
-        expr: up == 0 and on (job) last_over_time(muster_info[1h])
+        # The alert itself identifies the job once no node reports any more.
+        expr: up == 0 and on (job) (last_over_time(muster_info[1h]) or last_over_time(ALERTS{alertname="MusterNodeDown"}[1d]))
         for: 2m
         labels:
           severity: warning

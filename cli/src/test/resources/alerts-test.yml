@@ -33,6 +33,16 @@ tests:
     promql_expr_test:
       - {expr: 'ALERTS{alertname="MusterNoController",alertstate="firing"}', eval_time: 100s, exp_samples: []}
       - {expr: 'ALERTS{alertname="MusterNoController",alertstate="firing"}', eval_time: 3m, exp_samples: [{labels: 'ALERTS{alertname="MusterNoController",alertstate="firing",job="b",severity="critical"}', value: 1}]}
+  - name: an outage of all nodes alerts until they return
+    interval: 1m
+    input_series:
+      - {series: 'up{job="a",instance="1"}', values: '1x2 0x70 1x10'}
+      - {series: 'muster_info{job="a",instance="1"}', values: '1x2 stale _x70 1x10'}
+      - {series: 'muster_controller_active{job="a",instance="1"}', values: '1x2 stale _x70 1x10'}
+      - {series: 'up{job="not-muster",instance="1"}', values: '0x90'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 70m, exp_samples: [{labels: '{alertname="MusterNoController"}', value: 1}, {labels: '{alertname="MusterNodeDown"}', value: 1}]}
+      - {expr: 'ALERTS', eval_time: 80m, exp_samples: []}
   - name: what a follower's image shows counts only on the controller
     interval: 5s
     input_series:
@@ -143,6 +153,10 @@ tests:
       - {series: 'muster_brokers{job="fenced",instance="1",state="fenced"}', values: '1x80'}
       - {series: 'muster_brokers{job="fenced",instance="1",state="unfenced"}', values: '6x80'}
       - {series: 'muster_brokers_up{job="fenced",instance="1"}', values: '6x80'}
+      - {series: 'muster_brokers_departed{job="fenced",instance="1"}', values: '0x80'}
+      - {series: 'muster_controller_active{job="scaled-down",instance="1"}', values: '1x80'}
+      - {series: 'muster_brokers{job="scaled-down",instance="1",state="fenced"}', values: '2x80'}
+      - {series: 'muster_brokers_departed{job="scaled-down",instance="1"}', values: '2x80'}
       - {series: 'muster_controller_active{job="healthy",instance="1"}', values: '1x80'}
       - {series: 'muster_brokers{job="healthy",instance="1",state="fenced"}', values: '0x80'}
       - {series: 'muster_brokers{job="healthy",instance="1",state="unfenced"}', values: '6x80'}

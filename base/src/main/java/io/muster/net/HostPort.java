@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * An address in the format of configs, the metadata log, the wire protocol and the command line. gRPC and Ratis accept
- * every address that {@link #parse} accepts, because all three parse it as the authority of a {@link URI}.
+ * every address that {@link #parse} returns, because all three parse it as the authority of a {@link URI}.
  *
  * @param host name or address, without brackets; empty means all interfaces
  * @param port 1 to 65535
@@ -18,9 +18,11 @@ public record HostPort(String host, int port) {
     private static final int NAME_CHARS_MAX = 253;
 
     private static final int LABEL_CHARS_MAX = 63;
+    private static final String IPV4 = "\\d{1,3}(\\.\\d{1,3}){3}";
 
     /**
-     * Reads {@code host:port}. An IPv6 address must be in brackets, and {@code :port} means all interfaces.
+     * Reads {@code host:port}. An IPv6 address must be in brackets. An IPv4 address may be, so that one template serves both.
+     * {@code :port} means all interfaces.
      *
      * @throws IllegalArgumentException with the reason, as a message for an operator
      */
@@ -42,7 +44,7 @@ public record HostPort(String host, int port) {
         }
         HostPort parsed = new HostPort(host, parsePort(text, text.substring(colon + 1)));
         if (!host.isEmpty() || bracketed) {
-            checkHost(text, host, bracketed);
+            checkHost(text, host, bracketed && !host.matches(IPV4));
         }
         return parsed;
     }

@@ -46,6 +46,7 @@ class HostPortTest {
                 "1.2.3:80",
                 "300.1.1.1:80",
                 "[h]:80",
+                "[300.1.1.1]:80",
                 "[]:80",
                 "[::1:80",
                 "::1]:80",
@@ -60,6 +61,11 @@ class HostPortTest {
             })
     void refusesWhatALibraryWouldRefuseLater(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> HostPort.parse(text));
+    }
+
+    @Test
+    void anIpv4AddressMayBeInBrackets() {
+        assertThat(HostPort.parse("[10.0.0.1]:9090")).hasToString("10.0.0.1:9090");
     }
 
     @ParameterizedTest

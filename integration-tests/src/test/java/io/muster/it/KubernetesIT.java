@@ -62,9 +62,11 @@ class KubernetesIT {
                 POD_IP=${net}5 sh -e broker-command >broker.log 2>&1 &
                 until probe ${net}5 /readyz; do kill -0 $!; sleep 0.5; done
                 muster brokers list
+                kill $!; wait $!
+                muster health --wait 2m
                 """);
 
-        assertThat(Script.found("(3 of 3 brokers up)", printed)).hasSize(2);
+        assertThat(Script.found("(3 of 3 brokers up)", printed)).hasSize(3);
         assertThat(printed).containsPattern("100000 +UNFENCED");
     }
 
