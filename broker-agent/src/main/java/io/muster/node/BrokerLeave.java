@@ -13,6 +13,7 @@ import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.ChangeOptions;
+import io.muster.rpc.v1.DescribeFeaturesRequest;
 import io.muster.rpc.v1.ListBrokersRequest;
 import io.muster.rpc.v1.ListOperationsRequest;
 import io.muster.rpc.v1.OperationInfo;
@@ -85,7 +86,6 @@ final class BrokerLeave implements AutoCloseable {
             return !agent.status().state().isFinal();
         }
         try {
-            Feature.OWN_LEAVE.require(image.formatLevel());
             return follow(image);
         } catch (MusterException e) {
             problem = String.valueOf(e.getMessage());
@@ -114,6 +114,9 @@ final class BrokerLeave implements AutoCloseable {
             problem = "An operator cancelled operation " + operationId + ".";
             return false;
         }
+        // A controller of an earlier release would remove the broker permanently. An excerpt does not have the format level.
+        Feature.OWN_LEAVE.require(Answers.await(admin().describeFeatures(DescribeFeaturesRequest.getDefaultInstance()))
+                .getFormatLevel());
         operationId = Answers.await(admin().startOperation(StartOperationRequest.newBuilder()
                         .setKind(OperationKind.DECOMMISSION)
                         .addBrokers(nodeId)
