@@ -18,6 +18,14 @@ public final class BrokerKeys {
             "The failure domain of this broker, such as a rack or a zone. The replicas of a partition are spread "
                     + "over racks.");
 
+    public static final ConfigKey<String> VERSION = optional(
+            "broker.version",
+            KeyTypes.text(),
+            Role.BROKERS,
+            "The version of the application on this broker, such as an image tag. During a deploy, work that leaves a "
+                    + "stopping broker goes to the version that is being rolled out. Versions are only compared for "
+                    + "equality. It has no effect below format level 6.");
+
     public static final ConfigKey<Map<String, String>> TAGS = optional(
             "broker.tags",
             KeyTypes.labels(),
@@ -161,6 +169,7 @@ public final class BrokerKeys {
     /** In the order of the reference page. */
     static final List<ConfigKey<?>> ALL = List.of(
             RACK,
+            VERSION,
             TAGS,
             CAPACITY,
             REPLICAS_MAX,

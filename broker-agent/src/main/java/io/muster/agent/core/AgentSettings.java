@@ -19,6 +19,7 @@ import java.util.Map;
  * @param host host that other nodes use to reach this broker
  * @param port port of this broker's gRPC listener, also the port that is probed for proof of death; open before the agent starts
  * @param rack failure domain; empty for none
+ * @param applicationVersion the version of the application; empty for none
  * @param tags labels that placement may ask for
  * @param capacity relative capacity in hundredths of a share
  * @param replicaLimit how many replicas this process has memory for; 0 for unknown
@@ -50,6 +51,7 @@ public record AgentSettings(
         String host,
         int port,
         String rack,
+        String applicationVersion,
         Map<String, String> tags,
         int capacity,
         int replicaLimit,

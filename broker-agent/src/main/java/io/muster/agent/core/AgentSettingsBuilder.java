@@ -100,6 +100,7 @@ public final class AgentSettingsBuilder {
                 host,
                 port,
                 settings.find(BrokerKeys.RACK).orElse(""),
+                settings.find(BrokerKeys.VERSION).orElse(""),
                 settings.find(BrokerKeys.TAGS).orElse(Map.of()),
                 settings.get(BrokerKeys.CAPACITY),
                 settings.find(BrokerKeys.REPLICAS_MAX).orElse(replicaLimit),

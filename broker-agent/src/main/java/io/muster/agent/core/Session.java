@@ -169,6 +169,7 @@ final class Session {
                 .setHost(settings.host())
                 .setPort(settings.port())
                 .setRack(settings.rack())
+                .setApplicationVersion(settings.applicationVersion())
                 .putAllTags(settings.tags())
                 .setCapacity(settings.capacity())
                 .setReplicaLimit(settings.replicaLimit())

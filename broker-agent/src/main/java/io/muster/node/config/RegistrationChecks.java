@@ -24,6 +24,7 @@ final class RegistrationChecks {
                         .putAllTags(tags)
                         .putAllEndpoints(endpoints)
                         .setRack(draft.find(BrokerKeys.RACK).orElse(""))
+                        .setApplicationVersion(draft.find(BrokerKeys.VERSION).orElse(""))
                         .build()
                         .getSerializedSize();
         if (bytes > BrokerLimits.REGISTRATION_BYTES_MAX) {

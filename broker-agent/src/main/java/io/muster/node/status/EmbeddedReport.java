@@ -29,6 +29,7 @@ final class EmbeddedReport {
             Map.entry("endpoint", (json, broker) -> json.value(broker.getEndpoint())),
             Map.entry("rack", (json, broker) -> json.value(broker.getRack())),
             Map.entry("version", (json, broker) -> json.value(broker.getVersion())),
+            Map.entry("applicationVersion", (json, broker) -> json.value(broker.getApplicationVersion())),
             Map.entry("voter", (json, broker) -> json.value(broker.getVoter())),
             Map.entry("observed", EmbeddedReport::writeObserved),
             Map.entry("cordoned", (json, broker) -> json.value(broker.getCordoned())),

@@ -15,10 +15,21 @@ const HEADINGS = ['Id', 'State', 'For', 'Address', 'Rack', 'Leads', 'Replicas', 
 const sorted = cluster => cluster.brokers.map(broker => ({broker, problems: brokerProblems(broker), ...brokerState(broker)}))
   .sort((a, b) => TONES.indexOf(a.tone) - TONES.indexOf(b.tone) || b.problems.length - a.problems.length);
 
+/** @param {Message} broker */
+const versions = ({applicationVersion, version}) => applicationVersion
+  ? html`<span class="name">${applicationVersion}</span> <span class="quiet">(Muster ${version || 'unknown'})</span>` : version || 'unknown';
+
+/** The running brokers of each application version, while there are several. @param {Message} cluster */
+function rollout(cluster) {
+  const running = cluster.brokers.filter(broker => broker.state === 'UNFENCED').map(broker => broker.applicationVersion || 'no version');
+  const names = [...new Set(running)];
+  return names.length < 2 ? '' : names.map(name => `${running.filter(other => other === name).length} on ${name}`).join(', ');
+}
+
 /** @param {Message} entry a broker with its state */
 const row = ({broker, problems, tone, word, sinceMs, why, by}) => [
   brokerLink(broker.id), [badge(tone, word + (broker.operation ? ` (operation ${broker.operation})` : '')), problems], age(sinceMs),
-  html`<span class="name">${broker.endpoint}</span>`, broker.rack || '–', number(broker.leaders), number(broker.replicas), broker.version || 'unknown',
+  html`<span class="name">${broker.endpoint}</span>`, broker.rack || '–', number(broker.leaders), number(broker.replicas), versions(broker),
   why || by ? html`${why} <span class="quiet">${by && `(by ${by})`}</span>` : ''];
 
 /** @param {Message} cluster */
@@ -27,7 +38,7 @@ export function brokersCard(cluster) {
   const totals = [...new Map(all.map(broker => [broker.word, broker.tone]))]
     .map(([word, tone]) => badge(tone, `${all.filter(broker => broker.word === word).length} ${word}`));
   return card('brokers', 'Brokers', 'full', table(HEADINGS, all.slice(0, OVERVIEW_ROWS).map(row)),
-    html`<span>${totals} <a href="#/brokers">All ${all.length}</a></span>`);
+    html`<span>${totals} ${rollout(cluster)} <a href="#/brokers">All ${all.length}</a></span>`);
 }
 
 /** @param {Message} cluster */
@@ -40,7 +51,8 @@ export function brokersPage(cluster) {
   const tagsOf = new Map(ask('ListBrokers', {}).reply?.brokers.map(broker => [broker.id, tags(broker.tags)]));
   const wanted = choices().get('find') ?? '';
   const {skip} = pageRequest();
-  const page = sorted(cluster).filter(({word, broker: {id, endpoint, rack}}) => [id, word, endpoint, rack, tagsOf.get(id)].join(' ').includes(wanted))
+  const page = sorted(cluster).filter(({word, broker: {id, endpoint, rack, applicationVersion}}) =>
+    [id, word, endpoint, rack, applicationVersion, tagsOf.get(id)].join(' ').includes(wanted))
     .slice(skip, skip + PAGE_ROWS + 1);
   return [refused(cluster), card('brokers', `Brokers (${cluster.brokers.length})`, 'full',
     paged([...HEADINGS, 'Tags'], page.map(entry => [...row(entry), tagsOf.get(entry.broker.id) ?? 'unknown'])), field('find', 'Filter', 'search'))];

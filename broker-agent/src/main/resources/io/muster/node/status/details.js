@@ -34,6 +34,7 @@ export function brokerPage({cluster, nodes}, id) {
       <p>It leads ${count(broker.leaders, 'partition')} and holds <a href="#/partitions?broker=${id}">${count(broker.replicas, 'replica')}</a>.
         ${brokerProblems(broker)}</p>
       ${facts({Address: broker.endpoint, Rack: broker.rack || 'none', Tags: explanation.reply ? tags(explanation.reply.broker.tags) : 'unknown',
+        'Application version': broker.applicationVersion || 'none',
         Version: broker.version || 'unknown', Voter: broker.voter ? 'yes' : 'no', ...brokerVitals(broker)})}
       ${answered(explanation, reply => list([...reply.reasons, ...node?.problems ?? []]))}`,
     html`<span>${action(cordon, `muster brokers ${cordon.toLowerCase()} ${id}`, 'SetBrokerCordon', {id, cordoned: !broker.cordoned})}

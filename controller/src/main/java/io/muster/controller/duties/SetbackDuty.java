@@ -36,7 +36,7 @@ final class SetbackDuty {
         ReplacementDelay delay = new ReplacementDelay(now.replacementDelayMs());
         Observation observation = observed.observe(committed, nowNs, clockMs);
         BrokerIndex brokers = new BrokerIndex(committed, PlacementRules.STANDARD);
-        brokers.setAbsences((b, resource) -> delay.of(resource).isOver(committed, brokers.broker(b), clockMs));
+        brokers.setAbsences((b, resource) -> delay.of(resource).isOver(committed, brokers, b, clockMs));
         brokers.setSetbacks(observation.setbacks());
         observed.setbacks()
                 .sample(

@@ -5,6 +5,7 @@ import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Question;
+import io.muster.controller.placement.Rollout;
 import io.muster.controller.placement.Seating;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -42,6 +43,13 @@ public final class BrokerExplanation {
             reasons.add("It is part of operation " + info.getId() + " (" + info.getKind() + ", " + info.getDone()
                     + " of " + info.getTotal() + " moved). " + info.getWaitsFor() + ".");
         });
+        Rollout rollout = Rollout.of(image);
+        if (rollout.isActive() && !broker.isFenced()) {
+            reasons.add(Sentences.begin(rollout.clause())
+                    + (rollout.isIncoming(broker)
+                            ? ": this broker takes the work of those that stop, and may be above or below its share."
+                            : ": this broker runs another version, so balancing gives it no more work."));
+        }
         addOnTheWay(image, broker, reasons);
         addShares(image, broker, reasons);
         return reasons;

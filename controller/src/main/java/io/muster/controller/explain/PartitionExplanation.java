@@ -7,6 +7,7 @@ import io.muster.controller.placement.FinalReplicas;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Question;
+import io.muster.controller.placement.Rollout;
 import io.muster.controller.placement.Seating;
 import io.muster.controller.placement.Setbacks;
 import io.muster.metadata.image.MetadataImage;
@@ -99,6 +100,9 @@ public final class PartitionExplanation {
         if (!state.isReady(preferred)) {
             return "its replica is not ready yet";
         }
+        if (brokers.versions().keepsLeader(state.leader(), preferred)) {
+            return rollout().clause() + ", so the leadership does not return to another version";
+        }
         return isPaused
                 ? "balance is paused by an operator, so the leadership does not return"
                 : "the hand-over to it is queued";
@@ -135,6 +139,10 @@ public final class PartitionExplanation {
         if (isPaused) {
             return "Balance is paused by an operator; 'muster balance resume' resumes it.";
         }
+        if (rollout().isActive()) {
+            return "The shares of " + state.resource().name() + " may stay uneven while " + rollout().clause()
+                    + ": only brokers of that version get more.";
+        }
         int unsettled = MoveBudget.used(image, brokers.setbacks());
         if (unsettled >= movesMax) {
             return "Moves are queued: " + unsettled + " are in progress, and the limit is " + movesMax + ".";
@@ -148,6 +156,10 @@ public final class PartitionExplanation {
         }
         return "The brokers do not all have their fair share of "
                 + state.resource().name() + " yet; partitions move a few at a time.";
+    }
+
+    private Rollout rollout() {
+        return brokers.versions().rollout();
     }
 
     private boolean isAnythingUneven() {
@@ -194,6 +206,10 @@ public final class PartitionExplanation {
         String first = "";
         for (int leaving : FinalReplicas.of(state)) {
             String objection = seating.objection(broker, leaving);
+            if (objection.isEmpty() && rollout().isActive()) {
+                return "It is eligible, but balancing is limited while " + rollout().clause() + ": "
+                        + seating.share(broker) + ".";
+            }
             if (objection.isEmpty()) {
                 return (seating.isOutsideShare(broker)
                                 ? "It is eligible, and partitions are about to move: "

@@ -40,6 +40,7 @@ public final class BrokerIndex {
 
     private final BitSet liveWithRoom = new BitSet();
     private final RuleAnswers answers;
+    private final VersionPreference versions;
     private final Set<Integer> beingReplaced = new HashSet<>();
     private Setbacks setbacks = Setbacks.NONE;
     private Absences absences = (broker, resource) -> false;
@@ -59,6 +60,7 @@ public final class BrokerIndex {
             }
         }
         answers = new RuleAnswers(rules, this);
+        versions = new VersionPreference(image, this);
         int count = image.brokerCount();
         brokers = new Broker[count];
         ids = new int[count];
@@ -156,6 +158,10 @@ public final class BrokerIndex {
     /** True if an operation is moving the broker's replicas to a successor. */
     public boolean isBeingReplaced(int id) {
         return beingReplaced.contains(id);
+    }
+
+    public VersionPreference versions() {
+        return versions;
     }
 
     public Setbacks setbacks() {
@@ -296,6 +302,11 @@ public final class BrokerIndex {
     /** How many more replicas fit within the broker's limit. A moving replica counts on both of its brokers. */
     public int room(int index) {
         return Math.max(0, room[index]);
+    }
+
+    /** The broker's replicas, with those that this decision has added, dropped or planned. */
+    int planned(int index) {
+        return room(brokers[index], 0) - room[index];
     }
 
     /** How many replicas of so many partitions fit on the brokers that are selected by index. */

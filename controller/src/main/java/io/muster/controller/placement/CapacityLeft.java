@@ -70,13 +70,18 @@ final class CapacityLeft {
         }
         CapacityLeft capacity = new CapacityLeft(brokers, load);
         heavier.forEach(each -> capacity.take(each, each.replicas(image, brokers)));
-        return capacity.share(counted);
+        return capacity.share(counted, group.load(1), group.load());
     }
 
     /** The next partitions are lighter than these. */
     void take(PartitionGroup group, int[] replicas) {
+        take(group, replicas, group.load());
+    }
+
+    /** @param load of the whole group */
+    void take(PartitionGroup group, int[] replicas, double load) {
         isUntouched = false;
-        left -= group.load();
+        left -= load;
         for (int b = 0; b < taken.length; b++) {
             taken[b] += group.load(replicas[b]);
         }
@@ -99,6 +104,26 @@ final class CapacityLeft {
         for (int b = 0; b < capacity.length && !isUntouched; b++) {
             double fair = capacity[b] * load / all;
             capacity[b] = Math.max(fair - taken[b], fair * LEAST);
+        }
+        return capacity;
+    }
+
+    /**
+     * As {@link #share(boolean[])}, but a broker without room for half a partition counts as full if the others have room for the group.
+     * Otherwise its small share would be rounded up to a whole heavy partition.
+     *
+     * @param partitionLoad of one replica or leadership
+     */
+    double[] share(boolean[] counted, double partitionLoad, double groupLoad) {
+        double[] capacity = share(counted);
+        double roomOfOthers = 0;
+        for (int b = 0; b < capacity.length; b++) {
+            roomOfOthers += counted[b] && capacity[b] >= partitionLoad / 2 ? capacity[b] : 0;
+        }
+        for (int b = 0; b < capacity.length && !isUntouched && roomOfOthers >= groupLoad; b++) {
+            if (taken[b] > 0 && capacity[b] < partitionLoad / 2) {
+                capacity[b] *= LEAST;
+            }
         }
         return capacity;
     }

@@ -31,6 +31,7 @@ public final class ClusterPlan {
     private final List<Move> moves = new ArrayList<>();
     private final List<Reorder> reorders = new ArrayList<>();
     private final MoveBudget budget;
+    private final boolean hasLoads;
 
     /**
      * A replica that is to move.
@@ -57,6 +58,7 @@ public final class ClusterPlan {
             MetadataImage image, IntFunction<PartitionState> current, BrokerIndex brokers, MoveBudget budget) {
         this.brokers = brokers;
         this.budget = budget;
+        this.hasLoads = !image.sets().loads().isEmpty();
         this.separation = new Separation(image);
         TreeMap<Long, List<ReplicaTable>> byWeight = new TreeMap<>(Comparator.reverseOrder());
         Map<Long, List<ReplicaTable>> parts = new HashMap<>();
@@ -96,8 +98,9 @@ public final class ClusterPlan {
     private ReplicaMoves moves(ReplicaTable table, CapacityLeft capacity, List<ReplicaTable> whole) {
         Resource resource = table.resource();
         boolean[] counted = haveShare(resource, whole);
-        Quotas quotas =
-                new Quotas(brokers, capacity.share(counted), counted, table.partitions(), resource.replicationFactor());
+        double[] left = capacity.share(
+                counted, table.group().load(1), table.group().load());
+        Quotas quotas = new Quotas(brokers, left, counted, table.partitions(), resource.replicationFactor());
         ReplicaMoves moves = new ReplicaMoves(table, quotas, sink());
         (table.group().isPool() ? pools : byResource.computeIfAbsent(resource.id(), id -> new ArrayList<>(1)))
                 .add(moves);
@@ -246,11 +249,27 @@ public final class ClusterPlan {
 
     /** Plans replica moves, then orders. */
     public void even() {
-        groups.forEach(this::even);
+        LeaderShares leaders = new LeaderShares(brokers, groups, hasLoads);
+        for (List<ReplicaMoves> same : groups) {
+            if (brokers.versions().rollout().isActive()) {
+                same.forEach(each -> evenInRollout(each, leaders));
+            } else {
+                even(same, leaders);
+            }
+            same.forEach(each -> leaders.take(each.table()));
+        }
+    }
+
+    /** Racks and separation are restored as at any other time. */
+    private void evenInRollout(ReplicaMoves group, LeaderShares leaders) {
+        group.spreadOverRacks();
+        group.separate();
+        group.evenInRollout();
+        leaders.orderOf(group).evenInRollout(MAX_REORDERS).forEach(p -> reorder(group.table(), p));
     }
 
     /** Of one weight. */
-    private void even(List<ReplicaMoves> same) {
+    private void even(List<ReplicaMoves> same, LeaderShares leaders) {
         for (ReplicaMoves each : same) {
             each.spreadOverRacks();
             each.separate();
@@ -258,7 +277,7 @@ public final class ClusterPlan {
         }
         LeaderOrder[] orders = new LeaderOrder[same.size()];
         for (int i = 0; i < orders.length; i++) {
-            orders[i] = new LeaderOrder(same.get(i).table(), same.get(i).quotas());
+            orders[i] = leaders.orderOf(same.get(i));
         }
         TotalEvenness totals = new TotalEvenness(brokers, same, orders);
         if (same.size() > 1) {

@@ -4,6 +4,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * rather than one that is being removed. A co-located partition is led where its anchor is, if that can be. The counts run along, so the work of a dead broker spreads over all.
  */
 public final class LeaderChoice {
+    private static final int INCOMING = 1;
+    private static final int AVOIDED = 3;
+
     private final MetadataImage image;
     private final BrokerIndex brokers;
     private final Adopter adopter;
@@ -183,16 +187,65 @@ public final class LeaderChoice {
                 : 0;
     }
 
-    /** Lower is better: the anchor's leader, other brokers, avoided ones, and then those that have failed with this partition. */
-    private int rank(PartitionState state, int id, int besideAnchor) {
+    /**
+     * Lower is better: the anchor's leader, the incoming version of a rollout, other brokers, avoided ones, and then those that have failed
+     * with this partition.
+     */
+    private int rank(PartitionState state, int id, int besideAnchor, int leaving) {
         int order = failureOrder(state, id);
         if (order > 0) {
-            return 2 + order;
+            return AVOIDED + order;
         }
         if (id == besideAnchor) {
             return 0;
         }
-        return brokers.setbacks().avoids(id) || brokers.setbacks().stall(state, id) != null ? 2 : 1;
+        if (brokers.setbacks().avoids(id) || brokers.setbacks().stall(state, id) != null) {
+            return AVOIDED;
+        }
+        return isIncoming(state, id, leaving) ? INCOMING : INCOMING + 1;
+    }
+
+    private boolean isIncoming(PartitionState state, int id, int leaving) {
+        VersionPreference versions = brokers.versions();
+        if (!versions.isDeparting(brokers.indexOf(leaving)) || !versions.prefers(brokers.indexOf(id))) {
+            return false;
+        }
+        PartitionState avoided = neighbours.apartFrom(state);
+        return avoided == null || !avoided.hasReplica(id);
+    }
+
+    /**
+     * The incoming broker that takes the replica and the leadership of a leader that a deploy replaces. A standby would lead only until its
+     * own broker stops. {@link PartitionState#NONE} for durable state, whose copy may outlast a shutdown, and if no broker fits.
+     */
+    public int incomingHost(PartitionState state) {
+        int leader = state.leader();
+        if (isDurable(state) || !brokers.versions().isLeavingForGood(brokers.indexOf(leader))) {
+            return PartitionState.NONE;
+        }
+        return newHost(
+                state,
+                leader,
+                b -> mayHost(state, b)
+                        && rank(state, brokers.id(b), PartitionState.NONE, leader) == INCOMING
+                        && keepsRacksApart(state, brokers.id(b)));
+    }
+
+    /** True if the leader waits for an incoming broker that is preparing to take its place. */
+    public boolean awaitsIncomingHost(PartitionState state) {
+        int leader = state.leader();
+        return !isDurable(state)
+                && brokers.versions().isLeavingForGood(brokers.indexOf(leader))
+                && state.isRemoving(leader)
+                && Arrays.stream(state.brokersIn(state.addingMask() & ~state.readyMask()))
+                        .anyMatch(id -> brokers.isLiveId(id)
+                                && brokers.versions().isIncoming(brokers.indexOf(id))
+                                && brokers.setbacks().trustsToLead(state, id));
+    }
+
+    private boolean keepsRacksApart(PartitionState state, int host) {
+        return brokers.isSameRack(host, state.leader())
+                || Arrays.stream(state.replicas()).noneMatch(id -> brokers.isSameRack(host, id));
     }
 
     private int best(PartitionState state, int mask, int except, Question question) {
@@ -206,7 +259,7 @@ public final class LeaderChoice {
             }
             int index = brokers.indexOf(state.replica(i));
             if (index >= 0 && brokers.may(question, index, tags)) {
-                int rank = rank(state, state.replica(i), besideAnchor);
+                int rank = rank(state, state.replica(i), besideAnchor, except);
                 if (rank < bestRank || (rank == bestRank && brokers.leadsLess(index, best))) {
                     best = index;
                     bestRank = rank;
@@ -242,7 +295,7 @@ public final class LeaderChoice {
         int bestRank = Integer.MAX_VALUE;
         for (int b = 0; b < brokers.size(); b++) {
             if (brokers.id(b) != except && mayHost.test(b) && !state.hasReplica(brokers.id(b))) {
-                int rank = rank(state, brokers.id(b), besideAnchor);
+                int rank = rank(state, brokers.id(b), besideAnchor, except);
                 if (rank < bestRank || (rank == bestRank && isBetterHost(avoided, b, best))) {
                     best = b;
                     bestRank = rank;

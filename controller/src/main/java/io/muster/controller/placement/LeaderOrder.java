@@ -2,6 +2,7 @@ package io.muster.controller.placement;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -15,6 +16,7 @@ public final class LeaderOrder {
 
     private final ReplicaTable table;
     private final int brokerCount;
+    private final double[] shares;
     private final int[] floor;
     private final int[] ceil;
     private final BitSet changed = new BitSet();
@@ -29,24 +31,42 @@ public final class LeaderOrder {
     /** In how many of these partitions each broker is another replica than the preferred one. */
     private final int[] standby;
 
+    /** Each broker leads in proportion to its share of the replicas. */
     public LeaderOrder(ReplicaTable table, Quotas quotas) {
+        this(table, proportionalShares(table, quotas));
+    }
+
+    /** @param shares by broker, how many partitions are to prefer it */
+    LeaderOrder(ReplicaTable table, double[] shares) {
         this.table = table;
+        this.shares = shares;
         this.brokerCount = table.brokers().size();
         this.floor = new int[brokerCount];
         this.ceil = new int[brokerCount];
-        double total = 0;
         for (int b = 0; b < brokerCount; b++) {
-            total += quotas.of(b);
-        }
-        for (int b = 0; b < brokerCount; b++) {
-            double share = total == 0 ? 0 : quotas.of(b) * table.partitions() / total;
-            floor[b] = Quotas.floorOf(share);
-            ceil[b] = Quotas.ceilOf(share);
+            floor[b] = Quotas.floorOf(shares[b]);
+            ceil[b] = Quotas.ceilOf(shares[b]);
         }
         this.head = new int[brokerCount];
         this.next = new int[table.partitions()];
         this.previous = new int[table.partitions()];
         this.standby = new int[brokerCount];
+    }
+
+    private static double[] proportionalShares(ReplicaTable table, Quotas quotas) {
+        double[] shares = new double[table.brokers().size()];
+        double total = 0;
+        for (int b = 0; b < shares.length; b++) {
+            total += quotas.of(b);
+        }
+        for (int b = 0; b < shares.length && total > 0; b++) {
+            shares[b] = quotas.of(b) * table.partitions() / total;
+        }
+        return shares;
+    }
+
+    double share(int broker) {
+        return shares[broker];
     }
 
     int floor(int broker) {
@@ -77,6 +97,17 @@ public final class LeaderOrder {
         return inOrder.build();
     }
 
+    /** As {@link #even}, within the {@link RolloutShares}. It takes no path, which could lead through an outgoing broker. */
+    IntStream evenInRollout(int limit) {
+        if (table.width() > 1) {
+            link();
+            RolloutShares limits = new RolloutShares(table.brokers(), b -> floor[b] - table.firsts(b));
+            shiftDirectly(
+                    b -> canGive(b) && limits.mayGive(b), b -> isUnder(b) && limits.mayTake(b), limit, limits::onTaken);
+        }
+        return inOrder.build();
+    }
+
     private boolean isEven() {
         for (int b = 0; b < brokerCount; b++) {
             if (isOver(b) || isUnder(b)) {
@@ -104,7 +135,7 @@ public final class LeaderOrder {
 
     private void run(IntPredicate gives, IntPredicate takes, int limit) {
         if (isAnyInReach(takes)) {
-            shiftDirectly(gives, takes, limit);
+            shiftDirectly(gives, takes, limit, taker -> {});
         }
         while (changes < limit && isAnyInReach(takes) && augment(gives, takes, limit)) {
             // each path lowers what is outside the bands
@@ -125,7 +156,7 @@ public final class LeaderOrder {
      * Shifts what needs no path, in one look at every partition. A broker that has just joined takes from all others, and a search for
      * each of the last partitions that it can take would look at all of them again.
      */
-    private void shiftDirectly(IntPredicate gives, IntPredicate takes, int limit) {
+    private void shiftDirectly(IntPredicate gives, IntPredicate takes, int limit, IntConsumer onShift) {
         for (int p = 0; p < table.partitions() && changes < limit; p++) {
             int giver = table.first(p);
             if (giver < 0 || !gives.test(giver) || table.isFrozen(p)) {
@@ -135,6 +166,7 @@ public final class LeaderOrder {
                 int taker = table.at(p, i);
                 if (taker >= 0 && takes.test(taker)) {
                     shift(p, giver, taker);
+                    onShift.accept(taker);
                     break;
                 }
             }

@@ -2,6 +2,7 @@ package io.muster.controller.placement;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -61,9 +62,20 @@ final class ReplicaMoves {
         run(this::canGive, this::isUnder, !isSurplusOnTheWay());
     }
 
-    /** As {@link #even}, but only leaving brokers give. */
+    /** As {@link #even}, within the {@link RolloutShares}. Outgoing brokers give first, because their replicas move anyway. */
+    void evenInRollout() {
+        VersionPreference versions = table.brokers().versions();
+        RolloutShares shares = new RolloutShares(table.brokers(), b -> quotas.floor(b) - table.replicas(b));
+        IntPredicate takes = b -> isUnder(b) && shares.mayTake(b);
+        run(b -> canGive(b) && !versions.isIncoming(b), takes, false, shares::onTaken);
+        run(b -> canGive(b) && shares.mayGive(b), takes, false, shares::onTaken);
+    }
+
+    /** As {@link #even}, but only leaving brokers give. In a rollout, outgoing ones are left to {@link #replace}. */
     void drain() {
-        IntPredicate leaves = b -> table.brokers().use(b) == BrokerUse.LEAVING && isOver(b);
+        IntPredicate leaves = b -> table.brokers().use(b) == BrokerUse.LEAVING
+                && isOver(b)
+                && !table.brokers().versions().isDeparting(b);
         run(leaves, b -> isUnder(b) && !isAvoided(b), false);
         run(leaves, b -> hasRoom(b) && !isAvoided(b), false);
     }
@@ -101,8 +113,12 @@ final class ReplicaMoves {
         return table.brokers().isLive(b) && table.brokers().mayGive(b);
     }
 
-    /** @param byChainToo whether to search for a chain, which takes long, where nothing can move directly */
     private void run(IntPredicate gives, IntPredicate takes, boolean byChainToo) {
+        run(gives, takes, byChainToo, taker -> {});
+    }
+
+    /** @param byChainToo whether to search for a chain, which takes long, where nothing can move directly */
+    private void run(IntPredicate gives, IntPredicate takes, boolean byChainToo, IntConsumer onDirectMove) {
         BitSet stuck = new BitSet();
         while (sink.hasRoom()) {
             int giver = mostLoaded(gives, stuck);
@@ -113,7 +129,10 @@ final class ReplicaMoves {
             if (takers.length == 0) {
                 return;
             }
-            if (!moveDirectly(giver, takers) && !(byChainToo && moveByChain(giver, takers))) {
+            int taker = moveDirectly(giver, takers);
+            if (taker != NOBODY) {
+                onDirectMove.accept(taker);
+            } else if (!(byChainToo && moveByChain(giver, takers))) {
                 stuck.set(giver);
             }
         }
@@ -150,21 +169,22 @@ final class ReplicaMoves {
         return quota <= 0 ? Double.MAX_VALUE : (table.replicas(b) + 1) / quota;
     }
 
-    /** To a broker of the same rack if there is one: that changes nothing for the racks, so a partition is found at once. */
-    private boolean moveDirectly(int giver, int[] takers) {
-        return moveDirectly(giver, takers, true) || moveDirectly(giver, takers, false);
+    /** To a broker of the same rack if there is one: that changes nothing for the racks, so a partition is found at once. Returns the taker. */
+    private int moveDirectly(int giver, int[] takers) {
+        int taker = moveDirectly(giver, takers, true);
+        return taker != NOBODY ? taker : moveDirectly(giver, takers, false);
     }
 
-    private boolean moveDirectly(int giver, int[] takers, boolean inRack) {
+    private int moveDirectly(int giver, int[] takers, boolean inRack) {
         for (int taker : takers) {
             boolean isInRack = table.brokers().rack(taker) == table.brokers().rack(giver);
             int p = isInRack == inRack ? find(giver, taker, -1) : -1;
             if (p >= 0) {
                 move(p, giver, taker);
-                return true;
+                return taker;
             }
         }
-        return false;
+        return NOBODY;
     }
 
     private boolean moveByChain(int giver, int[] takers) {
@@ -348,16 +368,20 @@ final class ReplicaMoves {
                     && mayGet(b)
                     && isWanted.test(b)
                     && SeatRule.allButApartAllow(table.candidate(p, from, b, perRack))
-                    && (best < 0 || isBetter(p, b, best))) {
+                    && (best < 0 || isBetter(p, from, b, best))) {
                 best = b;
             }
         }
         return best;
     }
 
-    private boolean isBetter(int p, int a, int b) {
+    private boolean isBetter(int p, int from, int a, int b) {
         if (table.avoids(p, a) != table.avoids(p, b)) {
             return table.avoids(p, b);
+        }
+        VersionPreference versions = table.brokers().versions();
+        if (versions.isDeparting(from) && versions.prefers(a) != versions.prefers(b)) {
+            return versions.prefers(a);
         }
         int byRatio = Double.compare(fullness(a), fullness(b));
         if (byRatio != 0) {

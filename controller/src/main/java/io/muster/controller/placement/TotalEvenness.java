@@ -63,14 +63,10 @@ final class TotalEvenness {
     void evenFirsts(ObjIntConsumer<ReplicaTable> changed, int limit) {
         double[] share = new double[brokers.size()];
         int[] held = new int[share.length];
-        for (ReplicaMoves each : resources) {
-            double total = 0;
+        for (int r = 0; r < orders.length; r++) {
             for (int b = 0; b < share.length; b++) {
-                total += each.quotas().of(b);
-            }
-            for (int b = 0; b < share.length; b++) {
-                share[b] += total == 0 ? 0 : each.quotas().of(b) * each.table().partitions() / total;
-                held[b] += each.table().firsts(b);
+                share[b] += orders[r].share(b);
+                held[b] += resources.get(r).table().firsts(b);
             }
         }
         int[] left = {limit};

@@ -67,6 +67,7 @@ public final class View {
                 .setVoter(voters.contains(broker.id()))
                 .setAddress(life.address())
                 .setVersion(life.version())
+                .setApplicationVersion(broker.version().getName())
                 .setObserved(observation.status(broker))
                 .build();
     }

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Partitions that applications call heavy or light. */
 class LoadsTest {
@@ -97,6 +99,26 @@ class LoadsTest {
         assertThat(loads()[0]).isEqualTo(60);
         decider.settle();
         assertThat(mostOverMean()).isLessThan(1.15);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 6400", "2, 6400", "3, 6400", "1, 1600", "2, 1600", "3, 1600"})
+    void theHottestPartitionsGetDifferentLeaders(int replicas, int hottest) {
+        Resource resource = create(60, replicas);
+        int[] loads = new int[60];
+        int next = hottest;
+        for (int p = 0; p < loads.length; p++) {
+            boolean isHot = decider.image().partitionAt(resource.slotOf(p)).leader() == 1 && next > LoadSteps.NORMAL;
+            loads[p] = isHot ? next : LoadSteps.NORMAL;
+            next /= isHot ? 2 : 1;
+        }
+        report(p -> loads[p]);
+        decider.settle();
+
+        int[] led = new int[BROKERS];
+        decider.partitions().forEach(state -> led[state.leader() - 1] += loads[state.partition()]);
+        int best = Math.max(hottest, Arrays.stream(led).sum() / BROKERS);
+        assertThat(Arrays.stream(led).max().orElseThrow()).isLessThanOrEqualTo(best * 5 / 4);
     }
 
     /** The places of a broker that died were given to others at once where it had none of the heavy partitions. */

@@ -32,6 +32,7 @@ public final class MetadataSize {
 
     public static long of(Broker broker) {
         return ofRegistration(broker.host(), broker.configuredRack(), broker.configuredTags(), broker.endpoints())
+                + of(broker.version().getName())
                 + of(broker.orderedTraits());
     }
 

@@ -89,16 +89,22 @@ enum DownStep {
         }
     },
 
-    /** Only voters act on lease terms and withdrawals. */
+    /** Only voters act on lease terms, withdrawals and application versions. */
     FROM_6 {
         @Override
         void record(Record.Builder record) {
             record.clearLeaseTerms().clearLeaseWithdrawal();
+            if (record.hasBroker()) {
+                record.getBrokerBuilder().clearVersion();
+            }
         }
 
         @Override
         void chunk(SnapshotChunk.Builder chunk) {
             chunk.clearLeases();
+            if (chunk.hasBroker()) {
+                chunk.getBrokerBuilder().clearVersion();
+            }
         }
 
         @Override

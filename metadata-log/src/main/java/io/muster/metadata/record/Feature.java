@@ -26,6 +26,7 @@ public enum Feature {
     FORGET(5, "stopped, empty brokers can be forgotten (broker.forget.after.ms)"),
     LONG_PROPERTIES(6, "a property value can have more than 249 characters"),
     OWN_LEAVE(6, "a broker can move its replicas and unregister (Muster.leave)"),
+    APPLICATION_VERSIONS(6, "placement prefers the application version that is being rolled out (broker.version)"),
     MAJORITY_LEASES(6, "a majority of the voters renews leases, without the controller or a disk");
 
     private final int level;

@@ -146,7 +146,7 @@ public final class BrokersCommand extends GroupCommand {
 
         @Override
         protected void print(ListBrokersReply reply, PrintWriter out) {
-            new Table<BrokerInfo>()
+            Table<BrokerInfo> table = new Table<BrokerInfo>()
                     .number("ID", BrokerInfo::getId)
                     .text("STATE", broker -> state(broker, operations))
                     .text("SINCE", BrokersCommand::since)
@@ -154,8 +154,12 @@ public final class BrokersCommand extends GroupCommand {
                     .number("LEADS", BrokerInfo::getLeaders)
                     .number("HOLDS", BrokerInfo::getReplicas)
                     .number("LEASE", BrokersCommand::lease)
-                    .number("HEARD", BrokersCommand::heard)
-                    .wide("VERSION", BrokerInfo::getVersion)
+                    .number("HEARD", BrokersCommand::heard);
+            if (reply.getBrokersList().stream()
+                    .anyMatch(broker -> !broker.getApplicationVersion().isEmpty())) {
+                table.text("APP-VERSION", BrokerInfo::getApplicationVersion);
+            }
+            table.wide("VERSION", BrokerInfo::getVersion)
                     .wide("RACK", BrokerInfo::getRack)
                     .wide("LISTENER", BrokerInfo::getEndpoint)
                     .wide("APPLICATION", broker -> Labels.show(new TreeMap<>(broker.getEndpointsMap())))
@@ -254,6 +258,7 @@ public final class BrokersCommand extends GroupCommand {
                     .add("LeaseLeft", lease(b))
                     .add("Voter", b.getVoter())
                     .add("Version", b.getVersion())
+                    .add("AppVersion", b.getApplicationVersion())
                     .add("Address", addressProblem(b));
             BrokerReports.addTo(facts, b);
             facts.print(out);

@@ -177,7 +177,7 @@ final class BalanceRound {
         return away.computeIfAbsent(delay, each -> {
             BitSet brokers = new BitSet();
             for (int b = 0; b < transitions.brokers().size(); b++) {
-                brokers.set(b, each.isOver(image, transitions.brokers().broker(b), clockMs));
+                brokers.set(b, each.isOver(image, transitions.brokers(), b, clockMs));
             }
             return brokers;
         });
@@ -296,7 +296,10 @@ final class BalanceRound {
         while (slots.hasNext() && plan.hasRoom() && !transitions.isFull()) {
             PartitionState state = transitions.now(slots.nextInt());
             int preferred = state.replica(0);
-            if (fromLeader.test(state.leader()) && returns.mayReturn(state, preferred) && plan.freeze(state)) {
+            if (fromLeader.test(state.leader())
+                    && !transitions.brokers().versions().keepsLeader(state.leader(), preferred)
+                    && returns.mayReturn(state, preferred)
+                    && plan.freeze(state)) {
                 returns.begin(state, preferred);
                 budget.take();
             }

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.balance;
 
+import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
@@ -48,6 +49,11 @@ public record ReplacementDelay(long ms) {
                 && (BrokerUse.of(image, broker) == BrokerUse.LEAVING
                         || isReplacedNow(image, broker)
                         || clockMs >= overFromMs(broker));
+    }
+
+    /** As {@link #isOver(MetadataImage, Broker, long)} for the broker with index {@code b}; also true if a deploy has replaced it. */
+    public boolean isOver(MetadataImage image, BrokerIndex brokers, int b, long clockMs) {
+        return isOver(image, brokers.broker(b), clockMs) || brokers.versions().isReplaced(b);
     }
 
     /** True if an operator does not want to wait for the broker. */

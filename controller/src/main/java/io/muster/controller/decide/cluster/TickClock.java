@@ -5,6 +5,7 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.membership.Flapping;
+import io.muster.controller.placement.Rollout;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
@@ -52,6 +53,9 @@ public record TickClock(Balance balance, Flapping flapping) implements Command<B
                 image.operations().open().stream().anyMatch(operation -> operation.getUntilClockMs() > nowMs);
         if (endsLater || nowMs < image.fencingLiftedUntilMs() || balance.nextDueMs(image, nowMs) != Long.MAX_VALUE) {
             return true;
+        }
+        if (Rollout.of(image).isActive()) {
+            return true; // it stalls by the clock in the log
         }
         for (Broker broker : image.brokers()) {
             if (broker.losses().isWaiting(nowMs) || flapping.counts(broker.losses(), nowMs)) {

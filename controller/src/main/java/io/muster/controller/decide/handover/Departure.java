@@ -5,6 +5,7 @@ import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.PrimitiveIterator;
@@ -94,6 +95,7 @@ public final class Departure {
      * decision began with.
      */
     public boolean handOver() {
+        transitions.brokers().versions().setStopping(transitions.brokers().indexOf(broker));
         int room = handOversAtOnce(image.work(broker).leaders()) - releasing();
         boolean busy = false;
         PrimitiveIterator.OfInt slots = image.work(broker).iterator();
@@ -193,13 +195,32 @@ public final class Departure {
         // A replica that was being added for a move that has lost its goal would be one too many beside a new one.
         PartitionState s = transitions.moves().withoutLostTargets(state);
         int leader = s.leader();
+        if (grants.choice().awaitsIncomingHost(s)) {
+            return;
+        }
+        int incoming = s.isMoving() ? PartitionState.NONE : grants.choice().incomingHost(s);
         int next = grants.choice().successor(s, leader);
-        if (grants.choice().ready(s, leader) != PartitionState.NONE || next == PartitionState.NONE) {
+        if (incoming != PartitionState.NONE && !isTied(s)) {
+            prepare(s, incoming);
+        } else if (grants.choice().ready(s, leader) != PartitionState.NONE || next == PartitionState.NONE) {
             grants.revoke(s, PartitionState.NONE);
         } else if (!s.hasReplica(next) && !s.isMoving()) {
-            transitions.tally().preparing();
-            transitions.brokers().addReplica(transitions.brokers().indexOf(next), 1);
-            transitions.settle(s.edit().addReplica(next).removing(leader, true).build());
+            prepare(s, next);
         }
+    }
+
+    private void prepare(PartitionState s, int next) {
+        transitions.tally().preparing();
+        transitions.brokers().addReplica(transitions.brokers().indexOf(next), 1);
+        transitions.settle(s.edit().addReplica(next).removing(s.leader(), true).build());
+    }
+
+    /** True if a pin or a co-location decides where the partition's replicas are. */
+    private boolean isTied(PartitionState s) {
+        boolean isTied = image.sets().isPinned(s.slot()) || s.resource().affinity().isColocated();
+        for (Resource follower : image.resourceIndex().colocated()) {
+            isTied |= follower.affinity().colocatedWith() == s.resource().id();
+        }
+        return isTied;
     }
 }

@@ -227,6 +227,7 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         if (losses.count() > 0) {
             registered.setLosses(losses.toRecord());
         }
+        StatedVersion.of(image, broker, context.clockMs()).ifPresent(registered::setVersion);
         BrokerRecord record = registered.build();
         List<Record> records = new ArrayList<>();
         records.add(Record.newBuilder().setBroker(record).build());
@@ -315,6 +316,9 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         require(
                 broker.getCapacity() >= 0 && broker.getCapacity() <= BrokerLimits.CAPACITY_MAX,
                 "broker.capacity " + broker.getCapacity() + " is outside 1 to " + BrokerLimits.CAPACITY_MAX);
+        require(
+                broker.getApplicationVersion().length() <= BrokerLimits.VERSION_CHARS_MAX,
+                "broker.version is longer than " + BrokerLimits.VERSION_CHARS_MAX + " characters; shorten it");
         require(
                 broker.getSerializedSize() <= BrokerLimits.REGISTRATION_BYTES_MAX,
                 "it takes " + broker.getSerializedSize() + " bytes and the limit is "

@@ -3,6 +3,7 @@ package io.muster.metadata.image.broker;
 import io.muster.log.v1.BrokerRecord;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.BrokerTraitsRecord;
+import io.muster.log.v1.BrokerVersion;
 import io.muster.log.v1.Duty;
 import io.muster.net.HostPort;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.Map;
  * @param configuredTags labels in its config
  * @param configuredCapacity relative capacity in its config
  * @param replicaLimit how many replicas its memory is enough for; 0 if it did not say
+ * @param version the version of its application; the default instance if none is recorded
  * @param minFormatLevel lowest log level it reads
  * @param maxFormatLevel highest log level it reads
  * @param endpoints addresses of the application, passed to routers unchanged
@@ -46,6 +48,7 @@ public record Broker(
         Map<String, String> configuredTags,
         int configuredCapacity,
         int replicaLimit,
+        BrokerVersion version,
         int minFormatLevel,
         int maxFormatLevel,
         Map<String, String> endpoints,
@@ -147,6 +150,7 @@ public record Broker(
                 r.getTagsMap(),
                 r.getCapacity(),
                 r.getReplicaLimit(),
+                r.getVersion(),
                 r.getMinFormatLevel(),
                 r.getMaxFormatLevel(),
                 r.getEndpointsMap(),
@@ -161,7 +165,7 @@ public record Broker(
 
     /** This broker as a record, including the fields that only snapshots contain. */
     public BrokerRecord toRecord() {
-        return BrokerRecord.newBuilder()
+        BrokerRecord.Builder record = BrokerRecord.newBuilder()
                 .setBrokerId(id)
                 .setIncarnation(incarnation)
                 .setDirectoryId(directoryId)
@@ -187,8 +191,13 @@ public record Broker(
                 .setLosses(losses.toRecord())
                 .setAwaySinceClockMs(absence.awaySinceMs())
                 .setSeenClockMs(absence.seenMs())
-                .setStateSinceClockMs(absence.stateSinceMs())
-                .build();
+                .setStateSinceClockMs(absence.stateSinceMs());
+        return (hasVersion() ? record.setVersion(version) : record).build();
+    }
+
+    /** False if no broker stated a version when this one registered. */
+    public boolean hasVersion() {
+        return !version.equals(BrokerVersion.getDefaultInstance());
     }
 
     public Broker withState(
@@ -221,6 +230,7 @@ public record Broker(
                 configuredTags,
                 configuredCapacity,
                 replicaLimit,
+                version,
                 minFormatLevel,
                 maxFormatLevel,
                 endpoints,

@@ -10,5 +10,8 @@ public final class BrokerLimits {
     /** Most bytes of a registration with its tags and endpoints. */
     public static final int REGISTRATION_BYTES_MAX = 16_384;
 
+    /** Most characters of the version of an application. */
+    public static final int VERSION_CHARS_MAX = 249;
+
     private BrokerLimits() {}
 }

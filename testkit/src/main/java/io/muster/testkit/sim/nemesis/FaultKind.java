@@ -121,6 +121,8 @@ public enum FaultKind {
     CORRUPT_REPLICA,
     /** One broker, or all, restart with a replica limit close to the number that they hold, until all faults end. */
     SMALL_HEAPS,
+    /** A new application version is deployed: a canary, a surge or a restart in place, sometimes with a rollback. */
+    DEPLOY,
     /** A follower of replicated partitions falls behind again and again. */
     LAGGING_FOLLOWER,
     /** A leader of replicated partitions reaches the controller, but no other replica. */

@@ -29,6 +29,7 @@ public final class Nemesis {
     private final Victims victims;
     private final FaultRound round;
     private final RestartFaults restarts;
+    private final Deploys deploys;
     private final GrayFaults gray;
     private final CallbackFaults callbacks;
     private final LinkFaults links;
@@ -53,6 +54,7 @@ public final class Nemesis {
         this.victims = new Victims(cluster, random);
         this.round = new FaultRound(cluster.queue(), random);
         this.restarts = new RestartFaults(cluster, random, victims, round);
+        this.deploys = new Deploys(cluster, random, round);
         this.gray = new GrayFaults(cluster, random, victims, round);
         this.callbacks = new CallbackFaults(cluster, random, victims, round);
         this.links = new LinkFaults(cluster, random, victims, round);
@@ -153,6 +155,7 @@ public final class Nemesis {
             case DUPLICATES -> links.duplicate();
             case CONTROLLER_CHASE -> restarts.chase();
             case SMALL_HEAPS -> restarts.shrinkHeaps();
+            case DEPLOY -> deploys.start();
             case ROLLING_RESTART -> restarts.rollingRestart();
             case STALLED_LOOP -> gray.stallLoop();
             case UNHEALTHY -> gray.unhealthy();
@@ -218,6 +221,7 @@ public final class Nemesis {
         cluster.world().addresses().healAll();
         cluster.stopCopies();
         quorum.heal();
+        deploys.finish();
         List.copyOf(cluster.nodes()).forEach(this::heal);
         cluster.trace(() -> "everything is repaired");
     }

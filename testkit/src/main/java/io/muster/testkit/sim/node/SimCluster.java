@@ -435,6 +435,7 @@ public final class SimCluster {
 
     private AgentSettingsBuilder agentSettings(SimNode node) {
         SimMachine machine = node.machine();
+        Settings configured = settings.broker(node.brokerId, features());
         return AgentSettings.builder(
                         settings.clusterId(),
                         node.brokerId,
@@ -445,7 +446,7 @@ public final class SimCluster {
                 .bootstrapServers(
                         nodes.ids().stream().map(SimCluster::endpointOf).toList())
                 .replicaLimit(node.replicaLimit())
-                .configured(settings.broker(node.brokerId, features()))
+                .configured(node.version().isEmpty() ? configured : configured.with(BrokerKeys.VERSION, node.version()))
                 .diedLeading(List.copyOf(node.leadsUnderWay));
     }
 

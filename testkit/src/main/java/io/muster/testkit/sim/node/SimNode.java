@@ -30,6 +30,7 @@ public final class SimNode {
     SimBroker broker;
 
     private int replicaLimit;
+    private String version = "";
 
     SimNode(SimMachine machine, int brokerId) {
         this.machine = machine;
@@ -66,6 +67,15 @@ public final class SimNode {
 
     public void setReplicaLimit(int limit) {
         replicaLimit = limit;
+    }
+
+    /** The application version that its next process states; empty for none. */
+    public String version() {
+        return version;
+    }
+
+    public void setVersion(String name) {
+        version = name;
     }
 
     public boolean runs() {

@@ -2,6 +2,7 @@ package io.muster.testkit.sim.run;
 
 import io.muster.config.BrokerKeys;
 import io.muster.config.ControllerKeys;
+import io.muster.controller.placement.Rollout;
 import io.muster.controller.placement.Setbacks;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
@@ -360,8 +361,18 @@ public final class Simulation {
                 .isPresent();
     }
 
+    /** Invariant 12: versions that stay mixed limit balancing only for a while. */
+    private void awaitStalledRollout() {
+        long deadline = cluster.queue().nowNs() + Rollout.STALLED_AFTER_MS * 1_000_000 + CONVERGE_SECONDS * SECOND;
+        while (Rollout.of(cluster.invariants().image()).isActive()) {
+            cluster.invariants().judge(12, cluster.queue().nowNs() <= deadline, "a stalled rollout does not end");
+            cluster.runFor(SECOND);
+        }
+    }
+
     /** Invariant 9: balancing ends, and then nothing more is written; with majority leases, not even a barrier. */
     private void quiet(long seconds) {
+        awaitStalledRollout();
         long deadline = cluster.queue().nowNs() + CONVERGE_SECONDS * SECOND;
         MetadataImage before = cluster.invariants().image();
         long since = cluster.queue().nowNs();
