@@ -5,6 +5,8 @@ import static io.muster.log.v1.PartitionChangesRecord.READY_MASKS_FIELD_NUMBER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.log.v1.Batch;
+import io.muster.log.v1.BrokerRecord;
+import io.muster.log.v1.BrokerVersion;
 import io.muster.log.v1.FormatLevelRecord;
 import io.muster.log.v1.NodeIdRecord;
 import io.muster.log.v1.PartitionChangesRecord;
@@ -25,6 +27,16 @@ class DownConverterTest {
 
         assertThat(DownConverter.to(2).convert(assignment))
                 .isEqualTo(Batch.newBuilder().setBaseOffset(7).build());
+    }
+
+    @Test
+    void aBrokerLosesItsVersionBelowLevel6() {
+        BrokerRecord plain = BrokerRecord.newBuilder().setBrokerId(1).build();
+        BrokerRecord.Builder versioned =
+                plain.toBuilder().setVersion(BrokerVersion.newBuilder().setName("2.0"));
+
+        assertThat(DownConverter.to(5).convert(batch(Record.newBuilder().setBroker(versioned))))
+                .isEqualTo(batch(Record.newBuilder().setBroker(plain)));
     }
 
     @Test
