@@ -8,25 +8,47 @@ import io.muster.quorum.wire.RatisIds;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.util.TimeDuration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Hands Ratis's metrics to Micrometer. Ratis has one of these for the whole process, which may host several voters, so each voter says
- * where its own meters go. Thread-safe. Public because a service loader creates it.
+ * where its own meters go. All other metrics go to the application's provider, if it has one. Thread-safe.
+ * Public because a service loader creates it.
  */
 public final class MicrometerMetricRegistries extends MetricRegistries {
     private final Map<MetricRegistryInfo, MicrometerMetricRegistry> registries = new ConcurrentHashMap<>();
     private final Deque<Publication> publications = new ArrayDeque<>();
+    private final @Nullable MetricRegistries application;
+
+    public MicrometerMetricRegistries() {
+        this(ServiceLoader.load(MetricRegistries.class, MetricRegistries.class.getClassLoader()).stream()
+                .filter(provider -> provider.type() != MicrometerMetricRegistries.class)
+                .findFirst()
+                .map(ServiceLoader.Provider::get)
+                .orElse(null));
+    }
+
+    /** @param application the provider that Ratis would use without Muster */
+    MicrometerMetricRegistries(@Nullable MetricRegistries application) {
+        this.application = application;
+    }
+
+    private Stream<MetricRegistries> application() {
+        return Stream.ofNullable(application);
+    }
 
     /** The meters of one voter in a registry. */
     public final class Publication implements AutoCloseable {
@@ -68,17 +90,16 @@ public final class MicrometerMetricRegistries extends MetricRegistries {
     }
 
     private void removeAll(MeterOwner voter) {
-        getMetricRegistryInfos().stream()
+        Set.copyOf(registries.keySet()).stream()
                 .filter(info -> MeterOwner.of(info).isPartOf(voter))
                 .forEach(this::remove);
     }
 
-    private MeterRegistry targetOf(MeterOwner owner) {
+    private Optional<MeterRegistry> targetOf(MeterOwner owner) {
         return publications.stream()
                 .filter(publication -> owner.isPartOf(publication.voter))
                 .map(publication -> publication.target)
-                .findFirst()
-                .orElseGet(CompositeMeterRegistry::new); // an empty one records nothing
+                .findFirst();
     }
 
     @Override
@@ -86,19 +107,25 @@ public final class MicrometerMetricRegistries extends MetricRegistries {
         for (MetricRegistryInfo info : Set.copyOf(registries.keySet())) {
             remove(info);
         }
+        application().forEach(MetricRegistries::clear);
     }
 
     @Override
     public synchronized RatisMetricRegistry create(MetricRegistryInfo info) {
+        Optional<MeterRegistry> target = targetOf(MeterOwner.of(info));
+        if (target.isEmpty() && application != null) {
+            return application.create(info);
+        }
+        // An empty composite records nothing.
         return registries.computeIfAbsent(
-                info, missing -> new MicrometerMetricRegistry(missing, targetOf(MeterOwner.of(missing))));
+                info, missing -> new MicrometerMetricRegistry(missing, target.orElseGet(CompositeMeterRegistry::new)));
     }
 
     @Override
     public boolean remove(MetricRegistryInfo info) {
         MicrometerMetricRegistry removed = registries.remove(info);
         if (removed == null) {
-            return false;
+            return application != null && application.remove(info);
         }
         removed.close();
         return true;
@@ -106,29 +133,39 @@ public final class MicrometerMetricRegistries extends MetricRegistries {
 
     @Override
     public Optional<RatisMetricRegistry> get(MetricRegistryInfo info) {
-        return Optional.ofNullable(registries.get(info));
+        RatisMetricRegistry own = registries.get(info);
+        return own == null && application != null ? application.get(info) : Optional.ofNullable(own);
     }
 
     @Override
     public Set<MetricRegistryInfo> getMetricRegistryInfos() {
-        return Set.copyOf(registries.keySet());
+        return getMetricRegistries().stream()
+                .map(RatisMetricRegistry::getMetricRegistryInfo)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     @Override
     public Collection<RatisMetricRegistry> getMetricRegistries() {
-        return List.copyOf(registries.values());
+        return Stream.concat(
+                        registries.values().stream(),
+                        application().flatMap(provider -> provider.getMetricRegistries().stream()))
+                .toList();
     }
 
-    /** Does nothing, because Micrometer does the reporting. */
+    /** Reporters see only the application's metrics; Micrometer reports those of the voters. */
     @Override
     public void addReporterRegistration(
-            Consumer<RatisMetricRegistry> registration, Consumer<RatisMetricRegistry> stop) {}
+            Consumer<RatisMetricRegistry> registration, Consumer<RatisMetricRegistry> stop) {
+        application().forEach(provider -> provider.addReporterRegistration(registration, stop));
+    }
 
-    /** Does nothing, because Micrometer does the reporting. */
     @Override
-    public void enableJmxReporter() {}
+    public void enableJmxReporter() {
+        application().forEach(MetricRegistries::enableJmxReporter);
+    }
 
-    /** Does nothing, because Micrometer does the reporting. */
     @Override
-    public void enableConsoleReporter(TimeDuration rate) {}
+    public void enableConsoleReporter(TimeDuration rate) {
+        application().forEach(provider -> provider.enableConsoleReporter(rate));
+    }
 }

@@ -116,6 +116,26 @@ class MicrometerMetricRegistriesTest {
     }
 
     @Test
+    void otherRatisServersReportToTheProviderOfTheApplication() {
+        var shared = new MicrometerMetricRegistries(registries); // the application's server is 91
+        var voterMeters = new SimpleMeterRegistry();
+        shared.publish(new MeterOwner("1", "group-CD"), voterMeters);
+        var other = new MetricRegistryInfo("91@group-AB", "ratis", "server", "Metrics for it.");
+
+        shared.create(other).counter("other").inc();
+        shared.create(new MetricRegistryInfo("1@group-CD", "ratis", "server", "Metrics for it."))
+                .counter("voter")
+                .inc();
+
+        assertThat(seen.getMeters()).map(meter -> meter.getId().getName()).containsExactly("ratis_server_other");
+        assertThat(voterMeters.getMeters()).map(meter -> meter.getId().getName()).containsExactly("ratis_server_voter");
+        assertThat(shared.getMetricRegistryInfos()).hasSize(2);
+        assertThat(shared.get(other)).isPresent();
+        assertThat(shared.remove(other)).isTrue();
+        assertThat(seen.getMeters()).isEmpty();
+    }
+
+    @Test
     void aPeerThatWasAddedIsATagToo() {
         assertThat(MeterName.of("ratis", "log_appender", "follower_4-9f86d081884c_match_index"))
                 .isEqualTo(new MeterName("ratis_log_appender_follower_match_index", "4-9f86d081884c", 1));
