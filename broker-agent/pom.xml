@@ -42,10 +42,38 @@
     <dependency>
       <groupId>io.smallrye.config</groupId>
       <artifactId>smallrye-config</artifactId>
+      <exclusions>
+        <!-- for config mappings and annotated priorities, which Muster does not use -->
+        <exclusion>
+          <groupId>org.ow2.asm</groupId>
+          <artifactId>asm</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>jakarta.annotation</groupId>
+          <artifactId>jakarta.annotation-api</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+    </dependency>
+    <!-- /metrics, in the text formats only -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.prometheus</groupId>
+          <artifactId>prometheus-metrics-exposition-formats</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+      <version>${prometheus.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -175,8 +203,9 @@
           <forceCreation>true</forceCreation>
         </configuration>
       </plugin>
-      <!-- The config reader and its logging come under names of their own: frameworks bring other versions of both, and their
-           parent poms decide (Spring Boot's jboss-logging lacks a method that this one needs). -->
+      <!-- The config reader, its logging and the Prometheus registry are relocated: frameworks bring other versions, and their
+           parent poms decide. Spring Boot's jboss-logging lacks a method that this one needs, and the registry of Micrometer 1.12
+           has another API. cli/src/assembly/runtime.xml keeps the original jars out of the distribution. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
@@ -194,6 +223,8 @@
                   <include>io.smallrye.common:*</include>
                   <include>org.jboss.logging:*</include>
                   <include>org.eclipse.microprofile.config:*</include>
+                  <include>io.micrometer:micrometer-registry-prometheus</include>
+                  <include>io.prometheus:*</include>
                 </includes>
               </artifactSet>
               <relocations>
@@ -208,6 +239,14 @@
                 <relocation>
                   <pattern>org.eclipse.microprofile.config</pattern>
                   <shadedPattern>io.muster.shaded.org.eclipse.microprofile.config</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.micrometer.prometheusmetrics</pattern>
+                  <shadedPattern>io.muster.shaded.io.micrometer.prometheusmetrics</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.prometheus.metrics</pattern>
+                  <shadedPattern>io.muster.shaded.io.prometheus.metrics</shadedPattern>
                 </relocation>
               </relocations>
               <transformers>
@@ -239,6 +278,10 @@
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/quarkus-*/**</exclude>
                     <exclude>META-INF/jandex.idx</exclude>
+                    <exclude>META-INF/micrometer-*.properties</exclude>
+                    <!-- a CDI container of the application would load them -->
+                    <exclude>META-INF/beans.xml</exclude>
+                    <exclude>META-INF/services/jakarta.*</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -12,8 +12,8 @@
 
   <properties>
     <inside.jar.phase>package</inside.jar.phase>
-    <!-- as in consumers/src/spring-boot -->
-    <spring-boot.version>3.3.13</spring-boot.version>
+    <!-- the lowest supported version, as in consumers/src/spring-boot -->
+    <spring-boot.version>3.2.12</spring-boot.version>
     <!-- as in consumers/src/spring-boot-4 -->
     <spring-boot-4.version>4.1.3</spring-boot-4.version>
   </properties>

@@ -19,6 +19,15 @@
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <scope>runtime</scope>
+      <!-- muster-broker-agent contains relocated copies -->
+      <excludes>
+        <exclude>io.smallrye.config:*</exclude>
+        <exclude>io.smallrye.common:*</exclude>
+        <exclude>org.jboss.logging:*</exclude>
+        <exclude>org.eclipse.microprofile.config:*</exclude>
+        <exclude>io.micrometer:micrometer-registry-prometheus</exclude>
+        <exclude>io.prometheus:*</exclude>
+      </excludes>
     </dependencySet>
   </dependencySets>
 </component>

@@ -5,6 +5,7 @@
     </encoder>
   </appender>
   <logger name="org.apache.ratis" level="ERROR"/>
+  <logger name="io.muster.shaded.org.apache.ratis" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="STDOUT"/>
   </root>

@@ -1,12 +1,51 @@
 package consumer;
 
+import io.micrometer.prometheus.PrometheusMeterRegistry;
+import io.muster.Muster;
+import io.muster.agent.Ownership;
+import io.muster.agent.Workload;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import org.jboss.logging.Logger;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.stereotype.Component;
 
-/** What this program does with its own libraries, after Muster was there. */
-final class Others {
-    private Others() {}
-
-    static void use() {
+/** Runs the node again through the starter. Its meters must reach both the application's registry and its own endpoint. */
+@SpringBootApplication
+public class Others {
+    static void use() throws IOException, InterruptedException {
         Logger.getLogger(Others.class).info("jboss-logging of this program");
+        String[] arguments = Files.readAllLines(Path.of("target", "node", "n1.properties")).stream()
+                .map(line -> "--muster." + line)
+                .toArray(String[]::new);
+        try (ConfigurableApplicationContext context = SpringApplication.run(Others.class, arguments)) {
+            if (!context.getBean(Muster.class).awaitUnfenced(Duration.ofMinutes(2))) {
+                throw new IllegalStateException("the member is still fenced");
+            }
+            requireMeters(context.getBean(PrometheusMeterRegistry.class).scrape());
+            URI metrics = URI.create("http://" + context.getEnvironment().getProperty("muster.http.listener") + "/metrics");
+            requireMeters(new String(metrics.toURL().openStream().readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
+
+    private static void requireMeters(String scraped) {
+        if (!scraped.contains("muster_info{") || !scraped.contains("_seconds_bucket{") || !scraped.contains("ratis_server_")) {
+            throw new IllegalStateException("Muster's meters are missing:\n" + scraped);
+        }
+    }
+
+    @Component
+    static class Orders implements Workload {
+        @Override
+        public void lead(Ownership ownership) {}
+
+        @Override
+        public void release(Ownership ownership, Duration timeLeft) {}
     }
 }

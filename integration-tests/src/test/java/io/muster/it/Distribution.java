@@ -61,7 +61,8 @@ final class Distribution {
                 .findFirst();
     }
 
-    private static List<Path> libraryFiles(String suffix) {
+    /** The files in {@code lib} whose names end with {@code suffix}. */
+    static List<Path> libraryFiles(String suffix) {
         try (Stream<Path> files = Files.list(HOME.resolve("lib"))) {
             return files.filter(file -> file.toString().endsWith(suffix)).toList();
         } catch (IOException e) {

@@ -128,6 +128,14 @@ final class NodeProcess extends ManagedProcess {
         run(command, Map.of());
     }
 
+    /** Starts the node inside a program of these tests that has {@code muster-embedded} instead of the distribution's jars. */
+    void startShaded(Class<?> program) {
+        List<String> command = EmbeddedJar.java("-cp", EmbeddedJar.pathWithTestkit() + ":" + classesOf(program));
+        command.addAll(List.of(program.getName(), config.toString()));
+        command.addAll(nodeArgs);
+        run(command, Map.of());
+    }
+
     /** Where the class file of a program of these tests is. */
     static Path classesOf(Class<?> program) {
         try {

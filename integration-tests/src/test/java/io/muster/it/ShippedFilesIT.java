@@ -70,7 +70,12 @@ class ShippedFilesIT {
             shipped.add(jar.getFileName().toString());
         }
         shipped.removeIf(jar -> jar.startsWith("muster-"));
-        assertThat(listed).isEqualTo(shipped);
+        assertThat(listed).containsAll(shipped);
+        listed.removeAll(shipped);
+        assertThat(listed)
+                .as("the libraries inside muster-broker-agent")
+                .isNotEmpty()
+                .allMatch(jar -> jar.matches("(smallrye|microprofile|jboss-logging|(micrometer-registry-)?prometheus)-.*"));
     }
 
     @Test

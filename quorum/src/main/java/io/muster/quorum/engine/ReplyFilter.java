@@ -19,7 +19,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /**
  * Limits which Java objects Ratis reads from the network. It deserializes the exception in the trailers of a failed call, so whoever
  * answers in a voter's name could make this process load any class. This removes that trailer unless it holds only Ratis's own classes and
- * those of {@code java.base}. The JVM's serialization filter and its factory remain the host program's. Stateless.
+ * those of {@code java.base}. The JVM's serialization filter and its factory remain the host program's. An exception of a
+ * Ratis under another package name (muster-embedded relocates it) is removed too; the call still fails with its status. Stateless.
  */
 final class ReplyFilter implements ClientInterceptor {
 
@@ -27,8 +28,11 @@ final class ReplyFilter implements ClientInterceptor {
 
     private static final Metadata.Key<byte[]> EXCEPTION =
             Metadata.Key.of("exception-object-bin", Metadata.BINARY_BYTE_MARSHALLER);
-    private static final ObjectInputFilter RATIS =
-            ObjectInputFilter.Config.createFilter("maxarray=65536;maxdepth=32;org.apache.ratis.**;java.base/*;!*");
+    /** muster-embedded relocates a string only if it begins with the package, so this must not become part of a longer constant. */
+    private static final String RATIS_PACKAGE = "org.apache.ratis.";
+
+    private static final ObjectInputFilter RATIS = ObjectInputFilter.Config.createFilter(
+            "maxarray=65536;maxdepth=32;%s**;java.base/*;!*".formatted(RATIS_PACKAGE));
 
     private static final Metadata.Key<String> EXCEPTION_TYPE =
             Metadata.Key.of("exception-type", Metadata.ASCII_STRING_MARSHALLER);
@@ -60,7 +64,7 @@ final class ReplyFilter implements ClientInterceptor {
 
     private static void filter(Metadata trailers) {
         String type = trailers.get(EXCEPTION_TYPE); // Ratis instantiates it if there is no object
-        if (type != null && !type.startsWith("org.apache.ratis.") && !type.startsWith("java.")) {
+        if (type != null && !type.startsWith(RATIS_PACKAGE) && !type.startsWith("java.")) {
             trailers.discardAll(EXCEPTION_TYPE);
         }
         byte[] object = trailers.get(EXCEPTION);
