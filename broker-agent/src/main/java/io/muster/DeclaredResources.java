@@ -87,10 +87,11 @@ final class DeclaredResources implements AutoCloseable {
         }
 
         private void failed(Throwable failure) {
-            boolean lacksBrokers = failure.getCause() instanceof MusterException refusal
-                    && ErrorStatus.isBrokerShortage(refusal);
+            boolean lacksBrokers =
+                    failure.getCause() instanceof MusterException refusal && ErrorStatus.isBrokerShortage(refusal);
             String why = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
-            if (lacksBrokers || (failure instanceof MusterException e && e.code().isRetryable())) {
+            if (lacksBrokers
+                    || (failure instanceof MusterException e && e.code().isRetryable())) {
                 missing.put(name, "still waiting. " + why);
                 // The node reports a missing quorum itself.
                 Level level = lacksBrokers && !hasLoggedShortage.getAndSet(true) ? Level.WARN : Level.DEBUG;
@@ -98,7 +99,8 @@ final class DeclaredResources implements AutoCloseable {
                 var unused = SharedThreads.after(RETRY_MS, this::attempt);
             } else {
                 missing.put(name, "refused. " + why);
-                LOG.error("The declared resource {} was refused, and is not retried until the next start. {}", name, why);
+                LOG.error(
+                        "The declared resource {} was refused, and is not retried until the next start. {}", name, why);
                 ended.complete(false);
             }
         }

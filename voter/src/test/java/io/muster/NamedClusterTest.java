@@ -82,8 +82,7 @@ class NamedClusterTest implements Workload {
 
     @Test
     void formatsOnlyABlankDirectoryAndOnlyWithTheIdOfTheName() throws Exception {
-        assertThatThrownBy(
-                        () -> join(node(1, 1).formatIfBlank(UUID.randomUUID().toString())))
+        assertThatThrownBy(() -> join(node(1, 1).formatIfBlank(UUID.randomUUID().toString())))
                 .hasMessageContaining("contradicts cluster.name");
         Path foreign = Files.createFile(Files.createDirectory(dir.resolve("1")).resolve("photo.jpg"));
         assertThatThrownBy(() -> join(node(1, 1))).hasMessageContaining("photo.jpg");
@@ -98,19 +97,21 @@ class NamedClusterTest implements Workload {
                 .resource("beside", ResourceSpec.of(2, 2).colocatedWith("wide"))
                 .resource("empty", ResourceSpec.of(0, 1))
                 .resource("narrow", ResourceSpec.of(2, 1)));
-        await().atMost(SOON).untilAsserted(() -> assertThat(voter.health().warnings())
-                .anyMatch(warning -> warning.matches("resource wide: still waiting.*requires 2 replicas.*"))
-                .anyMatch(warning -> warning.matches("resource empty: refused.*0 partitions.*"))
-                .noneMatch(warning -> warning.startsWith("resource narrow")));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(voter.health().warnings())
+                        .anyMatch(warning -> warning.matches("resource wide: still waiting.*requires 2 replicas.*"))
+                        .anyMatch(warning -> warning.matches("resource empty: refused.*0 partitions.*"))
+                        .noneMatch(warning -> warning.startsWith("resource narrow")));
         assertThat(RecentLog.text()).contains("The declared resource empty was refused");
 
         join(node(2, 1));
 
-        await().atMost(SOON).untilAsserted(() -> assertThat(voter.health().warnings())
-                .filteredOn(warning -> warning.startsWith("resource "))
-                .singleElement()
-                .asString()
-                .startsWith("resource empty"));
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(voter.health().warnings())
+                        .filteredOn(warning -> warning.startsWith("resource "))
+                        .singleElement()
+                        .asString()
+                        .startsWith("resource empty"));
         assertThat(Answers.await(voter.admin().listResources()).getResourcesList())
                 .extracting(resource -> resource.getName())
                 .containsExactlyInAnyOrder("wide", "beside", "narrow");

@@ -96,7 +96,8 @@ final class BrokerLeave implements AutoCloseable {
     private boolean follow(MetadataImage image) {
         List<OperationInfo> operations = operations();
         OperationInfo open = operations.stream()
-                .filter(operation -> isOpen(operation) && operation.getBrokersList().contains(nodeId))
+                .filter(operation ->
+                        isOpen(operation) && operation.getBrokersList().contains(nodeId))
                 .findFirst()
                 .orElse(null);
         if (open != null && empties(open)) { // an operator's serves as well
@@ -114,7 +115,8 @@ final class BrokerLeave implements AutoCloseable {
             problem = "An operator cancelled operation " + operationId + ".";
             return false;
         }
-        // A controller of an earlier release would remove the broker permanently. An excerpt does not have the format level.
+        // A controller of an earlier release would remove the broker permanently. An excerpt does not have the format
+        // level.
         Feature.OWN_LEAVE.require(Answers.await(admin().describeFeatures(DescribeFeaturesRequest.getDefaultInstance()))
                 .getFormatLevel());
         operationId = Answers.await(admin().startOperation(StartOperationRequest.newBuilder()
@@ -175,8 +177,9 @@ final class BrokerLeave implements AutoCloseable {
 
     private boolean isUnregistered() {
         try {
-            return Answers.await(admin().listBrokers(
-                                    ListBrokersRequest.newBuilder().setStrict(true).build()))
+            return Answers.await(admin().listBrokers(ListBrokersRequest.newBuilder()
+                            .setStrict(true)
+                            .build()))
                     .getBrokersList()
                     .stream()
                     .noneMatch(broker -> broker.getId() == nodeId);

@@ -58,7 +58,8 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
     /** The keys whose value in this node's config has an effect. */
     private static List<ConfigKey<?>> compared(NodeConfig config, MetadataImage image) {
         return SHARED.stream()
-                .filter(key -> uses(config, key) && image.settings().find(key.name()).isEmpty())
+                .filter(key ->
+                        uses(config, key) && image.settings().find(key.name()).isEmpty())
                 .toList();
     }
 
@@ -188,8 +189,8 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
     private void compareSetting(ConfigKey<?> key, DescribeNodeReply voter, List<String> found) {
         String here = String.valueOf(config.get(key));
         // Voters of earlier releases use no prefix.
-        String there = voter.getSharedSettingsOrDefault(
-                sharedName(key), voter.getSharedSettingsOrDefault(key.name(), here));
+        String there =
+                voter.getSharedSettingsOrDefault(sharedName(key), voter.getSharedSettingsOrDefault(key.name(), here));
         if (!there.equals(here)) {
             found.add(key.name() + " is " + here + " here and " + there + " at node " + voter.getNodeId()
                     + ". The controller's value applies, and any voter may become the controller: set it"

@@ -68,7 +68,8 @@ final class ErrorReporter implements IExecutionExceptionHandler, IParameterExcep
     }
 
     private static void suggest(ParameterException e, List<String> args, PrintWriter err) {
-        List<String> lines = e instanceof UnmatchedArgumentException unmatched ? Suggestions.of(unmatched, args) : List.of();
+        List<String> lines =
+                e instanceof UnmatchedArgumentException unmatched ? Suggestions.of(unmatched, args) : List.of();
         if (lines.isEmpty()) {
             UnmatchedArgumentException.printSuggestions(e, err);
         } else {

@@ -348,7 +348,8 @@ final class FakeNode implements AutoCloseable {
         public void setBrokerCordon(SetBrokerCordonRequest request, StreamObserver<ChangeReply> observer) {
             cordons.add(request);
             if (request.getId() == unknownBroker
-                    || (request.getId() == failingBroker && !request.getOptions().getDryRun())) {
+                    || (request.getId() == failingBroker
+                            && !request.getOptions().getDryRun())) {
                 observer.onError(ErrorStatus.of(new MusterException(ErrorCode.NOT_FOUND, "No such broker."), ""));
                 return;
             }

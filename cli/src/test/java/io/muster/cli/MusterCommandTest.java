@@ -51,13 +51,15 @@ class MusterCommandTest {
     void everySubcommandIsSuggestedWithoutItsGroup() {
         Map<String, List<String>> groups = new TreeMap<>();
         ALL.forEach((group, command) -> command.getSubcommands().forEach((name, sub) -> {
-            if (!ALL.containsKey(name) && !command.getCommandSpec().usageMessage().hidden()
+            if (!ALL.containsKey(name)
+                    && !command.getCommandSpec().usageMessage().hidden()
                     && !sub.getCommandSpec().usageMessage().hidden()) {
                 groups.computeIfAbsent(name, first -> new ArrayList<>()).add(": muster " + group + " " + name + " 2");
             }
         }));
         assertThat(groups).containsKeys("drain", "list");
-        groups.forEach((name, lines) -> assertThat(Outcome.muster(name, "2").err()).contains(lines));
+        groups.forEach(
+                (name, lines) -> assertThat(Outcome.muster(name, "2").err()).contains(lines));
     }
 
     @Test

@@ -70,8 +70,9 @@ class BundledLibrariesIT {
 
     @Test
     void theEmbeddedJarHasNothingUnderTheNameOfAnotherLibrary() throws IOException {
-        Pattern own = Pattern.compile("(META-INF/versions/\\d+/)?io/muster/.*|muster/.*\\.proto"
-                + "|META-INF/(services/io\\.muster\\..*|native/(lib)?io_muster_.*|licenses?/.*|LICENSE|NOTICE|MANIFEST.MF)");
+        Pattern own = Pattern.compile(
+                "(META-INF/versions/\\d+/)?io/muster/.*|muster/.*\\.proto"
+                        + "|META-INF/(services/io\\.muster\\..*|native/(lib)?io_muster_.*|licenses?/.*|LICENSE|NOTICE|MANIFEST.MF)");
 
         assertThat(entries(EmbeddedJar.file()))
                 .contains(SHADED + "org/apache/ratis/server/RaftServer.class")
@@ -93,8 +94,10 @@ class BundledLibrariesIT {
                                 "--module-path=" + EmbeddedJar.path(),
                                 "-d",
                                 classes.toString(),
-                                Files.writeString(dir.resolve("module-info.java"), descriptor).toString(),
-                                Files.writeString(dir.resolve("Main.java"), APPLICATION).toString()))
+                                Files.writeString(dir.resolve("module-info.java"), descriptor)
+                                        .toString(),
+                                Files.writeString(dir.resolve("Main.java"), APPLICATION)
+                                        .toString()))
                 .isZero();
 
         Path output = dir.resolve("output");

@@ -75,7 +75,8 @@ class ShippedFilesIT {
         assertThat(listed)
                 .as("the libraries inside muster-broker-agent")
                 .isNotEmpty()
-                .allMatch(jar -> jar.matches("(smallrye|microprofile|jboss-logging|(micrometer-registry-)?prometheus)-.*"));
+                .allMatch(jar ->
+                        jar.matches("(smallrye|microprofile|jboss-logging|(micrometer-registry-)?prometheus)-.*"));
     }
 
     @Test

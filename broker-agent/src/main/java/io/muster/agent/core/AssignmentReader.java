@@ -58,8 +58,11 @@ record AssignmentReader(int me) {
         for (Resource altered : applied.delta().altered()) {
             boolean concernsReplicas = applied.before()
                     .resource(altered.id())
-                    .filter(old -> !old.policy().failures().equals(altered.policy().failures())
-                            || !old.policy().properties().equals(altered.policy().properties()))
+                    .filter(old ->
+                            !old.policy().failures().equals(altered.policy().failures())
+                                    || !old.policy()
+                                            .properties()
+                                            .equals(altered.policy().properties()))
                     .isPresent();
             if (concernsReplicas) {
                 image.work(me)

@@ -129,7 +129,11 @@ final class ReleaseTimeouts {
             ownership.stopRenewals();
             // The controller leaves the deadline of an optional hand-over to this broker.
             boolean needsNoLease = replica.target().isTokenFenced() && optional.isListed(replica.partition());
-            add(replica, grant, Awaits.END_OF_LEASE, needsNoLease ? nowNs : ownership.lease().untilNanos());
+            add(
+                    replica,
+                    grant,
+                    Awaits.END_OF_LEASE,
+                    needsNoLease ? nowNs : ownership.lease().untilNanos());
         }
     }
 

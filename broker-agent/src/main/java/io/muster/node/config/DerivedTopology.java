@@ -109,11 +109,12 @@ final class DerivedTopology {
             }
         }
         if (!draft.isSet(NodeKeys.ADVERTISED_LISTENER)) {
-            wildcardListener().ifPresent(listener -> hostName()
-                    .flatMap(host -> HostPort.tryParse(HostPort.format(host, listener.port())))
-                    .filter(address -> !address.isLoopback())
-                    .ifPresent(address ->
-                            draft.put(NodeKeys.ADVERTISED_LISTENER, new Written(address.toString(), "host name"))));
+            wildcardListener()
+                    .ifPresent(listener -> hostName()
+                            .flatMap(host -> HostPort.tryParse(HostPort.format(host, listener.port())))
+                            .filter(address -> !address.isLoopback())
+                            .ifPresent(address -> draft.put(
+                                    NodeKeys.ADVERTISED_LISTENER, new Written(address.toString(), "host name"))));
         }
     }
 

@@ -72,10 +72,12 @@ class AgentBeforeReleaseTest {
     static Stream<Named<Consumer<AgentRig>>> failures() {
         return Stream.of(
                 Named.of("lease expiry", rig -> rig.pass(2_100)),
-                Named.of("fence", rig -> rig.apply(rig.log.change(
-                        "orders",
-                        edit -> edit.leader(NONE).releasing(ME).ready(ME, false),
-                        rig.log.state(ME, BrokerState.FENCED)))),
+                Named.of(
+                        "fence",
+                        rig -> rig.apply(rig.log.change(
+                                "orders",
+                                edit -> edit.leader(NONE).releasing(ME).ready(ME, false),
+                                rig.log.state(ME, BrokerState.FENCED)))),
                 Named.of("giveUp", rig -> rig.owned().giveUp("it is broken")),
                 Named.of("failReplica", rig -> rig.core.failReplica(rig.owned().partition(), false, "", rig.nowNs)),
                 Named.of("deletion", rig -> rig.apply(rig.log.delete("orders"))),

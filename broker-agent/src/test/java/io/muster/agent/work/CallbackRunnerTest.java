@@ -169,8 +169,8 @@ class CallbackRunnerTest {
         ViewDelivery view = kind == CallbackKind.REPLICAS_CHANGED
                 ? new ViewDelivery(new ReplicaView(partition, new Follower(1, 1, 1, 1), null, List.of(), 1), false)
                 : null;
-        Callback callback =
-                new Callback(nextId++, kind, partition, new Named(partition), Duration.ofSeconds(5), preparation, view, Map.of());
+        Callback callback = new Callback(
+                nextId++, kind, partition, new Named(partition), Duration.ofSeconds(5), preparation, view, Map.of());
         runner.run(callback);
         return callback;
     }

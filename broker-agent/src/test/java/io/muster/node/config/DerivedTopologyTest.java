@@ -16,8 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Configs with {@code cluster.name}. Their addresses are never bound or dialed. */
 class DerivedTopologyTest {
-    private static final String LOCAL =
-            "controller.quorum.voters=1@127.0.0.1:7011,2@127.0.0.1:7012,3@127.0.0.1:7013 ";
+    private static final String LOCAL = "controller.quorum.voters=1@127.0.0.1:7011,2@127.0.0.1:7012,3@127.0.0.1:7013 ";
     private static final String HOSTS = "controller.quorum.voters=1@h1:7011,2@h2:7011,3@h3:7011 security.mode=off ";
 
     @TempDir

@@ -234,8 +234,9 @@ class TlsClusterTest {
                     .hasMessageContaining("node/2 may not call");
             Answers.await(own.setPaused("task", false));
             Answers.await(operator.alterResource(unclean));
-            assertThat(Answers.await(own.alterResource(
-                                    unclean.toBuilder().putProperties("url", "b").build()))
+            assertThat(Answers.await(own.alterResource(unclean.toBuilder()
+                                    .putProperties("url", "b")
+                                    .build()))
                             .getResource()
                             .getPropertiesMap())
                     .as("repeating the operator's choice enables nothing")

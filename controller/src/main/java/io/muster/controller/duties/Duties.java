@@ -67,7 +67,12 @@ public final class Duties {
         this.fencing = new FencingDuty(commands, failures, settings, events);
         this.pace = new BalancePace(failures::strainNs, failures::overloadNs, nowNs);
         this.releases = new ReleaseDeadlines(
-                commands, failures, () -> settings.get().releaseTimeoutMs(), observed.optionalHandOvers(), pace, events);
+                commands,
+                failures,
+                () -> settings.get().releaseTimeoutMs(),
+                observed.optionalHandOvers(),
+                pace,
+                events);
         this.leaderless = new LeaderlessDuty(commands, nowNs);
         this.resources = new ResourceDuty(commands, nowNs);
         this.balance = new BalanceDuty(commands, settings, observed.setbacks()::current, pace, nowNs);

@@ -140,8 +140,8 @@ public final class PartitionExplanation {
             return "Balance is paused by an operator; 'muster balance resume' resumes it.";
         }
         if (rollout().isActive()) {
-            return "The shares of " + state.resource().name() + " may stay uneven while " + rollout().clause()
-                    + ": only brokers of that version get more.";
+            return "The shares of " + state.resource().name() + " may stay uneven while "
+                    + rollout().clause() + ": only brokers of that version get more.";
         }
         int unsettled = MoveBudget.used(image, brokers.setbacks());
         if (unsettled >= movesMax) {
@@ -207,8 +207,8 @@ public final class PartitionExplanation {
         for (int leaving : FinalReplicas.of(state)) {
             String objection = seating.objection(broker, leaving);
             if (objection.isEmpty() && rollout().isActive()) {
-                return "It is eligible, but balancing is limited while " + rollout().clause() + ": "
-                        + seating.share(broker) + ".";
+                return "It is eligible, but balancing is limited while "
+                        + rollout().clause() + ": " + seating.share(broker) + ".";
             }
             if (objection.isEmpty()) {
                 return (seating.isOutsideShare(broker)

@@ -85,8 +85,9 @@ public final class OptionalHandOvers {
                 PartitionState state = now.partitionAt(slots.nextInt());
                 if (isOptional(now, state)) {
                     byResource
-                            .computeIfAbsent(state.resource().id(), id -> PartitionRefs.newBuilder()
-                                    .setResourceId(id))
+                            .computeIfAbsent(
+                                    state.resource().id(),
+                                    id -> PartitionRefs.newBuilder().setResourceId(id))
                             .addPartitions(state.partition());
                 }
             }

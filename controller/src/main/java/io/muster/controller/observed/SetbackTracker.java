@@ -152,7 +152,10 @@ public final class SetbackTracker {
         Setbacks last = current;
         Map<Integer, Setbacks.Trust> trust = avoided.trust(image, nowNs);
         Set<Integer> busySlots = busy.slots(image);
-        if (isPruned || !trust.equals(last.trust()) || !stalls.equals(last.stalls()) || !busySlots.equals(last.busy())) {
+        if (isPruned
+                || !trust.equals(last.trust())
+                || !stalls.equals(last.stalls())
+                || !busySlots.equals(last.busy())) {
             current = new Setbacks(last.version() + 1, stalls, trust, last.leads(), replicas.triedTargets(), busySlots);
         }
     }

@@ -98,8 +98,8 @@ public final class ClusterPlan {
     private ReplicaMoves moves(ReplicaTable table, CapacityLeft capacity, List<ReplicaTable> whole) {
         Resource resource = table.resource();
         boolean[] counted = haveShare(resource, whole);
-        double[] left = capacity.share(
-                counted, table.group().load(1), table.group().load());
+        double[] left =
+                capacity.share(counted, table.group().load(1), table.group().load());
         Quotas quotas = new Quotas(brokers, left, counted, table.partitions(), resource.replicationFactor());
         ReplicaMoves moves = new ReplicaMoves(table, quotas, sink());
         (table.group().isPool() ? pools : byResource.computeIfAbsent(resource.id(), id -> new ArrayList<>(1)))

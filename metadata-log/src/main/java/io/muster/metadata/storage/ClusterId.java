@@ -26,7 +26,8 @@ public final class ClusterId {
         return uuid(text)
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.INVALID_ARGUMENT,
-                        "Cluster id '" + text + "' is not a UUID; create one with 'muster storage random-uuid' and use the "
+                        "Cluster id '" + text
+                                + "' is not a UUID; create one with 'muster storage random-uuid' and use the "
                                 + "same for every node of the cluster."));
     }
 

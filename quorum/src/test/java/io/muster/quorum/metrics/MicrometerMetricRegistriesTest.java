@@ -128,7 +128,9 @@ class MicrometerMetricRegistriesTest {
                 .inc();
 
         assertThat(seen.getMeters()).map(meter -> meter.getId().getName()).containsExactly("ratis_server_other");
-        assertThat(voterMeters.getMeters()).map(meter -> meter.getId().getName()).containsExactly("ratis_server_voter");
+        assertThat(voterMeters.getMeters())
+                .map(meter -> meter.getId().getName())
+                .containsExactly("ratis_server_voter");
         assertThat(shared.getMetricRegistryInfos()).hasSize(2);
         assertThat(shared.get(other)).isPresent();
         assertThat(shared.remove(other)).isTrue();

@@ -78,7 +78,8 @@ final class OwnerInvariants {
                     && handle.isInPlannedHandOver()
                     && (isAcknowledged ? handle.hasActions() : handle.isActing())) {
                 throw tally.broken(
-                        5, "an optional move of " + handedOver + " overrode a guarded action on broker " + old.broker());
+                        5,
+                        "an optional move of " + handedOver + " overrode a guarded action on broker " + old.broker());
             }
         }
     }

@@ -22,7 +22,10 @@ import picocli.CommandLine.Parameters;
 
 /** A change of one or more brokers, with one request for each. The reply has a line for each broker, and the last offset. */
 abstract class BrokerChangeCommand extends ChangeCommand {
-    @Parameters(paramLabel = "ID", arity = "1..*", description = "The brokers' node ids, separated by spaces or commas.")
+    @Parameters(
+            paramLabel = "ID",
+            arity = "1..*",
+            description = "The brokers' node ids, separated by spaces or commas.")
     private List<NodeIds> ids = List.of();
 
     /** Sends the request for one broker. */

@@ -106,7 +106,8 @@ public final class StorageCommand extends GroupCommand {
         @Option(
                 names = "--cluster-id",
                 paramLabel = "ID",
-                description = "The cluster id, the same on every node. Default: the id of cluster.name, or a new random id.")
+                description =
+                        "The cluster id, the same on every node. Default: the id of cluster.name, or a new random id.")
         private @Nullable String clusterId;
 
         @Option(

@@ -217,7 +217,8 @@ public final class Departure {
 
     /** True if a pin or a co-location decides where the partition's replicas are. */
     private boolean isTied(PartitionState s) {
-        boolean isTied = image.sets().isPinned(s.slot()) || s.resource().affinity().isColocated();
+        boolean isTied =
+                image.sets().isPinned(s.slot()) || s.resource().affinity().isColocated();
         for (Resource follower : image.resourceIndex().colocated()) {
             isTied |= follower.affinity().colocatedWith() == s.resource().id();
         }

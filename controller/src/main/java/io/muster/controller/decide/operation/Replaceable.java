@@ -38,7 +38,9 @@ final class Replaceable {
         while (slots.hasNext()) {
             PartitionState state = image.partitionAt(slots.nextInt());
             boolean moves = state.isMoving() && !Blocker.blocksMoves(image, state);
-            if (moves || state.isHandingOver() || (!mustStay(image, state, broker) && hasTaker(brokers, state, broker))) {
+            if (moves
+                    || state.isHandingOver()
+                    || (!mustStay(image, state, broker) && hasTaker(brokers, state, broker))) {
                 return true;
             }
         }

@@ -45,7 +45,8 @@ final class NodeRights {
                 node -> image.operations()
                         .find(request.getId())
                         .filter(operation -> isOwnDrain(node, operation.getKind(), operation.getBrokersList()))
-                        .filter(operation -> operation.getKind() != OperationKind.DECOMMISSION || operation.getByBroker())
+                        .filter(operation ->
+                                operation.getKind() != OperationKind.DECOMMISSION || operation.getByBroker())
                         .isPresent(),
                 OWN_DRAIN);
     }

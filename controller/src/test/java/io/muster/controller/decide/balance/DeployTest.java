@@ -71,8 +71,7 @@ class DeployTest {
     }
 
     private Registration registration(int id, String version) {
-        return Decider.record(id, racks == 0 ? "" : "rack-" + id % 100 % racks, 100, "" + UUID.randomUUID())
-                .toBuilder()
+        return Decider.record(id, racks == 0 ? "" : "rack-" + id % 100 % racks, 100, "" + UUID.randomUUID()).toBuilder()
                 .setApplicationVersion(version)
                 .build();
     }
@@ -235,7 +234,8 @@ class DeployTest {
         int copiesWithout = copies;
         decider = Decider.cluster(0);
         restartInPlace(firstId, "1", "2");
-        movesWithout.forEach((resource, count) -> assertThat(moves.get(resource)).isLessThanOrEqualTo(count));
+        movesWithout.forEach(
+                (resource, count) -> assertThat(moves.get(resource)).isLessThanOrEqualTo(count));
         assertThat(copies).isLessThanOrEqualTo(copiesWithout);
         assertEven(BROKERS);
     }
