@@ -55,6 +55,7 @@ final class EmbeddedReport {
         json.name("silent").value(status.getSilent());
         json.name("failingReplicas").value(status.getFailingReplicas());
         json.name("stuckReplicas").value(status.getStuckReplicas());
+        json.name("departed").value(status.getDeparted());
         json.endObject();
     }
 
