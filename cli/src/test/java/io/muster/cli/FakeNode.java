@@ -431,10 +431,11 @@ final class FakeNode implements AutoCloseable {
         @Override
         public void listOperations(ListOperationsRequest request, StreamObserver<ListOperationsReply> observer) {
             if (!refuses(observer)) {
-                OperationInfo now = looks.size() > 1 ? looks.remove() : looks.element();
-                answer(
-                        observer,
-                        ListOperationsReply.newBuilder().addOperations(now).build());
+                ListOperationsReply.Builder reply = ListOperationsReply.newBuilder();
+                if (!looks.isEmpty()) {
+                    reply.addOperations(looks.size() > 1 ? looks.remove() : looks.element());
+                }
+                answer(observer, reply.build());
             }
         }
 
