@@ -60,6 +60,7 @@ start() {
 
 start_broker() {
     format "$1" process.roles=broker "broker.rack=rack-$1" broker.tags=disk=ssd "broker.endpoints=http=app-$1.invalid:80"
+    ((level < 6)) || echo "broker.version=v$1" >>"$1.properties"
     start "$1"
 }
 
@@ -126,6 +127,7 @@ if ((level >= 5)); then
     await is_forgotten 100000
 fi
 if ((level >= 6)); then
+    admin resources alter ledger --property "schema=$(printf '%0300d' 0)"
     kill -STOP "${pids[3]}" # its lease is withdrawn before it is fenced
     await unfenced 1
     kill -CONT "${pids[3]}"
