@@ -98,7 +98,6 @@ public final class ObservedStatus {
     }
 
     public void onApplied(Applied applied) {
-        departed.onApplied(applied);
         if (grants != null) {
             grants.add(applied);
         }

@@ -80,17 +80,12 @@ public final class Rollout {
         return this != NONE && !newest.getInPlace() && !runsNewest(broker) && broker.id() >= NodeId.FIRST_ASSIGNED;
     }
 
-    /** True if such a broker has shut down in order, so that its replicas need not wait for the replacement delay. */
+    /** True if such a broker has stopped gracefully, so that its replicas need not wait for the replacement delay. */
     boolean hasReplaced(Broker broker) {
-        long stoppedMs = broker.absence().stateSinceMs();
-        boolean wasLost = broker.losses().count() > 0 && broker.losses().lastMs() >= stoppedMs;
-        boolean isBack = broker.absence().seenMs() != 0;
         return replaces(broker)
-                && broker.isFenced()
+                && broker.hasStoppedGracefully()
                 && !broker.isHeld()
-                && !wasLost
-                && !isBack
-                && isRecent(newest, stoppedMs);
+                && isRecent(newest, broker.absence().stateSinceMs());
     }
 
     /** "version 2.1 is being rolled out". */

@@ -131,7 +131,7 @@ final class BrokerTableEditor {
                 duty != Duty.HELD || record.getState() != BrokerState.UNFENCED,
                 "broker %d is held by an operator and cannot be unfenced",
                 broker.id());
-        put(broker.withState(record.getState(), timestampMs, clockMs, record.getReason(), duty, losses));
+        put(broker.withState(record, timestampMs, clockMs, duty, losses));
     }
 
     void endpoints(BrokerEndpointsRecord record) {

@@ -89,13 +89,16 @@ enum DownStep {
         }
     },
 
-    /** Only voters act on lease terms, withdrawals and application versions. */
+    /** Only voters act on lease terms, withdrawals, application versions and requested stops. */
     FROM_6 {
         @Override
         void record(Record.Builder record) {
             record.clearLeaseTerms().clearLeaseWithdrawal();
             if (record.hasBroker()) {
-                record.getBrokerBuilder().clearVersion();
+                record.getBrokerBuilder().clearVersion().clearStopRequested();
+            }
+            if (record.hasBrokerState()) {
+                record.getBrokerStateBuilder().clearStopRequested();
             }
         }
 
@@ -103,7 +106,7 @@ enum DownStep {
         void chunk(SnapshotChunk.Builder chunk) {
             chunk.clearLeases();
             if (chunk.hasBroker()) {
-                chunk.getBrokerBuilder().clearVersion();
+                chunk.getBrokerBuilder().clearVersion().clearStopRequested();
             }
         }
 

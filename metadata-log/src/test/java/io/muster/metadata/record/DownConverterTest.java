@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.BrokerRecord;
+import io.muster.log.v1.BrokerStateRecord;
 import io.muster.log.v1.BrokerVersion;
 import io.muster.log.v1.FormatLevelRecord;
 import io.muster.log.v1.NodeIdRecord;
@@ -37,6 +38,16 @@ class DownConverterTest {
 
         assertThat(DownConverter.to(5).convert(batch(Record.newBuilder().setBroker(versioned))))
                 .isEqualTo(batch(Record.newBuilder().setBroker(plain)));
+    }
+
+    @Test
+    void aFenceLosesItsStopRequestBelowLevel6() {
+        BrokerStateRecord plain = BrokerStateRecord.newBuilder().setBrokerId(1).build();
+        Record.Builder requested =
+                Record.newBuilder().setBrokerState(plain.toBuilder().setStopRequested(true));
+
+        assertThat(DownConverter.to(5).convert(batch(requested)))
+                .isEqualTo(batch(Record.newBuilder().setBrokerState(plain)));
     }
 
     @Test

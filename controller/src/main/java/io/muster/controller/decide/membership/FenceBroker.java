@@ -16,6 +16,7 @@ import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.Losses;
+import io.muster.metadata.record.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -83,11 +84,12 @@ public record FenceBroker(
             stateReason = wait.isEmpty() ? reason : Sentences.clause(reason) + wait;
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context);
-        return fence(transitions, broker, owner, stateReason, broker.duty(), losses);
+        return fence(image, transitions, broker, owner, stateReason, broker.duty(), losses);
     }
 
     /** Fences a broker that is not fenced; if {@code transitions} get full, that is a piece and the broker is FENCING. */
     Decision<Boolean> fence(
+            MetadataImage image,
             PartitionTransitions transitions,
             Broker broker,
             FormerOwner owner,
@@ -96,10 +98,13 @@ public record FenceBroker(
             Losses losses) {
         boolean done = new Departure(transitions, id).takeAll(owner);
         List<Record> records = new ArrayList<>();
-        if (done) {
-            records.add(StateRecords.of(broker, BrokerState.FENCED, stateReason, duty, losses));
-        } else if (!broker.isFencing() || broker.duty() != duty) {
-            records.add(StateRecords.of(broker, BrokerState.FENCING, stateReason, duty, losses));
+        if (done || !broker.isFencing() || broker.duty() != duty) {
+            BrokerState state = done ? BrokerState.FENCED : BrokerState.FENCING;
+            Record.Builder record = StateRecords.of(broker, state, stateReason, duty, losses).toBuilder();
+            // A stopping broker's goodbye may be lost with the controller, and it is then fenced for its silence.
+            boolean isRequested = kind == CauseKind.GRACEFUL_STOP || broker.state() == BrokerState.STOPPING;
+            record.getBrokerStateBuilder().setStopRequested(isRequested && Feature.OWN_LEAVE.isIn(image.formatLevel()));
+            records.add(record.build());
         }
         records.addAll(transitions.records());
         String verb = done ? " was fenced: " : " is being fenced: ";

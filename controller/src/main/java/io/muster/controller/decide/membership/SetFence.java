@@ -39,11 +39,11 @@ public record SetFence(SetBrokerFenceRequest request) implements AdminCommand<Ch
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.named(image, request.getId());
         return request.getFenced()
-                ? fence(broker, new PartitionTransitions(image, context))
+                ? fence(image, broker, new PartitionTransitions(image, context))
                 : removeFence(broker, context.clockMs());
     }
 
-    private Decision<ChangeReply> fence(Broker broker, PartitionTransitions transitions) {
+    private Decision<ChangeReply> fence(MetadataImage image, Broker broker, PartitionTransitions transitions) {
         if (broker.isFenced() && broker.isHeld()) {
             return OperatorDecision.nothing("Broker " + broker.id() + " is already fenced by an operator");
         }
@@ -52,7 +52,7 @@ public record SetFence(SetBrokerFenceRequest request) implements AdminCommand<Ch
         FenceBroker fence = new FenceBroker(broker.id(), broker.epoch(), CauseKind.OPERATOR, reason);
         if (!broker.isFenced()) {
             Decision<Boolean> done =
-                    fence.fence(transitions, broker, FormerOwner.MAY_STILL_ACT, held, Duty.HELD, broker.losses());
+                    fence.fence(image, transitions, broker, FormerOwner.MAY_STILL_ACT, held, Duty.HELD, broker.losses());
             return new Decision<>(
                     done.cause(),
                     done.records(),

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.balance;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,9 +19,11 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.storage.NodeId;
+import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.StartOperationRequest;
@@ -102,6 +105,16 @@ class DeployTest {
         close(id);
     }
 
+    private void leaveAndClose(int id) {
+        decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DECOMMISSION)
+                .addBrokers(id)
+                .setOptions(ChangeOptions.newBuilder().setByBroker(true))
+                .build()));
+        decider.settle();
+        close(id);
+    }
+
     private void surge(int count, int from, int to, String version, IntConsumer stop) {
         for (int n = 0; n < count; n++) {
             join(to + n, version);
@@ -131,10 +144,12 @@ class DeployTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aSurgeMovesEachPartitionAboutOnce(boolean drains) {
+    @ValueSource(strings = {"close", "drain", "leave"})
+    void aSurgeMovesEachPartitionAboutOnce(String how) {
         start(OLD, "1");
-        surge(BROKERS, OLD, NEW, "2", drains ? this::drainAndClose : this::close);
+        Map<String, IntConsumer> stops =
+                Map.of("close", this::close, "drain", this::drainAndClose, "leave", this::leaveAndClose);
+        surge(BROKERS, OLD, NEW, "2", requireNonNull(stops.get(how)));
         assertThat(moves.values()).hasSize(2).allMatch(count -> count <= MOVES_MAX);
         assertEven(BROKERS);
     }
@@ -291,6 +306,31 @@ class DeployTest {
     }
 
     @Test
+    void aGracefulStopIsInTheImageUntilTheBrokerReturns() {
+        start(OLD, "1");
+        close(OLD);
+        decider.run(new StopBroker(OLD + 1, decider.epoch(OLD + 1)));
+        decider.fence(OLD + 1, CauseKind.SESSION_TIMEOUT);
+        decider.fence(OLD + 2, CauseKind.SESSION_TIMEOUT);
+        assertThat(decider.reloaded().brokers())
+                .filteredOn(Broker::hasStoppedGracefully)
+                .extracting(Broker::id)
+                .containsExactly(OLD, OLD + 1);
+
+        decider.run(new RegisterBroker(registration(OLD, "1"), false));
+        assertThat(decider.broker(OLD).hasStoppedGracefully()).isFalse();
+    }
+
+    @Test
+    void aRecoveryOfTheQuorumIsNoGracefulStop() {
+        start(OLD, "1");
+        assertThat(Generation.begin(Generation.FIRST + 1, decider.image(), "cluster-a")
+                        .brokers())
+                .allMatch(Broker::isFenced)
+                .noneMatch(Broker::hasStoppedGracefully);
+    }
+
+    @Test
     void aVersionIsCheckedAndNotRecordedBelowLevel6() {
         assertThatThrownBy(() -> decider.run(new RegisterBroker(registration(1, "x".repeat(250)), false)))
                 .isInstanceOf(MusterException.class)
@@ -299,5 +339,7 @@ class DeployTest {
         decider.run(new Bootstrap("cluster-a", 0, 5, null));
         join(1, "1");
         assertThat(decider.broker(1).hasVersion()).isFalse();
+        close(1);
+        assertThat(decider.broker(1).toRecord().getStopRequested()).isFalse();
     }
 }

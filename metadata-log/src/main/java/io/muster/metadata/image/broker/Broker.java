@@ -2,6 +2,7 @@ package io.muster.metadata.image.broker;
 
 import io.muster.log.v1.BrokerRecord;
 import io.muster.log.v1.BrokerState;
+import io.muster.log.v1.BrokerStateRecord;
 import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.BrokerVersion;
 import io.muster.log.v1.Duty;
@@ -190,6 +191,7 @@ public record Broker(
                 .setTraits(orders.traits())
                 .setLosses(losses.toRecord())
                 .setAwaySinceClockMs(absence.awaySinceMs())
+                .setStopRequested(absence.isRequested())
                 .setSeenClockMs(absence.seenMs())
                 .setStateSinceClockMs(absence.stateSinceMs());
         return (hasVersion() ? record.setVersion(version) : record).build();
@@ -200,9 +202,9 @@ public record Broker(
         return !version.equals(BrokerVersion.getDefaultInstance());
     }
 
-    public Broker withState(
-            BrokerState newState, long nowMs, long clockMs, String newReason, Duty newDuty, Losses newLosses) {
-        return with(newState, nowMs, newReason, newDuty, orders, newLosses, absence.changed(state, newState, clockMs));
+    public Broker withState(BrokerStateRecord change, long nowMs, long clockMs, Duty newDuty, Losses newLosses) {
+        Absence newAbsence = absence.changed(state, change, clockMs);
+        return with(change.getState(), nowMs, change.getReason(), newDuty, orders, newLosses, newAbsence);
     }
 
     public Broker withOrders(BrokerOrders newOrders) {
@@ -245,6 +247,11 @@ public record Broker(
 
     public boolean isFenced() {
         return state == BrokerState.FENCED;
+    }
+
+    /** True if it is fenced because its process asked to stop, and has not registered since. Always false below format level 6. */
+    public boolean hasStoppedGracefully() {
+        return isFenced() && absence.isRequested();
     }
 
     /** True while its partitions are taken away in several batches, the last of which fences it. */
