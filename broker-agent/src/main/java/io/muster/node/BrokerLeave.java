@@ -2,7 +2,6 @@ package io.muster.node;
 
 import io.muster.agent.Partition;
 import io.muster.agent.shell.Agent;
-import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -34,14 +33,17 @@ final class BrokerLeave implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(BrokerLeave.class);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration UNREGISTER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration FINISH_TIMEOUT = UNREGISTER_TIMEOUT.plus(REQUEST_TIMEOUT);
     private static final long POLL_NS = 200_000_000;
     private static final int NAMED_MAX = 100;
 
-    /** The most that a leave adds to its timeout: the wait to be forgotten, and the last requests of both steps. */
-    static final Duration OVERHEAD = UNREGISTER_TIMEOUT.plus(REQUEST_TIMEOUT.multipliedBy(8));
+    /** The most that a leave adds to the timeout of a stop: a poll that is in progress, and {@link #finish}. */
+    static final Duration OVERHEAD = POLL_TIMEOUT.plus(FINISH_TIMEOUT);
 
     private final int nodeId;
     private final Agent agent;
+    private final LocalOnlyCopies copies;
     private final Function<Duration, MusterAdmin> connect;
     private @Nullable MusterAdmin admin;
     private long operationId = -1;
@@ -54,6 +56,7 @@ final class BrokerLeave implements AutoCloseable {
     BrokerLeave(int nodeId, Agent agent, Function<Duration, MusterAdmin> connect) {
         this.nodeId = nodeId;
         this.agent = agent;
+        this.copies = new LocalOnlyCopies(nodeId);
         this.connect = connect;
     }
 
@@ -64,43 +67,57 @@ final class BrokerLeave implements AutoCloseable {
      */
     synchronized void moveReplicas(Duration timeout, BooleanSupplier isClosing) {
         long deadlineNs = Waits.deadlineNs(timeout);
+        // Even without a timeout the operation must start, so that the controller can continue it.
+        long requestsEndNs = timeout.compareTo(REQUEST_TIMEOUT) < 0 ? Waits.deadlineNs(REQUEST_TIMEOUT) : deadlineNs;
         while (!hasWaited && !isClosing.getAsBoolean()) {
             isRequested = true;
-            hasWaited = !advance() || !pause(deadlineNs);
+            long nowNs = System.nanoTime();
+            hasWaited = !advance(nowNs + Math.min(requestsEndNs - nowNs, POLL_TIMEOUT.toNanos())) || !pause(deadlineNs);
         }
     }
 
-    /** Waits between two polls. False if the deadline has passed or the thread is interrupted. */
+    /** Waits between two polls. False if no time is left for another, or the thread is interrupted. */
     private static boolean pause(long deadlineNs) {
         long leftNs = deadlineNs - System.nanoTime();
-        LockSupport.parkNanos(Math.min(leftNs, POLL_NS));
-        return leftNs > 0 && !Thread.currentThread().isInterrupted();
+        boolean isLast = leftNs < 2 * POLL_NS;
+        LockSupport.parkNanos(isLast ? leftNs : POLL_NS);
+        return !isLast && !Thread.currentThread().isInterrupted();
     }
 
     /** True if waiting may help. */
-    private boolean advance() {
-        MetadataImage image = agent.image();
-        long epoch = agent.status().brokerEpoch();
-        if (epoch < 0 || image.nextOffset() <= epoch) { // until then, the node id may belong to another process
+    private boolean advance(long deadlineNs) {
+        if (agent.status().state().isFinal()) {
+            problem = "The broker had already stopped.";
+            return false;
+        }
+        if (!hasJoined()) {
             problem = "This process has not joined the cluster.";
-            return !agent.status().state().isFinal();
+            return true;
         }
         try {
-            return follow(image);
+            return follow(agent.image(), controller(deadlineNs));
         } catch (MusterException e) {
-            problem = String.valueOf(e.getMessage());
+            problem = describe(e);
             return e.code() != ErrorCode.FAILED_PRECONDITION && e.code() != ErrorCode.PERMISSION_DENIED;
         }
     }
 
-    private boolean follow(MetadataImage image) {
-        List<OperationInfo> operations = operations();
+    /** Until then, the node id may belong to another process, and the image may lack the broker's replicas. */
+    private boolean hasJoined() {
+        long epoch = agent.status().brokerEpoch();
+        return epoch >= 0 && agent.image().nextOffset() > epoch;
+    }
+
+    private boolean follow(MetadataImage image, BoundedAdmin controller) {
+        List<OperationInfo> operations = controller
+                .ask(client -> client.listOperations(ListOperationsRequest.getDefaultInstance()))
+                .getOperationsList();
         OperationInfo open = operations.stream()
-                .filter(operation ->
-                        isOpen(operation) && operation.getBrokersList().contains(nodeId))
+                .filter(operation -> LocalOnlyCopies.isEmptying(operation)
+                        && operation.getBrokersList().contains(nodeId))
                 .findFirst()
                 .orElse(null);
-        if (open != null && empties(open)) { // an operator's serves as well
+        if (open != null) { // an operator's serves as well
             operationId = open.getId();
             problem = open.getWaitsFor() + ".";
             int left = image.work(nodeId).replicas();
@@ -108,60 +125,84 @@ final class BrokerLeave implements AutoCloseable {
                 return true;
             }
             // Nothing else can move now. Data that is only here is worth waiting for a broker to join.
-            return left > 0 && !onlyCopies().isEmpty();
+            return left > 0 && !copies.confirmed(controller).isEmpty();
         }
         if (operations.stream()
                 .anyMatch(each -> each.getId() == operationId && each.getState() == OperationState.CANCELLED)) {
             problem = "An operator cancelled operation " + operationId + ".";
             return false;
         }
-        // A controller of an earlier release would remove the broker permanently. An excerpt does not have the format
-        // level.
-        Feature.OWN_LEAVE.require(Answers.await(admin().describeFeatures(DescribeFeaturesRequest.getDefaultInstance()))
+        start(controller);
+        return true;
+    }
+
+    /** Asks for the format level first: an excerpt lacks it, and a controller of an earlier release would remove the broker permanently. */
+    private void start(BoundedAdmin controller) {
+        Feature.OWN_LEAVE.require(controller
+                .ask(client -> client.describeFeatures(DescribeFeaturesRequest.getDefaultInstance()))
                 .getFormatLevel());
-        operationId = Answers.await(admin().startOperation(StartOperationRequest.newBuilder()
-                        .setKind(OperationKind.DECOMMISSION)
-                        .addBrokers(nodeId)
-                        .setAsFarAsPossible(true)
-                        .setReason("it is leaving the cluster")
-                        .setOptions(ChangeOptions.newBuilder().setByBroker(true))
-                        .build()))
+        StartOperationRequest request = StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DECOMMISSION)
+                .addBrokers(nodeId)
+                .setAsFarAsPossible(true)
+                .setReason("it is leaving the cluster")
+                .setOptions(ChangeOptions.newBuilder().setByBroker(true))
+                .build();
+        operationId = controller
+                .ask(client -> client.startOperation(request))
                 .getOperation()
                 .getId();
         problem = "Its replicas did not move in time.";
         LOG.info("Broker {} is leaving the cluster: operation {} moves its replicas", nodeId, operationId);
-        return true;
     }
 
-    /** Call it when the agent has stopped. No effect unless a leave was requested. */
+    /** Call it when the agent has stopped. No effect unless a leave was requested. Returns within {@link #FINISH_TIMEOUT}. */
     synchronized void finish() {
         if (!isRequested) {
             return;
         }
+        BoundedAdmin controller = controller(Waits.deadlineNs(FINISH_TIMEOUT));
         boolean isEmpty = operationId >= 0 && agent.image().work(nodeId).replicas() == 0;
         if (isEmpty) {
             problem = "It has no replicas; see 'muster history --broker " + nodeId + "'.";
         }
-        long deadlineNs = Waits.deadlineNs(isEmpty ? UNREGISTER_TIMEOUT : Duration.ZERO);
-        boolean isUnregistered = isUnregistered();
-        while (!isUnregistered && pause(deadlineNs)) {
-            isUnregistered = isUnregistered();
+        long deadlineNs = Waits.deadlineNs(isEmpty ? UNREGISTER_TIMEOUT : REQUEST_TIMEOUT);
+        boolean isUnlisted = isUnlisted(deadlineNs);
+        while (isEmpty && !isUnlisted && pause(deadlineNs)) {
+            isUnlisted = isUnlisted(deadlineNs);
         }
-        List<Partition> only = isUnregistered ? List.of() : onlyCopies();
-        result = new LeaveResult(isUnregistered, only);
-        if (isUnregistered) {
-            LOG.info("Broker {} has left the cluster", nodeId);
-        } else {
-            LOG.warn("Broker {} is still registered. {} {}", nodeId, problem, describe(only));
+        try {
+            // Also if it is unlisted: a restored cluster may not know the broker that has its data.
+            List<Partition> only = copies.confirmed(controller);
+            result = new LeaveResult(isUnlisted && only.isEmpty(), only);
+            if (!only.isEmpty()) {
+                warn(keep(only));
+            } else if (isUnlisted) {
+                LOG.info("Broker {} has left the cluster", nodeId);
+            } else {
+                warn("No data is stored only on this broker.");
+            }
+        } catch (MusterException e) {
+            problem = describe(e);
+            warn(keep(copies.possible(agent.image())));
         }
     }
 
-    private static String describe(List<Partition> only) {
-        if (only.isEmpty()) {
-            return "No data is stored only on this broker.";
-        }
+    /** The client's own message for an unreachable cluster gives advice for the command line. */
+    private static String describe(MusterException failure) {
+        return failure.code() == ErrorCode.UNAVAILABLE || failure.code() == ErrorCode.TIMED_OUT
+                ? "No controller responded."
+                : String.valueOf(failure.getMessage());
+    }
+
+    private void warn(String advice) {
+        LOG.warn("Broker {} has stopped, but has not left the cluster. {} {}", nodeId, problem, advice);
+    }
+
+    /** @param only empty if it is unknown */
+    private static String keep(List<Partition> only) {
         return "Keep its directories and start it again: it may have the only copy of "
-                + only.subList(0, Math.min(only.size(), NAMED_MAX))
+                + (only.isEmpty() ? "some data" : only.subList(0, Math.min(only.size(), NAMED_MAX)))
                 + (only.size() > NAMED_MAX ? " and " + (only.size() - NAMED_MAX) + " more." : ".");
     }
 
@@ -169,63 +210,45 @@ final class BrokerLeave implements AutoCloseable {
         return isRequested;
     }
 
-    /** If the node failed or was killed before {@link #finish}, the result assumes the worst. */
+    /**
+     * Without an answer from the controller in {@link #finish}, the result assumes the worst.
+     *
+     * @throws MusterException if the broker does not know its replicas either: an empty list would say that its data is safe
+     */
     LeaveResult result() {
         LeaveResult known = result;
-        return known != null ? known : new LeaveResult(false, new LocalOnlyCopies(nodeId, agent.image()).possible());
+        if (known != null) {
+            return known;
+        }
+        if (!hasJoined()) {
+            throw new MusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "Broker " + nodeId + " has stopped without joining the cluster, so it does not know its replicas. "
+                            + keep(List.of()));
+        }
+        return new LeaveResult(false, copies.possible(agent.image()));
     }
 
-    private boolean isUnregistered() {
+    private boolean isUnlisted(long deadlineNs) {
         try {
-            return Answers.await(admin().listBrokers(ListBrokersRequest.newBuilder()
-                            .setStrict(true)
-                            .build()))
+            return controller(deadlineNs)
+                    .ask(client -> client.listBrokers(
+                            ListBrokersRequest.newBuilder().setStrict(true).build()))
                     .getBrokersList()
                     .stream()
                     .noneMatch(broker -> broker.getId() == nodeId);
         } catch (MusterException e) {
-            problem = String.valueOf(e.getMessage());
+            problem = describe(e);
             return false;
         }
     }
 
-    private List<Partition> onlyCopies() {
-        LocalOnlyCopies copies = new LocalOnlyCopies(nodeId, agent.image());
-        try {
-            return copies.confirmed(
-                    admin(),
-                    operations().stream()
-                            .filter(operation -> isOpen(operation) && empties(operation))
-                            .flatMap(operation -> operation.getBrokersList().stream())
-                            .toList());
-        } catch (MusterException e) {
-            problem = String.valueOf(e.getMessage());
-            return copies.possible();
-        }
-    }
-
-    private List<OperationInfo> operations() {
-        return Answers.await(admin().listOperations(ListOperationsRequest.getDefaultInstance()))
-                .getOperationsList();
-    }
-
-    private static boolean isOpen(OperationInfo operation) {
-        return operation.getState() == OperationState.RUNNING || operation.getState() == OperationState.PAUSED;
-    }
-
-    private static boolean empties(OperationInfo operation) {
-        return switch (operation.getKind()) {
-            case DECOMMISSION, DRAIN, REPLACE, REMOVE -> true;
-            default -> false;
-        };
-    }
-
-    /** Made on first use, because most brokers never leave. */
-    private MusterAdmin admin() {
+    /** Connects on first use, because most brokers never leave. */
+    private BoundedAdmin controller(long deadlineNs) {
         if (admin == null) {
             admin = connect.apply(REQUEST_TIMEOUT);
         }
-        return admin;
+        return new BoundedAdmin(admin, deadlineNs);
     }
 
     @Override

@@ -1,29 +1,31 @@
 package io.muster.node;
 
 import io.muster.agent.Partition;
-import io.muster.client.Answers;
-import io.muster.client.MusterAdmin;
 import io.muster.client.status.BrokerHealth;
+import io.muster.log.v1.OperationState;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.ListBrokersRequest;
+import io.muster.rpc.v1.ListOperationsRequest;
 import io.muster.rpc.v1.ListPartitionsRequest;
-import java.util.Collection;
-import java.util.LinkedHashMap;
+import io.muster.rpc.v1.ListResourcesReply;
+import io.muster.rpc.v1.ListResourcesRequest;
+import io.muster.rpc.v1.OperationInfo;
+import io.muster.rpc.v1.PartitionInfo;
+import io.muster.rpc.v1.ReplicaStatus;
+import io.muster.rpc.v1.ResourceInfo;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * The durable partitions that may be lost with a broker's disk. Stateless.
- *
- * @param image the broker's own image, in which the readiness of other replicas may be stale
- */
-record LocalOnlyCopies(int nodeId, MetadataImage image) {
-    /** All its durable partitions. */
-    List<Partition> possible() {
+/** The durable partitions that may be lost with a broker's disk. Stateless. */
+record LocalOnlyCopies(int nodeId) {
+    /** All its durable partitions. Its own image cannot tell more: the readiness of other replicas may be stale there. */
+    List<Partition> possible(MetadataImage image) {
         return image.work(nodeId)
                 .replicaSlots()
                 .mapToObj(image::partitionAt)
@@ -33,24 +35,84 @@ record LocalOnlyCopies(int nodeId, MetadataImage image) {
                 .toList();
     }
 
-    /** Those for which the controller knows no ready replica on another broker that is up and not {@code leaving}. */
-    List<Partition> confirmed(MusterAdmin admin, Collection<Integer> leaving) {
-        Set<Integer> staying =
-                Answers.await(admin.listBrokers(ListBrokersRequest.getDefaultInstance())).getBrokersList().stream()
-                        .filter(BrokerHealth::isUp)
-                        .map(BrokerInfo::getId)
-                        .filter(id -> id != nodeId && !leaving.contains(id))
-                        .collect(Collectors.toSet());
-        Map<String, Partition> durable = new LinkedHashMap<>();
-        possible().forEach(partition -> durable.put(partition.toString(), partition));
-        Set<String> unsafe = Answers.await(admin.listPartitions(
-                        ListPartitionsRequest.newBuilder().setBroker(nodeId).build()))
-                .getPartitionsList()
+    /**
+     * Those for which the controller knows no copy on a broker that stays. The reads are strict, so of two brokers that leave at once, at
+     * least one sees the other's operation.
+     */
+    List<Partition> confirmed(BoundedAdmin controller) {
+        ListResourcesReply resources = controller.ask(admin -> admin.listResources(
+                ListResourcesRequest.newBuilder().setStrict(true).build()));
+        Map<String, Long> durable = resources.getResourcesList().stream()
+                .filter(resource -> resource.getStateKind() == StateKind.STATE_DURABLE)
+                .collect(Collectors.toMap(ResourceInfo::getName, ResourceInfo::getResourceId));
+        if (durable.isEmpty()) {
+            return List.of();
+        }
+        Set<Integer> staying = staying(controller);
+        ListPartitionsRequest.Builder request =
+                ListPartitionsRequest.newBuilder().setStrict(true);
+        if (Generation.of(resources.getOffset()) == Generation.FIRST) {
+            request.setBroker(nodeId); // after a restore, the data of others may be here too
+        }
+        List<Partition> only = new ArrayList<>();
+        controller.ask(admin -> admin.listPartitions(request.build(), piece -> {
+            for (PartitionInfo info : piece.getPartitionsList()) {
+                Long resourceId = durable.get(info.getResource());
+                if (resourceId != null && mayBeOnlyHere(info, resourceId, piece.getOffset(), staying)) {
+                    only.add(new Partition(info.getResource(), resourceId, info.getPartition()));
+                }
+            }
+        }));
+        return only;
+    }
+
+    /** @param offset of the image that {@code info} is from */
+    boolean mayBeOnlyHere(PartitionInfo info, long resourceId, long offset, Set<Integer> staying) {
+        return Generation.isUnconfirmed(resourceId, info.getLeaderEpoch(), offset)
+                || (info.getReplicasList().contains(nodeId)
+                        && info.getObserved().getReplicasList().stream()
+                                .filter(LocalOnlyCopies::reportsData)
+                                .map(ReplicaStatus::getBrokerId)
+                                .noneMatch(id -> staying.contains(id)
+                                        && info.getReadyList().contains(id)));
+    }
+
+    private static boolean reportsData(ReplicaStatus replica) {
+        return switch (replica.getState()) {
+            case STANDBY, STARTING, SERVING, SUSPENDED, RELEASING -> true;
+            default -> false;
+        };
+    }
+
+    /** The other brokers that are up, have their data, and are not being emptied. */
+    private Set<Integer> staying(BoundedAdmin controller) {
+        Set<Integer> leaving = controller
+                .ask(admin -> admin.listOperations(
+                        ListOperationsRequest.newBuilder().setStrict(true).build()))
+                .getOperationsList()
                 .stream()
-                .filter(info -> info.getReadyList().stream().noneMatch(staying::contains))
-                .map(info -> info.getResource() + "/" + info.getPartition())
+                .filter(LocalOnlyCopies::isEmptying)
+                .flatMap(operation -> operation.getBrokersList().stream())
                 .collect(Collectors.toSet());
-        durable.keySet().retainAll(unsafe);
-        return List.copyOf(durable.values());
+        return controller
+                .ask(admin -> admin.listBrokers(
+                        ListBrokersRequest.newBuilder().setStrict(true).build()))
+                .getBrokersList()
+                .stream()
+                .filter(BrokerHealth::isUp)
+                .filter(broker ->
+                        broker.getObserved().getVitals().getDataProblem().isEmpty())
+                .map(BrokerInfo::getId)
+                .filter(id -> id != nodeId && !leaving.contains(id))
+                .collect(Collectors.toSet());
+    }
+
+    /** True if the operation is open, and moves all replicas off its brokers. */
+    static boolean isEmptying(OperationInfo operation) {
+        return (operation.getState() == OperationState.RUNNING || operation.getState() == OperationState.PAUSED)
+                && switch (operation.getKind()) {
+                    case DECOMMISSION, DRAIN, REPLACE, REMOVE -> true;
+                    default -> false;
+                };
     }
 }

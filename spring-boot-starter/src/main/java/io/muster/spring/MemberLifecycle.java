@@ -39,6 +39,7 @@ final class MemberLifecycle implements SmartLifecycle {
         }
     }
 
+    /** Blocks, so that Spring's phase timeout, which limits only asynchronous stops, cannot close the application's beans during a leave. */
     @Override
     public void stop() {
         Muster leaving = member;

@@ -34,6 +34,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.web.context.WebServerGracefulShutdownLifecycle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 
 @Timeout(120)
 class MusterAutoConfigurationTest {
@@ -158,6 +159,22 @@ class MusterAutoConfigurationTest {
                         "work releases orders/0",
                         "server stops",
                         "store closes");
+    }
+
+    @Test
+    void thePhaseTimeoutDoesNotCutALeaveShort() {
+        DefaultLifecycleProcessor impatient = new DefaultLifecycleProcessor();
+        impatient.setTimeoutPerShutdownPhase(1);
+        applications
+                .withPropertyValues("muster.broker.leave.on.shutdown=true")
+                .withBean("lifecycleProcessor", DefaultLifecycleProcessor.class, () -> impatient)
+                .withBean("server", Server.class, Server::new)
+                .withBean("work", Workload.class, () -> new Work("work"))
+                .run(application -> {
+                    create(application, "orders");
+                    awaitEvent("work leads orders/0");
+                });
+        assertThat(events).endsWith("work releases orders/0", "server stops");
     }
 
     @Test

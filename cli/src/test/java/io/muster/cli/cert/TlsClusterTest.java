@@ -20,6 +20,7 @@ import io.muster.client.MusterClient;
 import io.muster.client.ResourceSpec;
 import io.muster.client.transport.Channels;
 import io.muster.config.ports.FreePorts;
+import io.muster.exit.LeaveResult;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
@@ -549,6 +550,25 @@ class TlsClusterTest {
                 own.changeOperation(ChangeOperationRequest.newBuilder().setId(1).build()),
                 own.setBrokerCordon(SetBrokerCordonRequest.newBuilder().setId(1).build()))) {
             assertThatThrownBy(() -> Answers.await(refused)).hasMessageContaining("node/3 may only");
+        }
+    }
+
+    @Test
+    void memberLeavesWithItsOwnCertificateAndMayReturn() {
+        try (TestCluster own = secured(3)) {
+            own.awaitActive();
+            Answers.await(own.member(1)
+                    .admin()
+                    .createResource(CreateResourceRequest.newBuilder()
+                            .setName("orders")
+                            .setPartitions(6)
+                            .setReplicas(1)
+                            .setStateKind(StateKind.STATE_DURABLE)
+                            .build()));
+
+            assertThat(own.leave(3, Duration.ofMinutes(1))).isEqualTo(new LeaveResult(true, List.of()));
+            own.restart(3);
+            own.awaitActive();
         }
     }
 

@@ -112,7 +112,12 @@ public final class Generation {
      */
     public static boolean isUnconfirmed(PartitionState state, long offset) {
         return state.resource().stateKind() == StateKind.STATE_DURABLE
-                && of(Math.max(state.leaderEpoch(), state.resource().id())) < of(offset);
+                && isUnconfirmed(state.resource().id(), state.leaderEpoch(), offset);
+    }
+
+    /** As {@link #isUnconfirmed(PartitionState, long)}, for a partition that is known to be durable. */
+    public static boolean isUnconfirmed(long resourceId, long leaderEpoch, long offset) {
+        return of(Math.max(leaderEpoch, resourceId)) < of(offset);
     }
 
     /** A broker that is ready in this image may no longer have the data, so nobody leads it before an operator has checked. */
