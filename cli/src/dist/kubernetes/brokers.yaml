@@ -22,6 +22,8 @@ metadata:
   name: muster-broker
 spec:
   replicas: 2
+  strategy:
+    rollingUpdate: {maxUnavailable: 0} # a new pod is ready before an old one leaves
   selector:
     matchLabels: {app: muster-broker}
   template:
@@ -29,7 +31,7 @@ spec:
       labels: {app: muster-broker}
     spec:
       enableServiceLinks: false # they would set variables that begin with MUSTER_
-      terminationGracePeriodSeconds: 120 # shutdown.timeout.ms, plus the time to unregister and close
+      terminationGracePeriodSeconds: 150 # twice shutdown.timeout.ms, plus 30 s; see docs/kubernetes.md
       securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: muster
@@ -50,8 +52,9 @@ spec:
                 configMapKeyRef: {name: muster-cluster, key: id}
             - {name: MUSTER_LOG_FORMAT, value: json}
             - {name: MUSTER_HEAP_OPTS, value: "-Xms256m -Xmx512m"} # at most half of the memory limit
-            # Set broker.version with each new image, so that a rollout moves partitions to the new pods:
-            # - {name: MUSTER_BROKER_VERSION, value: "1.4.0"}
+            - name: MUSTER_BROKER_VERSION # changes with each rollout, so that partitions move to the new pods
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['pod-template-hash']"}
           resources:
             requests: {cpu: 250m, memory: 1024Mi}
             limits: {memory: 1024Mi}

@@ -59,7 +59,7 @@ class KubernetesIT {
                 muster health --wait 2m
 
                 sed "s/0.0.0.0/${net}5/; s#/var/lib/muster#$PWD/broker#" broker-config >broker.node.properties
-                POD_IP=${net}5 sh -e broker-command >broker.log 2>&1 &
+                POD_IP=${net}5 MUSTER_BROKER_VERSION=7c5ddbdf54 sh -e broker-command >broker.log 2>&1 &
                 until probe ${net}5 /readyz; do kill -0 $!; sleep 0.5; done
                 muster brokers list
                 kill $!; wait $!
@@ -67,7 +67,7 @@ class KubernetesIT {
                 """);
 
         assertThat(Script.found("(3 of 3 brokers up)", printed)).hasSize(3);
-        assertThat(printed).containsPattern("100000 +UNFENCED");
+        assertThat(printed).containsPattern("100000 +UNFENCED.*7c5ddbdf54");
     }
 
     private static List<String> blocksOf(String yaml) {
