@@ -5,21 +5,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.agent.Ownership;
+import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.client.Answers;
+import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
 import io.muster.config.NodeKeys;
 import io.muster.config.ports.PortBlock;
 import io.muster.logging.RecentLog;
 import io.muster.metadata.storage.FileTree;
 import io.muster.metadata.storage.StorageDirectory;
+import io.muster.rpc.v1.ChangeVotersRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -28,6 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that have only a cluster name, the voters, an id and a directory. */
 @Timeout(180)
@@ -42,6 +50,9 @@ class NamedClusterTest implements Workload {
     private final PortBlock ports = PortBlock.claim(new Random());
 
     private final List<Muster> members = new ArrayList<>();
+    private final Set<Partition> stored = ConcurrentHashMap.newKeySet();
+    private final Set<Partition> led = ConcurrentHashMap.newKeySet();
+    private final Set<Partition> dropped = ConcurrentHashMap.newKeySet();
 
     @AfterEach
     void stop() {
@@ -61,6 +72,68 @@ class NamedClusterTest implements Workload {
     }
 
     @Test
+    void twoWipedVotersWaitForTheThirdWhichRefusesThem() throws Exception {
+        List<Muster> voters =
+                IntStream.rangeClosed(1, 3).mapToObj(id -> join(node(id, 3))).toList();
+        assertThat(voters.get(0).awaitBrokers(3, SOON)).isTrue();
+        voters.forEach(Muster::kill);
+        FileTree.delete(dir.resolve("1"));
+        FileTree.delete(dir.resolve("2"));
+
+        List<Muster> wiped = List.of(join(node(1, 3)), join(node(2, 3)));
+        for (Muster voter : wiped) {
+            await().atMost(SOON)
+                    .untilAsserted(() ->
+                            assertThat(voter.health().problems()).anyMatch(why -> why.contains("waiting for 3@")));
+        }
+        join(node(3, 3));
+
+        for (Muster voter : wiped) {
+            assertThat(voter.awaitExit(SOON).orElseThrow().reason()).contains("is blank", "but voter 3");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aBrokerKeepsItsDataWhileAllVotersAreBlank(int count) throws Exception {
+        Supplier<List<Muster>> startVoters = () -> IntStream.rangeClosed(1, count)
+                .mapToObj(id -> join(node(id, count).set("process.roles", "controller")))
+                .toList();
+        Path store = Files.createDirectory(dir.resolve("store"));
+        Supplier<Muster> startBroker = () -> join(node(4, count)
+                .data(DataDirectory.forced(store).stored(stored))
+                .resource("orders", ResourceSpec.of(2, 1).durable()));
+        List<Muster> voters = startVoters.get();
+        Muster broker = startBroker.get();
+        await().atMost(SOON).until(() -> led.size() == 2);
+        voters.forEach(Muster::kill);
+        await().atMost(SOON).until(led::isEmpty);
+        for (int id = 1; id <= count; id++) {
+            Files.move(dir.resolve("" + id), dir.resolve("unmounted-" + id));
+        }
+
+        voters = startVoters.get();
+        MusterAdmin admin = voters.get(0).admin();
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(Answers.await(admin.listBrokers()).getRefusedBrokersList())
+                        .anyMatch(refused -> refused.getReason().contains("the voters were formatted again")));
+        broker.kill();
+        assertThat(startBroker.get().awaitExit(SOON).orElseThrow().reason())
+                .contains("the voters were formatted again");
+        assertThat(led).isEmpty();
+
+        voters.forEach(Muster::kill);
+        for (int id = 1; id <= count; id++) {
+            FileTree.delete(dir.resolve("" + id));
+            Files.move(dir.resolve("unmounted-" + id), dir.resolve("" + id));
+        }
+        startVoters.get();
+        startBroker.get();
+        await().atMost(SOON).until(() -> led.size() == 2);
+        assertThat(dropped).isEmpty();
+    }
+
+    @Test
     void aLongerListOfVotersDoesNotStartASecondQuorum() throws Exception {
         Muster sole = join(node(1, 1));
         assertThat(sole.awaitUnfenced(SOON)).isTrue();
@@ -68,6 +141,26 @@ class NamedClusterTest implements Workload {
         for (Muster added : List.of(join(node(2, 3)), join(node(3, 3)))) {
             assertThat(added.awaitExit(SOON).orElseThrow().reason()).contains("add-voter");
         }
+    }
+
+    @Test
+    void aWipedFounderDoesNotStartASecondQuorum() throws Exception {
+        String second = "127.0.0.1:" + ports.port(2);
+        Muster founder = join(node(1, 1));
+        Muster added = join(node(2, 0)
+                .set("process.roles", "controller,broker")
+                .set("listener", second)
+                .set("quorum.listener", "127.0.0.1:" + ports.port(NodeKeys.LISTENER_PORT_DISTANCE + 2))
+                .set("controller.quorum.bootstrap.servers", "127.0.0.1:" + ports.port(1)));
+        assertThat(added.awaitUnfenced(SOON)).isTrue();
+        Answers.await(founder.admin()
+                .changeVoters(ChangeVotersRequest.newBuilder().setAdd(2).build()));
+        founder.kill();
+        FileTree.delete(dir.resolve("1"));
+
+        Muster wiped = join(node(1, 1).set("controller.quorum.bootstrap.servers", second));
+
+        assertThat(wiped.awaitExit(SOON).orElseThrow().reason()).contains("the voters have since changed");
     }
 
     @Test
@@ -145,8 +238,18 @@ class NamedClusterTest implements Workload {
     }
 
     @Override
-    public void lead(Ownership ownership) {}
+    public void lead(Ownership ownership) {
+        stored.add(ownership.partition());
+        led.add(ownership.partition());
+    }
 
     @Override
-    public void release(Ownership ownership, Duration timeLeft) {}
+    public void release(Ownership ownership, Duration timeLeft) {
+        led.remove(ownership.partition());
+    }
+
+    @Override
+    public void drop(Partition partition) {
+        dropped.add(partition);
+    }
 }

@@ -120,6 +120,11 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
                     + ", but the voters are at " + String.join(",", logVoters)
                     + ". Correct the file, or start the voters at their new addresses.");
         }
+        if (logVoters.size() > 1 && NamedDirectory.startsAlone(config)) {
+            found.add("The quorum has " + logVoters.size() + " voters, but the config of node " + config.nodeId()
+                    + " names no other. If it lost its directory, it would start a second cluster; add the listener of"
+                    + " every voter to its controller.quorum.bootstrap.servers.");
+        }
         image.broker(config.nodeId())
                 .filter(broker -> config.isBroker() && !broker.incarnation().equals(incarnation))
                 .ifPresent(broker -> compareWithRegistration(broker, found));

@@ -25,9 +25,23 @@ final class NamedDirectory {
                 .filter(id -> !StorageDirectory.isFormatted(dir) && !StorageDirectory.isHalfFormatted(dir))
                 .ifPresent(id -> {
                     StorageDirectory.format(dir, id, config.nodeId(), false);
-                    LOG.info("Formatted the blank directory {}", dir.toAbsolutePath());
+                    LOG.info(
+                            "Formatted the blank directory {}{}",
+                            dir.toAbsolutePath(),
+                            startsAlone(config)
+                                    ? ". As the only voter, this node starts a new, empty cluster. If the directory was in use"
+                                            + " before, stop the node and restore the directory or a backup."
+                                    : "");
                 });
         check(config);
+    }
+
+    /** Whether this node would format a blank directory and elect itself, with no other voter to ask. */
+    static boolean startsAlone(NodeConfig config) {
+        return config.clusterId().isPresent()
+                && config.isController()
+                && config.voters().size() == 1
+                && config.otherServers().isEmpty();
     }
 
     /** @throws MusterException FAILED_PRECONDITION if the directory is not formatted for the named cluster */

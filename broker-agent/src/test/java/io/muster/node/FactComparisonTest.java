@@ -95,6 +95,20 @@ class FactComparisonTest {
     }
 
     @Test
+    void aNamedSoleVoterMustKnowTheVotersThatWereAdded() throws IOException {
+        String sole = "security.mode=off\ncluster.name=c\nnode.id=1\nlog.dir=/data\ncontroller.quorum.voters=1@h1:7071\n";
+        Path file = Files.writeString(dir.resolve("n.properties"), sole);
+        answers.clear();
+        comparison = new FactComparison(NodeConfigReader.read(file), comparison.identity(), "i1");
+        assertThat(differences(VOTERS.subList(0, 1))).isEmpty();
+        assertTold("would start a second cluster");
+
+        Files.writeString(file, sole + "controller.quorum.bootstrap.servers=h2:7061,h3:7061\n");
+        comparison = new FactComparison(NodeConfigReader.read(file), comparison.identity(), "i1");
+        assertThat(differences(VOTERS)).isEmpty();
+    }
+
+    @Test
     void theLogHasAnotherAddressForAVoter() {
         assertThat(differences(List.of("1@h1:7071", "2@old:7071")))
                 .singleElement()

@@ -24,7 +24,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Admits a voter to the quorum only after the others have confirmed that its directory has lost nothing, and answers
@@ -40,7 +39,8 @@ public final class VoterAdmission {
     /** Pause between surveys of the voters while this one waits: a voter that knows newer ones may start later. */
     private static final long LEARN_EVERY_MS = 500;
 
-    private static final long SAY_EVERY_MS = 10_000;
+    /** How often an unchanged reason to wait is logged again. */
+    private static final long SAY_EVERY_MS = 60_000;
 
     private final StorageDirectory storage;
     private final VoterMilestones milestones;
@@ -63,9 +63,6 @@ public final class VoterAdmission {
     private volatile Supplier<List<Voter>> present;
     /** Index of the newest configuration that other voters have reported; -1 for none. */
     private long learnedSince = -1;
-
-    /** When the log last said what is missing. */
-    private @Nullable Long saidNs;
 
     private volatile String waits = "it has not contacted the other voters yet";
 
@@ -300,7 +297,8 @@ public final class VoterAdmission {
         Optional<String> removed = removal(everybody);
 
         if (removed.isEmpty() && isBlankInitial) {
-            removed = newer.filter(answer -> !answer.names(raftId()))
+            // A sole initial voter founded the log that another voter has, whether or not that one has a record of it.
+            removed = newer.filter(answer -> voters.size() == 1 || !answer.names(raftId()))
                     .map(answer -> "Node " + nodeId
                             + " is configured as an initial voter, but the voters have since changed, according to voter "
                             + answer.nodeId() + ". " + WayBack.toTheQuorum(nodeId));
@@ -351,6 +349,8 @@ public final class VoterAdmission {
             throws InterruptedException {
         long beganNs = System.nanoTime();
         long learnedNs = beganNs;
+        long saidNs = beganNs;
+        String said = "";
         while (true) {
             questions.ask(claim(), takePart, roundMs);
             // First, because a voter of the recovered quorum keeps no record of this one: its answer proves nothing.
@@ -371,8 +371,10 @@ public final class VoterAdmission {
                 waits = wait.sentence();
                 // Not at once: voters that start together are not all reachable immediately.
                 boolean due = now - beganNs >= TimeUnit.MILLISECONDS.toNanos(GRACE_MS)
-                        && (saidNs == null || now - saidNs >= TimeUnit.MILLISECONDS.toNanos(SAY_EVERY_MS));
+                        && (!said.equals(wait.sentence())
+                                || now - saidNs >= TimeUnit.MILLISECONDS.toNanos(SAY_EVERY_MS));
                 if (due) {
+                    said = wait.sentence();
                     saidNs = now;
                     LOG.warn("{}", wait.sentence());
                 }
