@@ -35,7 +35,7 @@ final class DevCluster {
                     .set("quorum.listener", quorum)
                     .set("controller.quorum.voters", "1@" + quorum)
                     .set("controller.quorum.bootstrap.servers", listener)
-                    .formatIfBlank(UUID.randomUUID().toString())
+                    .set("cluster.name", UUID.randomUUID().toString())
                     .join(workload);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteAfter(muster, dir), "muster-dev-end"));
             awaitReady(muster);

@@ -30,8 +30,8 @@ public final class NodeKeys {
                     + "the cluster id, so it cannot change; a UUID is used as the id itself. With it, a node formats a blank "
                     + "`log.dir`, and derives `process.roles`, `listener`, `advertised.listener` and "
                     + "`controller.quorum.bootstrap.servers` from `controller.quorum.voters` unless they are set "
-                    + "(docs/embedding.md). The system property is ignored if `process.roles` and `listener` are both set, "
-                    + "because other libraries use it too.");
+                    + "(docs/embedding.md). Other libraries use the system property too, so it is ignored if the name is "
+                    + "set elsewhere, or if `process.roles` and `listener` are both set.");
 
     public static final ConfigKey<Set<Role>> PROCESS_ROLES = required(
             "process.roles",

@@ -1,5 +1,6 @@
 package io.muster.node.config;
 
+import io.muster.config.BrokerKeys;
 import io.muster.config.ConfigKey;
 import io.muster.config.ConfigKeys;
 import io.muster.config.Contradiction;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the quorum config file of a node. */
 public final class NodeConfigReader {
+    /** Platforms and applications set variables with these names for their own purposes. */
+    private static final Set<ConfigKey<?>> COMMON_VARIABLES = Set.of(NodeKeys.CLUSTER_NAME, BrokerKeys.VERSION);
+
     private static final List<String> NAMES =
             ConfigKeys.all().stream().map(ConfigKey::name).toList();
 
@@ -85,12 +89,14 @@ public final class NodeConfigReader {
         ConfigKeys.all().stream()
                 .filter(key -> !key.equals(NodeKeys.CLUSTER_NAME))
                 .forEach(key -> readKey(key, layers));
-        // A config that needs no name must not get one from a system property that is meant for another library.
+        // Other libraries use the system property too, so it names only a config that would be invalid without it.
         Map<String, String> forName = new HashMap<>(systemProperties);
-        if (DerivedTopology.REQUIRED_OTHERWISE.stream().allMatch(draft::isSet)) {
-            forName.remove(NodeKeys.CLUSTER_NAME.name());
-        }
+        forName.remove(NodeKeys.CLUSTER_NAME.name());
         readKey(NodeKeys.CLUSTER_NAME, new ConfigLayers(fileName, lines, environment, forName, overrides));
+        if (!draft.settings().isGiven(NodeKeys.CLUSTER_NAME)
+                && !DerivedTopology.REQUIRED_OTHERWISE.stream().allMatch(draft::isSet)) {
+            readKey(NodeKeys.CLUSTER_NAME, layers);
+        }
         requireKeys();
 
         Set<Role> roles = draft.find(NodeKeys.PROCESS_ROLES).orElse(EnumSet.noneOf(Role.class));
@@ -109,7 +115,7 @@ public final class NodeConfigReader {
     /** Names that look like keys and are not read, told to who relies on them. */
     private static List<String> notRead(Map<String, String> environment) {
         return ConfigKeys.all().stream()
-                .filter(key -> environment.containsKey(key.unprefixedName()))
+                .filter(key -> environment.containsKey(key.unprefixedName()) && !COMMON_VARIABLES.contains(key))
                 .map(key -> "environment " + key.unprefixedName() + " is ignored; set " + key.name() + " with "
                         + key.environmentName() + " instead")
                 .toList();

@@ -75,6 +75,23 @@ class DerivedTopologyTest {
         assertThat(read(LOCAL + "node.id=4", properties).clusterId()).isPresent();
     }
 
+    @Test
+    void theSystemPropertyOfAnotherLibraryDoesNotReplaceAName() throws IOException {
+        assertThat(read(LOCAL + "node.id=1 cluster.name=orders", Map.of("cluster.name", "search"))
+                        .clusterId())
+                .isEqualTo(named(LOCAL + "node.id=1").clusterId());
+    }
+
+    @Test
+    void theVariablesOfAPlatformCauseNoWarning() throws IOException {
+        Path file = Files.writeString(
+                dir.resolve("n.properties"), "log.dir=data\nnode.id=1\ncluster.name=${CLUSTER_NAME}\n" + LOCAL);
+        Map<String, String> environment = Map.of("CLUSTER_NAME", "orders", "BROKER_VERSION", "7");
+        NodeConfig config = NodeConfigReader.read(file, environment, Map.of(), Map.of());
+        assertThat(config.notes()).isEmpty();
+        assertThat(config.clusterId()).isEqualTo(named(LOCAL + "node.id=1").clusterId());
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
