@@ -24,8 +24,8 @@ public final class BootstrapOption {
             converter = Addresses.Converter.class,
             description = {
                 "gRPC addresses of one or more nodes. Any node can direct the command to the controller.",
-                "Default: the addresses in a node's file given with --config, else $MUSTER_BOOTSTRAP, else the current "
-                        + "context, else 127.0.0.1:9090."
+                "Default: $MUSTER_BOOTSTRAP, else the current context, else the addresses in a node's config file, else "
+                        + "127.0.0.1:9090. A --config file without TLS comes first."
             })
     private @Nullable Addresses bootstrap;
 
@@ -71,13 +71,15 @@ public final class BootstrapOption {
         Target base = context == null ? implied(environment) : new Contexts(environment).get(context);
         Path file = config == null ? base.config() : config;
         Optional<NodeFile> node = Optional.ofNullable(file).flatMap(NodeFile::read);
-        boolean fileWins = base.bootstrap().isEmpty() || (config != null && context == null);
+        boolean usesTls = node.map(NodeFile::usesTls).orElse(true);
+        // Scripts pass a file with a certificate for that alone, and name the cluster in the environment.
+        boolean fileWins = base.bootstrap().isEmpty() || (config != null && context == null && !usesTls);
         String listed = fileWins && node.isPresent() ? node.get().bootstrap() : base.bootstrap();
         try {
             Addresses addresses = bootstrap == null
                     ? new Addresses.Converter().convert(listed.isEmpty() ? LOCAL : listed)
                     : bootstrap;
-            return new Target(addresses.joined(), node.map(NodeFile::usesTls).orElse(true) ? file : null);
+            return new Target(addresses.joined(), usesTls ? file : null);
         } catch (TypeConversionException e) {
             throw new MusterException(
                     ErrorCode.INVALID_ARGUMENT, "MUSTER_BOOTSTRAP or the context is invalid: " + e.getMessage(), e);

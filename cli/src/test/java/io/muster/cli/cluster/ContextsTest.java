@@ -97,5 +97,10 @@ class ContextsTest {
             Path partial = Files.writeString(dir.resolve("partial.properties"), text);
             assertThat(target("-c", partial.toString())).isEqualTo(new Target("127.0.0.1:9090", partial));
         }
+
+        new Contexts(environment).use("prod");
+        assertThat(target("-c", node.toString())).isEqualTo(new Target("prod:1", node));
+        environment.put("MUSTER_BOOTSTRAP", "tunnel:1");
+        assertThat(target("-c", node.toString())).isEqualTo(new Target("tunnel:1", node));
     }
 }
