@@ -9,6 +9,7 @@ import io.muster.log.v1.Record;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.snapshot.SnapshotFile;
+import io.muster.metadata.storage.ClusterId;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.net.HostPort;
@@ -72,8 +73,14 @@ class RestoreCommandTest {
         return dir.resolve("node.properties");
     }
 
-    /** Restores into a new directory; no node is started. */
     private Outcome restore(String... options) throws IOException {
+        Outcome outcome = tryRestore(options);
+        assertThat(outcome.code()).as(outcome.err()).isZero();
+        return outcome;
+    }
+
+    /** Restores into a new directory; no node is started. */
+    private Outcome tryRestore(String... options) throws IOException {
         restores++;
         Files.writeString(
                 config(),
@@ -99,9 +106,7 @@ class RestoreCommandTest {
                 "--from",
                 dir.resolve("backup").toString()));
         line.addAll(List.of(options));
-        Outcome outcome = Outcome.muster(line.toArray(String[]::new));
-        assertThat(outcome.code()).as(outcome.err()).isZero();
-        return outcome;
+        return Outcome.muster(line.toArray(String[]::new));
     }
 
     private long generation() {
@@ -188,6 +193,18 @@ class RestoreCommandTest {
     void aCopyLeavesNoNote() throws IOException {
         assertThat(restore("--new-cluster-id").err()).doesNotContain("Warning");
         assertThat(note()).doesNotExist();
+    }
+
+    @Test
+    void aNamedNodeGetsOnlyTheIdOfItsName() throws IOException {
+        extraConfig = "cluster.name=drill";
+        assertThat(tryRestore().err()).contains("The backup is of cluster " + CLUSTER);
+        assertThat(dir.resolve("data-" + restores)).doesNotExist();
+        assertThat(restore("--new-cluster-id").out()).contains(ClusterId.ofName("drill"));
+
+        extraConfig = "cluster.name=" + CLUSTER;
+        assertThat(tryRestore("--new-cluster-id").err()).contains("another name");
+        assertThat(restore().out()).contains(CLUSTER);
     }
 
     @Test

@@ -181,8 +181,8 @@ public final class StorageCommand extends GroupCommand {
         @Option(
                 names = "--new-cluster-id",
                 description =
-                        "Restore as a separate cluster with a new id. Its brokers must be formatted with the id that this command "
-                                + "prints.")
+                        "Restore as a separate cluster with a new id: that of cluster.name, or a random one. Its brokers must be "
+                                + "formatted with the id that this command prints.")
         private boolean isCopy;
 
         @Mixin
@@ -191,12 +191,12 @@ public final class StorageCommand extends GroupCommand {
         @Override
         protected StorageIdentity identity(NodeConfig config) {
             MetadataImage image = BackupCommand.read(from);
+            String clusterId = clusterId(config, image.clusterId());
             // A formatted directory is refused below, without asking anybody.
             boolean continuesCluster = !isCopy && !StorageDirectory.isFormatted(config.logDir());
             if (continuesCluster) {
                 RecoverCommand.awaitItsEnd(file(), image, err());
             }
-            String clusterId = isCopy ? StorageIdentity.randomUuid() : image.clusterId();
             long generation = continuesCluster
                     ? next.forRestore(config, image, GenerationNote.beside(from, clusterId), err())
                     : next.forCopy(image);
@@ -209,6 +209,20 @@ public final class StorageCommand extends GroupCommand {
             err().println("Node " + config.nodeId() + " is the only voter of generation " + generation + " now.");
             err().flush();
             return restored;
+        }
+
+        /** The node would refuse a directory whose id is not that of its cluster.name. */
+        private String clusterId(NodeConfig config, String ofBackup) {
+            String id = config.clusterId().orElseGet(() -> isCopy ? StorageIdentity.randomUuid() : ofBackup);
+            if (id.equals(ofBackup) == isCopy) {
+                throw new MusterException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        isCopy
+                                ? "cluster.name stands for the cluster of the backup; give the separate cluster another name."
+                                : "The backup is of cluster " + ofBackup + ", but cluster.name stands for " + id
+                                        + "; correct cluster.name, or create a separate cluster with --new-cluster-id.");
+            }
+            return id;
         }
     }
 
