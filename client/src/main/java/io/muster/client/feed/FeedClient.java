@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /**
  * Follows the metadata log from any voter and keeps an image of it. If the feed breaks, it resumes at another voter
@@ -47,6 +48,7 @@ public final class FeedClient implements Feed {
 
     private boolean closed;
     private boolean working;
+    private boolean hasWorked;
     private int failedRounds;
     private @Nullable Following current;
     /** Why each voter could not be followed, since one could. */
@@ -189,7 +191,8 @@ public final class FeedClient implements Feed {
         if (!working) {
             working = true;
             failures.clear();
-            LOG.info("Feed at offset {}: following {}", offset(), endpoint);
+            LOG.log(hasWorked ? Level.INFO : Level.DEBUG, "Feed at offset {}: following {}", offset(), endpoint);
+            hasWorked = true;
         }
         failedRounds = 0;
     }

@@ -53,6 +53,7 @@ public final class QuorumGuard implements ServerInterceptor {
     private final MembershipRules rules;
     private final TransportSecurity security;
     private final LongSupplier viewIndex;
+    private volatile boolean isClosing;
 
     /**
      * @param members who votes
@@ -73,6 +74,11 @@ public final class QuorumGuard implements ServerInterceptor {
         this.self = members.self().toByteString();
         this.members = members;
         this.own = own;
+    }
+
+    /** Drops appends from now on. Ratis closes its log before its listener, and logs an error for each append in between. */
+    public void closing() {
+        isClosing = true;
     }
 
     @Override
@@ -247,6 +253,9 @@ public final class QuorumGuard implements ServerInterceptor {
                 if (message instanceof AppendEntriesRequestProto append) {
                     replies.isStaging = append.getInitializing();
                     replies.previousIndex = append.getPreviousLog().getIndex();
+                    if (isClosing) {
+                        return;
+                    }
                 }
                 super.onMessage(message);
                 return;

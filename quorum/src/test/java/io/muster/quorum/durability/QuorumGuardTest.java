@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.muster.quorum.engine.QuorumHarness;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.wire.RatisIds;
@@ -28,6 +32,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -79,6 +84,31 @@ class QuorumGuardTest {
             assertThat(node.log.leadership().epoch()).isEqualTo(epoch);
             assertThat(node.log.leadership().isLocal()).isTrue();
             QuorumHarness.appendMany(node, 3);
+        }
+    }
+
+    @Test
+    void aFollowerClosesWithoutAnErrorWhileAppendsArrive() throws Exception {
+        Logger ratis = (Logger) RaftServer.Division.LOG;
+        var errors = new ListAppender<ILoggingEvent>();
+        errors.start();
+        try (var quorum = new QuorumHarness(dir, 3, PATIENT)) {
+            Node leader = quorum.startAndElect();
+            QuorumHarness.appendMany(leader, 3);
+            ratis.addAppender(errors);
+            ratis.setLevel(Level.ERROR);
+
+            int follower = leader == quorum.node(1) ? 2 : 1;
+            CompletableFuture<Void> closed = CompletableFuture.runAsync(quorum.node(follower).log::close);
+            while (!closed.isDone()) {
+                QuorumHarness.appendMany(leader, 1);
+            }
+            closed.get();
+
+            assertThat(errors.list).isEmpty();
+        } finally {
+            ratis.setLevel(null);
+            ratis.detachAppender(errors);
         }
     }
 
