@@ -7,6 +7,9 @@ import io.muster.security.Peer;
 import io.muster.security.TransportSecurity;
 import java.security.cert.CertificateException;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -45,6 +48,9 @@ public final class QuorumGuard implements ServerInterceptor {
     /** A message with a term so far ahead is an error or an attack: terms that are used up never come back. */
     private static final long TERM_JUMP_MAX = 1L << 32;
 
+    /** How long a close waits for an append that has already passed; it may hang on the disk. */
+    private static final long APPEND_WAIT_MS = 200;
+
     private static final String RAFT_SERVICE = "ratis.grpc.RaftServerProtocolService";
 
     private final ByteString self;
@@ -53,6 +59,7 @@ public final class QuorumGuard implements ServerInterceptor {
     private final MembershipRules rules;
     private final TransportSecurity security;
     private final LongSupplier viewIndex;
+    private final ReadWriteLock appending = new ReentrantReadWriteLock();
     private volatile boolean isClosing;
 
     /**
@@ -79,6 +86,24 @@ public final class QuorumGuard implements ServerInterceptor {
     /** Drops appends from now on. Ratis closes its log before its listener, and logs an error for each append in between. */
     public void closing() {
         isClosing = true;
+        try {
+            if (appending.writeLock().tryLock(APPEND_WAIT_MS, TimeUnit.MILLISECONDS)) {
+                appending.writeLock().unlock();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void unlessClosing(Runnable append) {
+        appending.readLock().lock();
+        try {
+            if (!isClosing) {
+                append.run();
+            }
+        } finally {
+            appending.readLock().unlock();
+        }
     }
 
     @Override
@@ -253,11 +278,10 @@ public final class QuorumGuard implements ServerInterceptor {
                 if (message instanceof AppendEntriesRequestProto append) {
                     replies.isStaging = append.getInitializing();
                     replies.previousIndex = append.getPreviousLog().getIndex();
-                    if (isClosing) {
-                        return;
-                    }
+                    unlessClosing(() -> super.onMessage(message));
+                } else {
+                    super.onMessage(message);
                 }
-                super.onMessage(message);
                 return;
             }
             if (!refused) {

@@ -99,11 +99,16 @@ class QuorumGuardTest {
             ratis.setLevel(Level.ERROR);
 
             int follower = leader == quorum.node(1) ? 2 : 1;
-            CompletableFuture<Void> closed = CompletableFuture.runAsync(quorum.node(follower).log::close);
-            while (!closed.isDone()) {
-                QuorumHarness.appendMany(leader, 1);
+            for (int round = 0; round < 8; round++) { // an append meets the close only now and then
+                CompletableFuture<Void> closed = CompletableFuture.runAsync(quorum.node(follower).log::close);
+                while (!closed.isDone()) {
+                    QuorumHarness.appendMany(leader, 10);
+                }
+                closed.get();
+                quorum.stop(follower);
+                quorum.start(follower);
+                quorum.awaitOffset(leader.log.image().nextOffset());
             }
-            closed.get();
 
             assertThat(errors.list).isEmpty();
         } finally {
