@@ -8,6 +8,7 @@ import io.muster.logging.SafeLogger;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -21,6 +22,8 @@ final class PeriodicWorkload implements Workload {
     private final long pauseNs;
     private final Workloads.Job job;
     private final Map<Partition, Future<?>> schedules = new ConcurrentHashMap<>();
+    /** A run can outlast its ownership, and the next one may be on this broker too. */
+    private final Set<Partition> running = ConcurrentHashMap.newKeySet();
 
     PeriodicWorkload(ScheduledExecutorService scheduler, Duration pause, Workloads.Job job) {
         if (pause.isNegative() || pause.isZero()) {
@@ -40,6 +43,9 @@ final class PeriodicWorkload implements Workload {
     }
 
     private void run(Ownership ownership) {
+        if (!running.add(ownership.partition())) {
+            return;
+        }
         try {
             ownership.guard(() -> {
                 job.run(ownership);
@@ -49,6 +55,8 @@ final class PeriodicWorkload implements Workload {
             if (!(e instanceof NotOwnerException) || ownership.isValid()) {
                 LOG.warn("The periodic job of {} failed; it runs again after its pause", ownership.partition(), e);
             }
+        } finally {
+            running.remove(ownership.partition());
         }
     }
 

@@ -52,7 +52,7 @@ public interface Ownership {
 
     /**
      * Runs {@code action} on this thread if the ownership is valid now. A hand-over waits for running guarded actions, up to the release
-     * timeout; balancing waits until they end. An expired lease does not wait, so an action that is longer than the lease can overlap with
+     * timeout; balancing waits until they end, or gives up its move. An expired lease does not wait, so an action that is longer than the lease can overlap with
      * the next owner after a failure.
      *
      * @return the action's result

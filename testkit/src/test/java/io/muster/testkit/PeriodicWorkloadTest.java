@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,6 +38,28 @@ class PeriodicWorkloadTest {
         ownership.resume();
 
         assertThat(runs.take()).isEqualTo(1);
+    }
+
+    @Test
+    void aRunDoesNotStartBesideThatOfAnEarlierOwnership() throws Exception {
+        scheduler.setCorePoolSize(2);
+        Semaphore mayEnd = new Semaphore(0);
+        Workload workload = Workloads.periodic(scheduler, Duration.ofMillis(1), owner -> {
+            runs.add((int) owner.epoch());
+            if (owner == ownership) {
+                mayEnd.acquire();
+            }
+        });
+        workload.lead(ownership);
+        assertThat(runs.take()).isEqualTo(7);
+        workload.release(ownership, Duration.ZERO);
+
+        workload.lead(FakeOwnership.of("report", 0, 8));
+        scheduler.submit(() -> {}).get();
+        assertThat(runs).isEmpty();
+
+        mayEnd.release();
+        assertThat(runs.take()).isEqualTo(8);
     }
 
     @Test

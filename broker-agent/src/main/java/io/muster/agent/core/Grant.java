@@ -28,6 +28,16 @@ final class Grant {
         return state == State.OPEN && isOnlyRevoked(target, standing) && ownership.isValid();
     }
 
+    /** True if the controller has cancelled the optional hand-over that waits for this ownership's actions. */
+    boolean isGivenBack(ReplicaTarget target, Standing standing) {
+        return outwaitsTimeout
+                && target.leads()
+                && ownership.isInPlannedHandOver()
+                && standing.mayLead()
+                && !standing.leaving()
+                && ownership.lease().holds();
+    }
+
     private boolean isOnlyRevoked(ReplicaTarget target, Standing standing) {
         return target.releases()
                 && target.leaderEpoch() == ownership.epoch()

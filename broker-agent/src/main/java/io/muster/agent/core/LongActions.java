@@ -11,7 +11,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Reports the partitions with a guarded action that has run for longer than the cluster's release timeout, so that balancing moves others
- * instead. Only ownerships with recent actions are checked, and guards read no additional clock. Not thread-safe, except for {@link #add}.
+ * instead. An action is reported until it ends, even if its ownership is closed, because the partition may return to this broker.
+ * Only ownerships with recent actions are checked, and guards read no additional clock. Not thread-safe, except for {@link #add}.
  */
 final class LongActions {
     private static final long INTERVAL_NS = 250_000_000L;
@@ -47,7 +48,7 @@ final class LongActions {
 
     private void check(Watched entry, long limitNs, long nowNs) {
         OwnershipHandle ownership = entry.ownership();
-        if (ownership.isClosed() || ownership.unwatchIfIdle()) {
+        if (ownership.unwatchIfIdle()) {
             busy.remove(ownership);
         } else if (ownership.nextGeneration() || entry.sinceNs() == Nanos.NEVER) {
             busy.remove(ownership);

@@ -3,20 +3,31 @@ package io.muster.agent.core;
 import io.muster.agent.Partition;
 import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.PartitionRefs;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
 /** Which of this broker's hand-overs are optional, according to the controller's latest answer. Not thread-safe. */
 final class OptionalMoves {
-    private record Key(long resourceId, int number) {}
+    private record Key(long resourceId, int number) {
+        static Key of(Partition partition) {
+            return new Key(partition.resourceId(), partition.number());
+        }
+    }
 
     private final Set<Key> optional = new HashSet<>();
+    /** A hand-over that leaves the list may have been cancelled. Only an image with the offset of that answer tells. */
+    private final Map<Key, Long> unlistedAt = new HashMap<>();
     /** The answer covers every revoke below this offset. A controller of an earlier release has no optional hand-overs at any offset. */
     private long offset = Long.MAX_VALUE;
 
-    void update(LeaseRenewal renewal) {
-        optional.clear();
+    /** @param appliedOffset the next offset of this broker's image */
+    void update(LeaseRenewal renewal, long appliedOffset) {
         offset = renewal.hasOptionalReleases() ? renewal.getOptionalReleases().getOffset() : Long.MAX_VALUE;
+        optional.forEach(key -> unlistedAt.put(key, offset));
+        unlistedAt.values().removeIf(at -> at <= appliedOffset || !renewal.hasOptionalReleases());
+        optional.clear();
         for (PartitionRefs refs : renewal.getOptionalReleases().getPartitionsList()) {
             refs.getPartitionsList().forEach(number -> optional.add(new Key(refs.getResourceId(), number)));
         }
@@ -28,10 +39,10 @@ final class OptionalMoves {
      * @param revokeOffset the next offset of an image that shows the revoke
      */
     boolean mayBeOptional(Partition partition, long revokeOffset) {
-        return offset < revokeOffset || isListed(partition);
+        return offset < revokeOffset || isListed(partition) || unlistedAt.containsKey(Key.of(partition));
     }
 
     boolean isListed(Partition partition) {
-        return optional.contains(new Key(partition.resourceId(), partition.number()));
+        return optional.contains(Key.of(partition));
     }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,8 @@ public final class OwnershipHandle implements Ownership {
 
     private final AtomicBoolean isWatched = new AtomicBoolean();
     private volatile boolean isInPlannedHandOver;
+    /** The ownership that counts the running actions of this one as one of its own. */
+    private final AtomicReference<@Nullable OwnershipHandle> successor = new AtomicReference<>();
 
     /** Set before the closed bit. */
     private volatile @Nullable Lease lastLease;
@@ -244,6 +247,23 @@ public final class OwnershipHandle implements Ownership {
     private void end(long counted) {
         if (word.addAndGet(-counted) == CLOSED) {
             host.changed(this);
+            releaseSuccessor();
+        }
+    }
+
+    /** This closed ownership's actions continue under {@code next}, so whatever waits for that one also waits for them. */
+    void passActionsTo(OwnershipHandle next) {
+        next.word.addAndGet(ONE_ACTION);
+        successor.set(next);
+        if (isDrained()) {
+            releaseSuccessor();
+        }
+    }
+
+    private void releaseSuccessor() {
+        OwnershipHandle next = successor.getAndSet(null);
+        if (next != null) {
+            next.end(ONE_ACTION);
         }
     }
 

@@ -61,11 +61,14 @@ final class Ownerships {
         return releaseTime;
     }
 
-    /** Opens the ownership for {@code lead}, unless a failed {@code lead} has left one open. */
+    /** Opens the ownership for {@code lead}, unless a failed {@code lead} or a cancelled hand-over has left one open. */
     void own(LocalReplica replica, Tenure tenure) {
-        if (replica.grant() != null) {
-            return;
+        if (replica.grant() == null) {
+            open(replica, tenure);
         }
+    }
+
+    private OwnershipHandle open(LocalReplica replica, Tenure tenure) {
         OwnershipHandle ownership = new OwnershipHandle(replica.partition(), replica.leadEpoch(), tenure, host);
         ownership.outliveLease(replica.target().servesWithoutQuorum());
         replica.own(new Grant(ownership));
@@ -75,13 +78,32 @@ final class Ownerships {
         open++;
         noteOutliving(replica);
         listener.granted(ownership);
+        return ownership;
+    }
+
+    /** Replaces a closed ownership whose actions still run. The new one covers them, so no other broker overlaps with them. */
+    private void takeBack(LocalReplica replica, Grant old, Standing standing, long nowNs) {
+        OwnershipHandle ownership = old.ownership();
+        finish(replica, old, standing, nowNs);
+        ownership.passActionsTo(open(replica, standing.tenure()));
+        ownership.stopRenewals();
+        ownership.lease().end();
+    }
+
+    private void finish(LocalReplica replica, Grant ended, Standing standing, long nowNs) {
+        timeouts.stop(replica);
+        listener.released(ended.ownership(), outcomeOf(ended.ownership(), standing), nowNs - ended.closedAtNs());
     }
 
     void closeIfLost(LocalReplica replica, Standing standing, long nowNs) {
         Grant grant = replica.grant();
+        if (grant != null && replica.waitsToLead() && grant.isGivenBack(replica.target(), standing)) {
+            takeBack(replica, grant, standing, nowNs);
+            return;
+        }
         boolean leads = replica.phase() == ReplicaPhase.LEADING;
         if (grant != null
-                && (leads || replica.phase() == ReplicaPhase.STARTING)
+                && (replica.phase() != ReplicaPhase.STANDBY || replica.attempts().failures() == 0)
                 && grant.isRevokedByPlan(replica.target(), standing)) {
             grant.beginPlannedHandOver(
                     host.image().nextOffset(),
@@ -100,8 +122,7 @@ final class Ownerships {
         replica.takeEnded().ifPresent(ended -> {
             owning.remove(replica);
             guards.remove(replica.partition());
-            timeouts.stop(replica);
-            listener.released(ended.ownership(), outcomeOf(ended.ownership(), standing), nowNs - ended.closedAtNs());
+            finish(replica, ended, standing, nowNs);
         });
         Grant grant = replica.grant();
         if (grant != null && replica.target().releases() && !grant.isAbandoned()) {

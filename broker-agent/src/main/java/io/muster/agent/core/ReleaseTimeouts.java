@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * still runs. That is as safe as the end of the whole lease, and costs no other partition.
  *
  * <p>The timeout also ends an ownership that is still open for {@code beforeRelease}. An optional hand-over then keeps waiting for as long
- * as a guarded action runs. Not thread-safe.
+ * as a guarded action runs, or until the controller cancels it. Not thread-safe.
  */
 final class ReleaseTimeouts {
     private static final SafeLogger LOG = SafeLogger.of(ReleaseTimeouts.class);

@@ -54,6 +54,65 @@ class AgentOptionalMoveTest {
         assertThat(rig.outcomes).containsExactly(ReleaseOutcome.HANDED_OVER);
     }
 
+    private Ownership cancelMove() {
+        rig.apply(rig.log.change("orders", edit -> edit.releasing(NONE).leader(ME)));
+        assertThat(rig.finishCalls()).containsExactly(CallbackKind.LEAD);
+        return rig.owned();
+    }
+
+    @Test
+    void afterItsCancellationTheBrokerLeadsAgainAndReportsTheAction() {
+        waitingMove();
+
+        Ownership again = cancelMove();
+
+        assertThat(again.epoch()).isGreaterThan(ownership.epoch());
+        assertThat(rig.heartbeatsDuring(30_000))
+                .allMatch(heartbeat -> heartbeat.getLongActionsCount() == 1 && heartbeat.getFailedLeadsCount() == 0);
+        assertThat(again.isValid()).isTrue();
+        assertThat(ownership.isValid()).isFalse();
+    }
+
+    @Test
+    void anAnswerThatOvertakesTheCancellationOverridesNothing() {
+        waitingMove();
+        rig.optionalReleases = OptionalReleases.newBuilder()
+                .setOffset(rig.log.image().nextOffset() + 1)
+                .build();
+        rig.passWithLease(1_000);
+
+        assertThat(cancelMove().isValid()).isTrue();
+    }
+
+    @Test
+    void laterHandOversWaitForTheActionOfACancelledOne() {
+        Ownership.Hold action = waitingMove();
+        for (int move = 0; move < 2; move++) {
+            cancelMove();
+            revoke();
+            controllerSays(true);
+            rig.returnAll();
+            assertThat(acknowledgesWithin(10_000)).isFalse();
+        }
+
+        action.close();
+        List.copyOf(rig.changed).forEach(changed -> rig.core.ownershipChanged(changed, rig.nowNs));
+
+        assertThat(acknowledgesWithin(100)).isTrue();
+    }
+
+    @Test
+    void aBrokerWhoseReleaseHangsTooFailsToLeadAgain() {
+        ownership.hold();
+        revoke();
+        controllerSays(true);
+        rig.passWithLease(61_000);
+
+        rig.apply(rig.log.change("orders", edit -> edit.releasing(NONE).leader(ME)));
+
+        assertThat(rig.heartbeatsDuring(10_000)).anyMatch(heartbeat -> heartbeat.getFailedLeadsCount() == 1);
+    }
+
     @Test
     void itGetsADeadlineWhenItBecomesRequired() {
         waitingMove();

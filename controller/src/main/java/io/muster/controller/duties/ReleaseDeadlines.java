@@ -1,22 +1,17 @@
 package io.muster.controller.duties;
 
 import io.muster.controller.decide.handover.ExpiredLease;
-import io.muster.controller.decide.handover.GrantOverdue;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.liveness.FailureDetector;
 import io.muster.controller.observed.OptionalHandOvers;
 import io.muster.controller.submit.Errors;
-import io.muster.log.v1.OwnershipMode;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -27,7 +22,7 @@ import java.util.function.LongSupplier;
  * first, what it has still to release is granted to others.
  *
  * <p>An {@linkplain OptionalHandOvers optional} hand-over waits for the broker in both modes, because only the broker knows whether a
- * guarded action still runs. Not thread-safe.
+ * guarded action still runs; {@link OverdueHandOvers} limits that wait. Not thread-safe.
  */
 final class ReleaseDeadlines {
     private static final SafeLogger LOG = SafeLogger.of(ReleaseDeadlines.class);
@@ -38,8 +33,7 @@ final class ReleaseDeadlines {
     private final DutyEvents events;
     private final Releases releases;
     private final OptionalHandOvers optional;
-    /** By slot, the overdue hand-overs of token-fenced partitions that are not granted yet because they are optional. */
-    private final Map<Integer, PartitionState> overdue = new TreeMap<>();
+    private final OverdueHandOvers overdue;
     /** Brokers that the failure detector knows to be late. */
     private final Set<Integer> late = new HashSet<>();
     /** Brokers whose work is being granted to others because their lease is over. */
@@ -59,6 +53,7 @@ final class ReleaseDeadlines {
         this.failures = failures;
         this.releases = new Releases(timeoutMs);
         this.optional = optional;
+        this.overdue = new OverdueHandOvers(commands, optional);
         this.pace = pace;
         this.events = events;
     }
@@ -89,9 +84,7 @@ final class ReleaseDeadlines {
                 check(committed, broker, nowNs);
             }
         }
-        if (!overdue.isEmpty()) {
-            takeRequired(committed).forEach((broker, states) -> grantOverdue(broker, states, nowNs));
-        }
+        overdue.run(committed, nowNs);
     }
 
     private void check(MetadataImage committed, int broker, long nowNs) {
@@ -116,40 +109,7 @@ final class ReleaseDeadlines {
         pace.strained(broker, nowNs);
         failures.missedRelease(
                 broker, missed.stream().mapToLong(Releases.Owed::offset).max().orElseThrow());
-        states.stream()
-                .filter(state -> state.resource().ownership() == OwnershipMode.TOKEN_FENCED)
-                .forEach(state -> overdue.put(state.slot(), state));
-    }
-
-    /** Removes the overdue hand-overs that have ended or are required, and returns the required ones by broker. */
-    private Map<Integer, List<PartitionState>> takeRequired(MetadataImage committed) {
-        Map<Integer, List<PartitionState>> required = new TreeMap<>();
-        for (PartitionState missed : List.copyOf(overdue.values())) {
-            PartitionState now = committed
-                    .partition(missed.resource().id(), missed.partition())
-                    .filter(state -> state.isHandingOver() && state.leaderEpoch() == missed.leaderEpoch())
-                    .orElse(null);
-            if (now == null) {
-                overdue.remove(missed.slot());
-            } else if (!optional.isOptional(now)) {
-                overdue.remove(missed.slot());
-                required.computeIfAbsent(now.releasing(), broker -> new ArrayList<>())
-                        .add(now);
-            }
-        }
-        return required;
-    }
-
-    private void grantOverdue(int broker, List<PartitionState> tokenFenced, long nowNs) {
-        commands.urgent(
-                GrantOverdue.of(broker, tokenFenced),
-                nowNs,
-                done -> {},
-                error -> LOG.warn(
-                        "Could not reassign the token-fenced partitions that broker {} is late to release; waiting for its "
-                                + "acknowledgement or lease expiry: {}",
-                        broker,
-                        error.getMessage()));
+        states.forEach(state -> overdue.add(state, nowNs));
     }
 
     private void endLease(ExpiredLease lease, long nowNs) {
@@ -170,7 +130,7 @@ final class ReleaseDeadlines {
     }
 
     long nextNs(long nowNs) {
-        long next = Long.MAX_VALUE;
+        long next = overdue.nextNs();
         for (int broker : releases.brokers()) {
             if (!endingLeases.contains(broker)) {
                 long overNs = failures.leaseOverNs(broker, nowNs).orElse(Long.MAX_VALUE);

@@ -103,6 +103,9 @@ public final class PartitionExplanation {
         if (brokers.versions().keepsLeader(state.leader(), preferred)) {
             return rollout().clause() + ", so the leadership does not return to another version";
         }
+        if (isBusy()) {
+            return "the leadership does not return while a long guarded action runs";
+        }
         return isPaused
                 ? "balance is paused by an operator, so the leadership does not return"
                 : "the hand-over to it is queued";
@@ -111,7 +114,8 @@ public final class PartitionExplanation {
     private String movement() {
         if (state.isHandingOver()) {
             return "A hand-over is in progress: broker " + state.releasing() + " has to release it"
-                    + (state.target() == PartitionState.NONE ? "." : ", then broker " + state.target() + " leads it.");
+                    + (state.target() == PartitionState.NONE ? "." : ", then broker " + state.target() + " leads it.")
+                    + (isBusy() ? " It waits for a guarded action that has not returned." : "");
         }
         if (Blocker.blocksMoves(image, state)) {
             return "It does not move: " + Blocker.of(image, state).explain(state) + ".";
@@ -131,6 +135,9 @@ public final class PartitionExplanation {
         if (image.sets().isPinned(state.slot())) {
             return "It does not move: an operator has pinned it; 'muster partitions unpin " + state.name()
                     + "' unpins it.";
+        }
+        if (isBusy()) {
+            return "Balancing does not move it while a long guarded action runs.";
         }
         if (!isAnythingUneven()) {
             return "It does not move: all brokers have their fair share of "
@@ -156,6 +163,10 @@ public final class PartitionExplanation {
         }
         return "The brokers do not all have their fair share of "
                 + state.resource().name() + " yet; partitions move a few at a time.";
+    }
+
+    private boolean isBusy() {
+        return brokers.setbacks().busy().contains(state.slot());
     }
 
     private Rollout rollout() {

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The partitions whose leaders report a long guarded action. Thread-safe. */
+/** The partitions whose owners report a long guarded action. Thread-safe. */
 final class BusyPartitions {
     private final Map<Integer, List<PartitionRefs>> byBroker = new ConcurrentHashMap<>();
 
@@ -25,15 +25,15 @@ final class BusyPartitions {
         return byBroker.isEmpty();
     }
 
-    /** Their slots. Also forgets the reports of brokers that lead nothing any more. */
+    /** Their slots. Also forgets the reports of brokers that own nothing any more. */
     Set<Integer> slots(MetadataImage image) {
-        byBroker.keySet().removeIf(broker -> image.work(broker).leaders() == 0);
+        byBroker.keySet().removeIf(broker -> image.work(broker).leaders() + image.work(broker).releasingCount() == 0);
         Set<Integer> slots = new TreeSet<>();
         byBroker.forEach((broker, busy) -> {
             for (PartitionRefs refs : busy) {
                 for (int number : refs.getPartitionsList()) {
                     image.partition(refs.getResourceId(), number)
-                            .filter(state -> state.leader() == broker)
+                            .filter(state -> state.leader() == broker || state.releasing() == broker)
                             .ifPresent(state -> slots.add(state.slot()));
                 }
             }

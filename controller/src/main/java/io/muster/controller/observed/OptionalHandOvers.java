@@ -15,17 +15,20 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells which hand-overs only serve balance, and therefore wait for guarded actions without a deadline. That follows from the newest image,
+ * Tells which hand-overs only serve balance, and therefore wait for guarded actions beyond the release timeout. That follows from the newest image,
  * so a later drain, stop or fence makes a waiting hand-over required.
  *
  * <p>The image does not show that an operator has moved a leader, or that a leader has failed. This class remembers it for one term. The next
  * controller treats such a hand-over as optional, which costs time but overrides no guard.
  *
- * <p>One thread calls {@link #load} and {@link #follow}; any thread may ask.
+ * <p>One thread calls {@link #load}, {@link #follow} and {@link #require}; any thread may ask.
  */
 public final class OptionalHandOvers {
     /** The slots of hand-overs that are required because of their cause. */
     private final Set<Integer> ordered = ConcurrentHashMap.newKeySet();
+
+    /** Brokers of an earlier release that would lose their whole lease by a late release. */
+    private final Set<Integer> unableToWait = ConcurrentHashMap.newKeySet();
 
     private volatile MetadataImage image = MetadataImage.EMPTY;
 
@@ -53,6 +56,22 @@ public final class OptionalHandOvers {
         image = applied.after();
     }
 
+    /** A session of the broker begins. Any thread may call this. */
+    public void registered(int broker, boolean enforcesReleaseTimeout) {
+        if (enforcesReleaseTimeout) {
+            unableToWait.remove(broker);
+        } else {
+            unableToWait.add(broker);
+        }
+    }
+
+    /** The hand-over cannot be cancelled. Does nothing if it has ended. */
+    public void require(PartitionState handedOver) {
+        image.partition(handedOver.resource().id(), handedOver.partition())
+                .filter(state -> state.isHandingOver() && state.leaderEpoch() == handedOver.leaderEpoch())
+                .ifPresent(state -> ordered.add(state.slot()));
+    }
+
     /** For a partition that is being handed over. */
     public boolean isOptional(PartitionState state) {
         MetadataImage now = image;
@@ -69,8 +88,9 @@ public final class OptionalHandOvers {
                 && !lacksReplicas;
     }
 
-    private static boolean mayKeepWork(MetadataImage now, int broker) {
-        return now.broker(broker).filter(Broker::isUnfenced).isPresent()
+    private boolean mayKeepWork(MetadataImage now, int broker) {
+        return !unableToWait.contains(broker)
+                && now.broker(broker).filter(Broker::isUnfenced).isPresent()
                 && now.operations().openOn(broker).isEmpty();
     }
 

@@ -154,13 +154,21 @@ public final class Decider {
 
     /** From now on these targets of moves cannot copy. */
     public Setbacks stall(Set<ReplicaId> targets) {
-        Setbacks setbacks = new Setbacks(
+        return report(new Setbacks(
                 1,
                 targets.stream().collect(Collectors.toMap(id -> id, id -> Setbacks.Stall.WAIT)),
                 Map.of(),
                 Map.of(),
                 Map.of(),
-                Set.of());
+                Set.of()));
+    }
+
+    /** From now on these slots have a long guarded action. */
+    public void busy(Set<Integer> slots) {
+        report(new Setbacks(1, Map.of(), Map.of(), Map.of(), Map.of(), slots));
+    }
+
+    private Setbacks report(Setbacks setbacks) {
         evidence = new Evidence() {
             @Override
             public boolean isResponding(int broker) {

@@ -3,13 +3,18 @@ package io.muster.controller.duties;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.Rig;
+import io.muster.controller.decide.Command;
+import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.handover.MoveLeader;
+import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.membership.SetFence;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.ProofOfDeath;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CreateResourceRequest;
@@ -78,6 +83,81 @@ class ReleaseDeadlinesTest {
                 .build()));
         assertThat(partition().leader()).isEqualTo(PartitionState.NONE);
         assertThat(partition().releasing()).isEqualTo(old.id);
+    }
+
+    private void balance(PartitionState led, int to) {
+        rig.ask(new Command<Boolean>() {
+            @Override
+            public String name() {
+                return "balance";
+            }
+
+            @Override
+            public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
+                PartitionTransitions transitions = new PartitionTransitions(image, context);
+                transitions.grants().revoke(led, to);
+                return new Decision<>(
+                        Decision.cause(CauseKind.BALANCE, Decision.CONTROLLER, "test"),
+                        transitions.records(),
+                        offset -> true);
+            }
+        });
+    }
+
+    @Test
+    void anOptionalMoveIsCancelledAMinuteAfterItsTimeout() {
+        long epoch = partition().leaderEpoch();
+        balance(partition(), next.id);
+        passWithHeartbeats(60_900);
+        assertThat(partition().releasing()).isEqualTo(old.id);
+
+        passWithHeartbeats(200);
+
+        assertThat(partition().leader()).isEqualTo(old.id);
+        assertThat(partition().leaderEpoch()).isGreaterThan(epoch);
+    }
+
+    @Test
+    void anOptionalMoveBecomesRequiredIfItsBrokerCannotKeepThePartition() {
+        balance(partition().edit().removing(old.id, true).build(), next.id);
+
+        passWithHeartbeats(62_000);
+
+        assertThat(partition().releasing()).isEqualTo(old.id);
+        assertThat(old.last().getRenewal().getOptionalReleases().getPartitionsList())
+                .isEmpty();
+    }
+
+    @Test
+    void aBrokerOfTheEarlierReleaseDoesNotLoseItsLeaseForBalancingATokenFencedPartition() {
+        Rig.Client earlier = rig.new Client(old.id);
+        earlier.enforcesReleaseTimeout = false;
+        old = earlier.register();
+        rig.ask(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("shards")
+                .setPartitions(2)
+                .setReplicas(2)
+                .setOwnership(OwnershipMode.TOKEN_FENCED)
+                .build()));
+        Resource shards = rig.log.image().resource("shards").orElseThrow();
+        int led = shards.slotOf(rig.log.image().partitionAt(shards.slotOf(0)).leader() == old.id ? 0 : 1);
+        balance(rig.log.image().partitionAt(led), next.id);
+
+        passWithHeartbeats(1100);
+
+        assertThat(rig.log.image().partitionAt(led).isHandingOver()).isFalse();
+    }
+
+    @Test
+    void aBrokenSessionDuringALongWaitDoesNotCostTheLease() {
+        balance(partition(), next.id);
+        passWithHeartbeats(5000);
+
+        old.beat();
+        old.giveUp();
+        rig.pass(300, next::beat);
+
+        assertThat(rig.batches(CauseKind.LEASE_WITHDRAWAL)).isEmpty();
     }
 
     @Test

@@ -15,7 +15,7 @@ import java.util.Set;
 final class BalanceHandOvers {
     private final Set<Integer> slots = new HashSet<>();
 
-    /** Returns those that the batch ends, as they were before it. */
+    /** Returns those that the batch ends without returning the partition to its owner, as they were before it. */
     List<PartitionState> follow(Applied applied) {
         CauseKind cause = applied.batch().getCause().getKind();
         List<PartitionState> ended = new ArrayList<>();
@@ -28,7 +28,9 @@ final class BalanceHandOvers {
             if (after == null || cause == CauseKind.OPERATOR || cause == CauseKind.LEAD_FAILED) {
                 slots.remove(before.slot());
             } else if (!after.isHandingOver()) {
-                if (slots.remove(before.slot()) && hasNoOtherReason(applied.after(), before)) {
+                if (slots.remove(before.slot())
+                        && after.leader() != before.releasing()
+                        && hasNoOtherReason(applied.after(), before)) {
                     ended.add(before);
                 }
             } else if (!before.isHandingOver()
@@ -44,7 +46,12 @@ final class BalanceHandOvers {
 
     private static boolean hasNoOtherReason(MetadataImage image, PartitionState state) {
         int owner = state.releasing();
-        return image.broker(owner).filter(Broker::isUnfenced).isPresent()
+        return image.broker(owner)
+                        .filter(Broker::isUnfenced)
+                        .filter(broker -> broker.tags()
+                                .entrySet()
+                                .containsAll(state.resource().requiredTags().entrySet()))
+                        .isPresent()
                 && image.operations().openOn(owner).isEmpty()
                 && image.mayBeLed(state)
                 && !image.sets().isPinned(state.slot())

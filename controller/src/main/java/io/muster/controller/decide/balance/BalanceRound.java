@@ -151,11 +151,13 @@ final class BalanceRound {
         }
     }
 
-    /** Balance moves other partitions instead of waiting for a long guarded action. */
+    /** Balance moves other partitions instead of waiting for a long guarded action. A co-located one keeps its anchor in place. */
     private void leaveBusy(ClusterPlan plan) {
         for (int slot : transitions.brokers().setbacks().busy()) {
             if (image.isUsed(slot)) {
-                plan.freeze(transitions.now(slot));
+                PartitionState state = transitions.now(slot);
+                PartitionState anchor = transitions.anchor(state);
+                plan.freeze(anchor == null ? state : anchor);
             }
         }
     }

@@ -73,10 +73,17 @@ final class ColocationRound {
     private boolean mayMove(PartitionState state, List<Integer> held) {
         BrokerIndex brokers = transitions.brokers();
         return (image.suspect(state.slot()).isEmpty()
+                        && !isBusy(state)
                         && brokers.setbacks().leadFailures(state).brokers().isEmpty())
                 || held.stream()
                         .anyMatch(id ->
                                 BalanceRound.isLeaving(brokers, brokers.indexOf(id)) || brokers.isLost(state, id));
+    }
+
+    /** A long guarded action keeps a partition where it is, unless its leader is being drained. */
+    private boolean isBusy(PartitionState state) {
+        return transitions.brokers().setbacks().busy().contains(state.slot())
+                && image.operations().openOn(state.leader()).isEmpty();
     }
 
     /** {@code held}, with as many of the other wanted ones as it lacks: what stays where it is may still have too few replicas. */
@@ -90,7 +97,7 @@ final class ColocationRound {
     private void lead(PartitionState state, PartitionState anchor) {
         int leader = Colocation.leader(anchor);
         int to = state.hasReplica(leader) ? leader : state.replica(0);
-        if (budget.hasRoom() && returns.mayReturn(state, to)) {
+        if (budget.hasRoom() && !isBusy(state) && returns.mayReturn(state, to)) {
             budget.take();
             returns.begin(state, to);
         }

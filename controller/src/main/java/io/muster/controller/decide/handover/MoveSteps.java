@@ -98,6 +98,12 @@ public final class MoveSteps {
         settle(withoutTargets(s, id -> id == target));
     }
 
+    /** Cancels the part of a move that would remove the leader's replica, if that is possible. */
+    PartitionState withLeaderStaying(PartitionState s) {
+        int[] targets = s.brokersIn(s.addingMask());
+        return s.isRemoving(s.leader()) && targets.length > 0 ? withoutTargets(s, id -> id == targets[0]) : s;
+    }
+
     PartitionState withoutLostTargets(PartitionState s) {
         return withoutTargets(s, id -> !brokers.isLiveId(id) && !isExpectedBack(s, id));
     }

@@ -101,6 +101,31 @@ class ColocationTest {
         assertThat(failingOn(7)).isEqualTo(failing);
     }
 
+    @Test
+    void aLongGuardedActionKeepsThePartitionAndItsAnchorInPlace() {
+        decider.create("orders", 30, 2);
+        create(r -> r);
+        decider.settle();
+        int leader = decider.partition("index", 0).leader();
+        decider.busy(IntStream.range(0, 30)
+                .mapToObj(p -> decider.partition("index", p).slot())
+                .collect(Collectors.toSet()));
+
+        decider.join(Decider.record(7));
+        assertThat(decider.balance()).isZero();
+        decider.run(new MoveLeader(MovePartitionRequest.newBuilder()
+                .setResource("orders")
+                .setPartition(0)
+                .setTo(decider.partition("orders", 0).replica(1))
+                .build()));
+        decider.settle();
+        assertThat(decider.partition("index", 0).leader()).isEqualTo(leader);
+
+        decider.busy(Set.of());
+        decider.settle();
+        checkTogether();
+    }
+
     private Set<ReplicaId> failingOn(int broker) {
         return decider.partitions().stream()
                 .filter(state -> state.resource().name().equals("index") && state.isAdding(broker))

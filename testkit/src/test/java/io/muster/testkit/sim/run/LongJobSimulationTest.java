@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Ownership;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.BrokerWork;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A broker joins while the only other one runs long guarded actions. */
@@ -29,13 +31,15 @@ class LongJobSimulationTest {
     private static final int JOBS = 8;
 
     private static SimCluster withOneBroker(OwnershipMode mode, PlantedBugs bugs) {
+        return withOneBroker(new SimSetup.Work("jobs", JOBS, 1, StateKind.STATE_NONE, mode), bugs);
+    }
+
+    private static SimCluster withOneBroker(SimSetup.Work work, PlantedBugs bugs) {
         SimCluster cluster = new SimCluster(new ClusterShape(1, 3, 2, false, 500, 300_000), bugs);
         cluster.runFor(8 * SECOND);
         cluster.kill(NEW);
         cluster.runFor(8 * SECOND);
-        new Operator(cluster, new SplittableRandom(1))
-                .resources()
-                .create(new SimSetup.Work("jobs", JOBS, 1, StateKind.STATE_NONE, mode));
+        new Operator(cluster, new SplittableRandom(1)).resources().create(work);
         cluster.runFor(10 * SECOND);
         assertThat(old(cluster).leaders()).isEqualTo(JOBS);
         return cluster;
@@ -63,7 +67,7 @@ class LongJobSimulationTest {
             cluster.runFor(MS);
         }
         List<Ownership.Hold> jobs = beginJobs(cluster, JOBS);
-        cluster.runFor(60 * SECOND);
+        cluster.runFor(50 * SECOND);
         assertThat(old(cluster).releasingCount()).isPositive();
         assertThat(cluster.invariants().image().work(NEW).leaders()).isZero();
         return jobs;
@@ -91,6 +95,55 @@ class LongJobSimulationTest {
         cluster.runFor(20 * SECOND);
 
         assertThat(cluster.invariants().image().work(NEW).leaders()).isEqualTo(JOBS);
+    }
+
+    private static void assertAllServedByOld(SimCluster cluster, int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            assertThat(process(cluster).core().ownerships())
+                    .as("after %d s", second)
+                    .hasSize(JOBS)
+                    .allMatch(owned -> owned.isValid()
+                            && process(cluster).journal().of(owned.partition()).led() == owned);
+            cluster.runFor(SECOND);
+        }
+    }
+
+    private static void killController(SimCluster cluster) {
+        int id = Objects.requireNonNull(cluster.controller()).id();
+        cluster.kill(id);
+        cluster.runFor(5 * SECOND);
+        cluster.start(id);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STATE_NONE,LEASED,false", "STATE_NONE,TOKEN_FENCED,false", "STATE_DURABLE,LEASED,false", "STATE_DURABLE,LEASED,true"})
+    void aMoveThatMeetsAHungJobIsCancelledUntilTheJobEnds(StateKind state, OwnershipMode mode, boolean isReplicated) {
+        FailurePolicy failures = isReplicated
+                ? FailurePolicy.newBuilder().setReplicated(true).setMinReady(1).build()
+                : FailurePolicy.getDefaultInstance();
+        SimCluster cluster = withOneBroker(new SimSetup.Work("jobs", JOBS, 1, state, mode, failures), PlantedBugs.NONE);
+        List<Ownership.Hold> jobs = moveOntoJobs(cluster);
+
+        cluster.runFor(20 * SECOND);
+        assertAllServedByOld(cluster, 70);
+
+        jobs.forEach(Ownership.Hold::close);
+        cluster.runFor(30 * SECOND);
+        assertThat(cluster.invariants().image().work(NEW).leaders()).isPositive();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LEASED", "TOKEN_FENCED"})
+    void aNewControllerCancelsTheMoveAndTheNextDoesNotRepeatIt(OwnershipMode mode) {
+        SimCluster cluster = withOneBroker(mode, PlantedBugs.NONE);
+        moveOntoJobs(cluster);
+
+        killController(cluster);
+        cluster.runFor(65 * SECOND);
+        for (int failover = 0; failover < 5; failover++) {
+            killController(cluster);
+            assertAllServedByOld(cluster, 10);
+        }
     }
 
     @Test

@@ -1,0 +1,58 @@
+package io.muster.controller.decide.handover;
+
+import io.muster.controller.decide.Command;
+import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.DecisionContext;
+import io.muster.log.v1.CauseKind;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import java.util.Optional;
+
+/**
+ * Gives up an optional hand-over that has waited too long: the releasing broker leads again, at a new epoch, and keeps its replica. That
+ * needs no acknowledgement, because no other broker is granted anything. False if the hand-over has ended, or the broker cannot keep the
+ * partition.
+ *
+ * @param handedOver the partition at any time during the hand-over
+ */
+public record CancelHandOver(PartitionState handedOver) implements Command<Boolean> {
+    /** The partition in {@code image}, if it is still in the same hand-over. */
+    public static Optional<PartitionState> current(MetadataImage image, PartitionState handedOver) {
+        return image.partition(handedOver.resource().id(), handedOver.partition())
+                .filter(state -> state.isHandingOver() && state.leaderEpoch() == handedOver.leaderEpoch());
+    }
+
+    @Override
+    public String name() {
+        return "cancel-hand-over";
+    }
+
+    @Override
+    public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
+        PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
+        int owner = handedOver.releasing();
+        PartitionState state = current(image, handedOver).orElse(null);
+        if (state == null
+                || !image.mayBeLed(state)
+                || !state.isReady(owner)
+                || !transitions.brokers().mayLeadInNeed(state, owner)) {
+            return Decision.nothing(false);
+        }
+        PartitionState kept = transitions
+                .moves()
+                .withLeaderStaying(transitions
+                        .grants()
+                        .give(state, state.edit().releasing(PartitionState.NONE), owner)
+                        .build());
+        if (kept.isRemoving(owner)) {
+            return Decision.nothing(false);
+        }
+        transitions.settle(kept);
+        String sentence = "The move of " + state.name() + " was cancelled, because a guarded action on broker " + owner
+                + " has not returned; that broker leads it again";
+        return new Decision<>(
+                Decision.cause(CauseKind.HAND_OVER, Decision.CONTROLLER, sentence),
+                transitions.records(),
+                offset -> true);
+    }
+}

@@ -1,0 +1,103 @@
+package io.muster.controller.duties;
+
+import io.muster.controller.decide.handover.CancelHandOver;
+import io.muster.controller.decide.handover.GrantOverdue;
+import io.muster.controller.observed.OptionalHandOvers;
+import io.muster.controller.submit.Errors;
+import io.muster.log.v1.OwnershipMode;
+import io.muster.logging.SafeLogger;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The hand-overs that have outlasted their release timeout. A required one of a token-fenced partition is granted immediately. An optional
+ * one is cancelled after a further minute, or becomes required if its broker cannot keep the partition. Not thread-safe.
+ */
+final class OverdueHandOvers {
+    private static final SafeLogger LOG = SafeLogger.of(OverdueHandOvers.class);
+    private static final long CANCEL_AFTER_NS = 60_000_000_000L;
+    private static final long RETRY_NS = 1_000_000_000L;
+
+    private record Overdue(PartitionState state, long cancelNs) {}
+
+    private final DutyCommands commands;
+    private final OptionalHandOvers optional;
+    private final Map<Integer, Overdue> bySlot = new TreeMap<>();
+
+    OverdueHandOvers(DutyCommands commands, OptionalHandOvers optional) {
+        this.commands = commands;
+        this.optional = optional;
+    }
+
+    void add(PartitionState state, long nowNs) {
+        bySlot.put(state.slot(), new Overdue(state, nowNs + CANCEL_AFTER_NS));
+    }
+
+    void clear() {
+        bySlot.clear();
+    }
+
+    void run(MetadataImage committed, long nowNs) {
+        if (bySlot.isEmpty()) {
+            return;
+        }
+        Map<Integer, List<PartitionState>> tokenFenced = new TreeMap<>();
+        for (Overdue overdue : List.copyOf(bySlot.values())) {
+            PartitionState state =
+                    CancelHandOver.current(committed, overdue.state()).orElse(null);
+            if (state == null) {
+                bySlot.remove(overdue.state().slot());
+            } else if (state.resource().ownership() == OwnershipMode.TOKEN_FENCED && !optional.isOptional(state)) {
+                bySlot.remove(state.slot());
+                tokenFenced
+                        .computeIfAbsent(state.releasing(), broker -> new ArrayList<>())
+                        .add(state);
+            } else if (nowNs - overdue.cancelNs() >= 0) {
+                // A required hand-over stays too: it is optional again if its drain is cancelled.
+                bySlot.put(state.slot(), new Overdue(state, nowNs + RETRY_NS));
+                if (optional.isOptional(state)) {
+                    cancel(state, nowNs);
+                }
+            }
+        }
+        tokenFenced.forEach((broker, states) -> grantOverdue(broker, states, nowNs));
+    }
+
+    private void cancel(PartitionState state, long nowNs) {
+        commands.normal(
+                new CancelHandOver(state),
+                nowNs,
+                isCancelled -> {
+                    if (isCancelled) {
+                        LOG.warn(
+                                "Cancelled the move of {}, because a guarded action on broker {} has not returned. If it "
+                                        + "is a long job, raise the timeout with 'muster resources alter --release-timeout'.",
+                                state.name(),
+                                state.releasing());
+                    } else {
+                        optional.require(state);
+                    }
+                },
+                error -> Errors.tell(LOG, error, "Could not cancel the move of " + state.name()));
+    }
+
+    private void grantOverdue(int broker, List<PartitionState> tokenFenced, long nowNs) {
+        commands.urgent(
+                GrantOverdue.of(broker, tokenFenced),
+                nowNs,
+                done -> {},
+                error -> LOG.warn(
+                        "Could not reassign the token-fenced partitions that broker {} is late to release; waiting for its "
+                                + "acknowledgement or lease expiry: {}",
+                        broker,
+                        error.getMessage()));
+    }
+
+    long nextNs() {
+        return bySlot.values().stream().mapToLong(Overdue::cancelNs).min().orElse(Long.MAX_VALUE);
+    }
+}
