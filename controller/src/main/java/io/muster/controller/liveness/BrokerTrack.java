@@ -66,6 +66,8 @@ final class BrokerTrack {
 
     /** It has missed the deadline of a release that it still owes. */
     boolean lateToRelease;
+    /** As its last session stated. A broken session does not cost the lease, however long a hand-over waits. */
+    boolean enforcesReleaseTimeout;
 
     /** An image with this next offset shows every revoke whose deadline it has missed. */
     long missedRevokeOffset;
@@ -137,7 +139,7 @@ final class BrokerTrack {
 
     /** A broker of an earlier version acts for a late release until its whole lease has ended, so that is not renewed. */
     boolean mustLoseLease() {
-        return lateToRelease && (sink == null || !sink.enforcesReleaseTimeout());
+        return lateToRelease && !enforcesReleaseTimeout;
     }
 
     /** Nobody can connect to where it says that it listens, and people are told so. */

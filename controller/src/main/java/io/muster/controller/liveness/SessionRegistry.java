@@ -63,6 +63,7 @@ public final class SessionRegistry {
         synchronized (track) {
             old = track.sink;
             track.sink = sink;
+            track.enforcesReleaseTimeout = sink.enforcesReleaseTimeout();
             track.waiting = 0;
             track.confirmed = null;
             track.lacksSession = false;
