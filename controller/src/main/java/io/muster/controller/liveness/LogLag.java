@@ -39,7 +39,7 @@ final class LogLag {
     }
 
     /** How long the broker has applied nothing while most others are further; 0 if it is not behind them. */
-    static long stalledNs(BrokerTracks tracks, BrokerTrack track, long nowNs) {
+    private static long stalledNs(BrokerTracks tracks, BrokerTrack track, long nowNs) {
         synchronized (track) {
             return track.behindOthers ? nowNs - sinceNs(tracks, track) : 0;
         }

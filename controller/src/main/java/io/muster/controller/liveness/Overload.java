@@ -47,7 +47,8 @@ final class Overload {
         for (BrokerTrack track : tracks.byId.values()) {
             synchronized (track) {
                 // Only up to its last heartbeat: a dead broker applies nothing either.
-                boolean isStalled = LogLag.stalledNs(tracks, track, track.lastContactNs) >= timeoutNs
+                long stalledNs = track.lastContactNs - BrokerTracks.later(track.progressNs, tracks.clockFloorNs);
+                boolean isStalled = (track.sink != null && stalledNs >= timeoutNs)
                         || tracks.withoutSessionNs(track) >= timeoutNs;
                 OptionalLong atNs = isStalled ? OptionalLong.of(nowNs) : track.lateNs;
                 if (track.isLive() && atNs.isPresent() && nowNs - atNs.getAsLong() < MEMORY_TIMEOUTS * timeoutNs) {

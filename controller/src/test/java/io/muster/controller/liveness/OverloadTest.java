@@ -148,4 +148,16 @@ class OverloadTest {
 
         assertThat(isFenced()).isTrue();
     }
+
+    @Test
+    void brokersThatAllFallBehindShowAnOverload() {
+        List<Rig.Client> all = Stream.concat(others.stream(), Stream.of(silent)).toList();
+        all.forEach(client -> client.applied = rig.log.image().nextOffset());
+        rig.ask(new Note("moves the offset"));
+        rig.pass(7_000, () -> all.forEach(Rig.Client::beat));
+
+        rig.pass(5_000, () -> others.forEach(Rig.Client::beat));
+
+        assertThat(isFenced()).isFalse();
+    }
 }
