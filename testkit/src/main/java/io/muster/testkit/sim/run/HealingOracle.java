@@ -23,6 +23,9 @@ final class HealingOracle {
     /** See {@link Survivors#lacksStaleReplica}. */
     private static final int GRACE_SECONDS = 300;
 
+    /** How long an optional move waits for a guarded action before it is cancelled. */
+    private static final int GUARD_SECONDS = 60;
+
     private final SimCluster cluster;
     private final List<Incident> incidents;
     private final long replacementDelayMs;
@@ -32,6 +35,7 @@ final class HealingOracle {
     // By slot. These are totals, so that a partition that fails again and again is found too.
     private final Map<Integer, Integer> unservedSeconds = new HashMap<>();
     private final Map<Integer, Integer> graceSeconds = new HashMap<>();
+    private final Map<Integer, Integer> guardSeconds = new HashMap<>();
     private final Map<Integer, Integer> underReplicatedSeconds = new HashMap<>();
 
     /** Must be created before the incidents. */
@@ -69,6 +73,10 @@ final class HealingOracle {
         if (!isServed) {
             if (survivors.lacksStaleReplica(state)
                     && graceSeconds.merge(state.slot(), 1, Integer::sum) <= GRACE_SECONDS) {
+                return false;
+            }
+            if (cluster.invariants().awaitsGuard(state)
+                    && guardSeconds.merge(state.slot(), 1, Integer::sum) <= GUARD_SECONDS) {
                 return false;
             }
             int bound = bound(incident -> incident.unservedSeconds);

@@ -5,8 +5,7 @@ enum Incident {
     LOST_BROKERS(Needs.NOTHING, 0, 20),
     EMPTY_DISKS(Needs.NOTHING, 5, 30),
     POWER_CUT(Needs.NOTHING, 5, 30),
-    /** An optional move that meets the action waits for a minute before it is cancelled. */
-    HUNG_GUARDED_ACTION(Needs.NOTHING, 10, 90),
+    HUNG_GUARDED_ACTION(Needs.NOTHING, 10, 30),
     HUNG_LEAD(Needs.NOTHING, 10, 60),
     HUNG_RELEASE(Needs.NOTHING, 10, 30),
     HUNG_PREPARE(Needs.NOTHING, 10, 60),
