@@ -115,8 +115,9 @@ class NamedClusterTest implements Workload {
         voters = startVoters.get();
         MusterAdmin admin = voters.get(0).admin();
         await().atMost(SOON)
-                .untilAsserted(() -> assertThat(Answers.await(admin.listBrokers()).getRefusedBrokersList())
-                        .anyMatch(refused -> refused.getReason().contains("the voters were formatted again")));
+                .untilAsserted(
+                        () -> assertThat(Answers.await(admin.listBrokers()).getRefusedBrokersList())
+                                .anyMatch(refused -> refused.getReason().contains("the voters were formatted again")));
         broker.kill();
         assertThat(startBroker.get().awaitExit(SOON).orElseThrow().reason())
                 .contains("the voters were formatted again");
@@ -127,8 +128,8 @@ class NamedClusterTest implements Workload {
             FileTree.delete(dir.resolve("" + id));
             Files.move(dir.resolve("unmounted-" + id), dir.resolve("" + id));
         }
-        startVoters.get();
-        startBroker.get();
+        var unusedVoters = startVoters.get();
+        var unusedBroker = startBroker.get();
         await().atMost(SOON).until(() -> led.size() == 2);
         assertThat(dropped).isEmpty();
     }

@@ -96,7 +96,8 @@ class FactComparisonTest {
 
     @Test
     void aNamedSoleVoterMustKnowTheVotersThatWereAdded() throws IOException {
-        String sole = "security.mode=off\ncluster.name=c\nnode.id=1\nlog.dir=/data\ncontroller.quorum.voters=1@h1:7071\n";
+        String sole =
+                "security.mode=off\ncluster.name=c\nnode.id=1\nlog.dir=/data\ncontroller.quorum.voters=1@h1:7071\n";
         Path file = Files.writeString(dir.resolve("n.properties"), sole);
         answers.clear();
         comparison = new FactComparison(NodeConfigReader.read(file), comparison.identity(), "i1");

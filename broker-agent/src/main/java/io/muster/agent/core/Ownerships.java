@@ -103,7 +103,8 @@ final class Ownerships {
         }
         boolean leads = replica.phase() == ReplicaPhase.LEADING;
         if (grant != null
-                && (replica.phase() != ReplicaPhase.STANDBY || replica.attempts().failures() == 0)
+                && (replica.phase() != ReplicaPhase.STANDBY
+                        || replica.attempts().failures() == 0)
                 && grant.isRevokedByPlan(replica.target(), standing)) {
             grant.beginPlannedHandOver(
                     host.image().nextOffset(),

@@ -48,8 +48,8 @@ final class Overload {
             synchronized (track) {
                 // Only up to its last heartbeat: a dead broker applies nothing either.
                 long stalledNs = track.lastContactNs - BrokerTracks.later(track.progressNs, tracks.clockFloorNs);
-                boolean isStalled = (track.sink != null && stalledNs >= timeoutNs)
-                        || tracks.withoutSessionNs(track) >= timeoutNs;
+                boolean isStalled =
+                        (track.sink != null && stalledNs >= timeoutNs) || tracks.withoutSessionNs(track) >= timeoutNs;
                 OptionalLong atNs = isStalled ? OptionalLong.of(nowNs) : track.lateNs;
                 if (track.isLive() && atNs.isPresent() && nowNs - atNs.getAsLong() < MEMORY_TIMEOUTS * timeoutNs) {
                     strained.put(track.id, atNs.getAsLong());

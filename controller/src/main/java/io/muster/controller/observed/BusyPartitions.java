@@ -27,7 +27,9 @@ final class BusyPartitions {
 
     /** Their slots. Also forgets the reports of brokers that own nothing any more. */
     Set<Integer> slots(MetadataImage image) {
-        byBroker.keySet().removeIf(broker -> image.work(broker).leaders() + image.work(broker).releasingCount() == 0);
+        byBroker.keySet()
+                .removeIf(broker ->
+                        image.work(broker).leaders() + image.work(broker).releasingCount() == 0);
         Set<Integer> slots = new TreeSet<>();
         byBroker.forEach((broker, busy) -> {
             for (PartitionRefs refs : busy) {

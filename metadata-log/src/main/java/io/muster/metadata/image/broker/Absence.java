@@ -36,8 +36,16 @@ public record Absence(long awaySinceMs, long seenMs, long stateSinceMs, boolean 
      */
     static Absence of(BrokerRecord record) {
         return record.getAwaySinceClockMs() == 0 && record.getSeenClockMs() == 0
-                ? new Absence(record.getStateSinceMs(), record.getStateSinceMs(), record.getStateSinceMs(), record.getStopRequested())
-                : new Absence(record.getAwaySinceClockMs(), record.getSeenClockMs(), record.getStateSinceClockMs(), record.getStopRequested());
+                ? new Absence(
+                        record.getStateSinceMs(),
+                        record.getStateSinceMs(),
+                        record.getStateSinceMs(),
+                        record.getStopRequested())
+                : new Absence(
+                        record.getAwaySinceClockMs(),
+                        record.getSeenClockMs(),
+                        record.getStateSinceClockMs(),
+                        record.getStopRequested());
     }
 
     /** The absence after the broker changes its state. */

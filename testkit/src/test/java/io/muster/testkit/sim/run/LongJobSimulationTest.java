@@ -116,7 +116,12 @@ class LongJobSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"STATE_NONE,LEASED,false", "STATE_NONE,TOKEN_FENCED,false", "STATE_DURABLE,LEASED,false", "STATE_DURABLE,LEASED,true"})
+    @CsvSource({
+        "STATE_NONE,LEASED,false",
+        "STATE_NONE,TOKEN_FENCED,false",
+        "STATE_DURABLE,LEASED,false",
+        "STATE_DURABLE,LEASED,true"
+    })
     void aMoveThatMeetsAHungJobIsCancelledUntilTheJobEnds(StateKind state, OwnershipMode mode, boolean isReplicated) {
         FailurePolicy failures = isReplicated
                 ? FailurePolicy.newBuilder().setReplicated(true).setMinReady(1).build()
