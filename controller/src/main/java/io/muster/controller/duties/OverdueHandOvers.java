@@ -48,7 +48,7 @@ final class OverdueHandOvers {
         Map<Integer, List<PartitionState>> tokenFenced = new TreeMap<>();
         for (Overdue overdue : List.copyOf(bySlot.values())) {
             PartitionState state =
-                    CancelHandOver.current(committed, overdue.state()).orElse(null);
+                    CancelHandOver.of(overdue.state()).current(committed).orElse(null);
             if (state == null) {
                 bySlot.remove(overdue.state().slot());
             } else if (state.resource().ownership() == OwnershipMode.TOKEN_FENCED && !optional.isOptional(state)) {
@@ -69,7 +69,7 @@ final class OverdueHandOvers {
 
     private void cancel(PartitionState state, long nowNs) {
         commands.normal(
-                new CancelHandOver(state),
+                CancelHandOver.of(state),
                 nowNs,
                 isCancelled -> {
                     if (isCancelled) {

@@ -13,13 +13,17 @@ import java.util.Optional;
  * needs no acknowledgement, because no other broker is granted anything. False if the hand-over has ended, or the broker cannot keep the
  * partition.
  *
- * @param handedOver the partition at any time during the hand-over
+ * @param leaderEpoch identifies the hand-over
  */
-public record CancelHandOver(PartitionState handedOver) implements Command<Boolean> {
-    /** The partition in {@code image}, if it is still in the same hand-over. */
-    public static Optional<PartitionState> current(MetadataImage image, PartitionState handedOver) {
-        return image.partition(handedOver.resource().id(), handedOver.partition())
-                .filter(state -> state.isHandingOver() && state.leaderEpoch() == handedOver.leaderEpoch());
+public record CancelHandOver(long resourceId, int partition, long leaderEpoch) implements Command<Boolean> {
+    public static CancelHandOver of(PartitionState handedOver) {
+        return new CancelHandOver(handedOver.resource().id(), handedOver.partition(), handedOver.leaderEpoch());
+    }
+
+    /** The partition in {@code image}, if it is still in this hand-over. */
+    public Optional<PartitionState> current(MetadataImage image) {
+        return image.partition(resourceId, partition)
+                .filter(state -> state.isHandingOver() && state.leaderEpoch() == leaderEpoch);
     }
 
     @Override
@@ -30,12 +34,12 @@ public record CancelHandOver(PartitionState handedOver) implements Command<Boole
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
-        int owner = handedOver.releasing();
-        PartitionState state = current(image, handedOver).orElse(null);
-        if (state == null
-                || !image.mayBeLed(state)
-                || !state.isReady(owner)
-                || !transitions.brokers().mayLeadInNeed(state, owner)) {
+        PartitionState state = current(image).orElse(null);
+        if (state == null) {
+            return Decision.nothing(false);
+        }
+        int owner = state.releasing();
+        if (!image.mayBeLed(state) || !state.isReady(owner) || !transitions.brokers().mayLeadInNeed(state, owner)) {
             return Decision.nothing(false);
         }
         PartitionState kept = transitions
