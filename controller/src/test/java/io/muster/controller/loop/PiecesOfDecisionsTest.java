@@ -91,6 +91,8 @@ class PiecesOfDecisionsTest {
 
         clients.forEach(client -> client.applied = -1);
         rig.pass(1000, () -> clients.forEach(Rig.Client::beat));
+        assertThat(created).as("the stall was an overload, which ends a second later").isNotDone();
+        rig.pass(1000, () -> clients.forEach(Rig.Client::beat));
         assertThat(created).isCompleted();
     }
 
