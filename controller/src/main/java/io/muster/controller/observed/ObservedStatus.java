@@ -81,6 +81,10 @@ public final class ObservedStatus {
         return setbacks;
     }
 
+    public long termAgeNs(long nowNs) {
+        return nowNs - startNs;
+    }
+
     public OptionalHandOvers optionalHandOvers() {
         return optionalHandOvers;
     }

@@ -54,6 +54,11 @@ public interface CopyReports {
     /** True if the broker is responding, and has sent all its reports for this generation of the quorum. */
     boolean hasReported(int broker);
 
+    /** True while running brokers that the log does not know may still be looking for this controller. */
+    default boolean mayLackBrokers() {
+        return false;
+    }
+
     /** False if the broker may store partitions that it does not know of. */
     boolean isExhaustive(int broker);
 

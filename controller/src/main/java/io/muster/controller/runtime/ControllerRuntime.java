@@ -175,14 +175,16 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
     }
 
     private DecisionContext decisionContext(MetadataImage image, long clockMs, int pieceBytes) {
-        observed.setbacks().absorb(image, environment.nanoClock().getAsLong());
+        long nowNs = environment.nanoClock().getAsLong();
+        observed.setbacks().absorb(image, nowNs);
         Observation observation = observe(image);
+        boolean isNew = observed.termAgeNs(nowNs) < settings.now().liveness().sessionTimeoutNs();
         return new DecisionContext(clockMs, pieceBytes)
                 .withQuota(quota)
                 .withHold(liveness.failures().hold())
                 .withReports(
                         observation,
-                        copies.view(image, observation, environment.nanoClock().getAsLong()));
+                        copies.view(image, observation, isNew, nowNs));
     }
 
     // ---- commands

@@ -29,9 +29,18 @@ public final class ReportedCopies {
         sessions.remove(broker, copies);
     }
 
-    /** The reports of the responding brokers, for one decision. */
-    public CopyReports view(MetadataImage image, Evidence evidence, long nowNs) {
+    /**
+     * The reports of the responding brokers, for one decision.
+     *
+     * @param isNewController whether brokers may still be looking for this controller
+     */
+    public CopyReports view(MetadataImage image, Evidence evidence, boolean isNewController, long nowNs) {
         return new CopyReports() {
+            @Override
+            public boolean mayLackBrokers() {
+                return isNewController;
+            }
+
             @Override
             public List<Integer> storingBeyond(Resource resource) {
                 return sessions.entrySet().stream()

@@ -158,9 +158,11 @@ final class NewestCopy {
         long found = holders.stream().filter(Copy::hasData).count();
         int replicas = state.resource().replicationFactor();
         int copiesOfEachWrite = state.resource().isReplicated() ? state.minReady() : 1;
-        return replicas - found < copiesOfEachWrite
-                ? ""
-                : "only " + found + " of its " + replicas + " copies were found";
+        if (replicas - found >= copiesOfEachWrite) {
+            return "only " + found + " of its " + replicas + " copies were found";
+        }
+        // These copies may be leftovers of a move to a broker that joined after the backup.
+        return reports.mayLackBrokers() ? "the controller has just started, and further brokers may still register" : "";
     }
 
     /**

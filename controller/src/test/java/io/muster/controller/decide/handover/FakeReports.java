@@ -23,8 +23,15 @@ final class FakeReports implements Evidence, CopyReports {
     private final Map<Integer, CopyReport.Builder> copies = new TreeMap<>();
     private final List<ReplicaPosition> positions = new ArrayList<>();
 
+    boolean isNewController;
+
     FakeReports(DurableCluster cluster) {
         cluster.decider.reports(this, this);
+    }
+
+    @Override
+    public boolean mayLackBrokers() {
+        return isNewController;
     }
 
     void has(Presence presence, int... brokers) {

@@ -133,6 +133,9 @@ class ResumeAfterRestoreTest {
         reports.undeclared.add(c.spare());
         assertRefused(c, "without declaring");
         reports.undeclared.clear();
+        reports.isNewController = true;
+        assertRefused(c, "further brokers may still register");
+        reports.isNewController = false;
         assertThat(resume(c)).isEqualTo(c.at(0).replica(0));
     }
 
