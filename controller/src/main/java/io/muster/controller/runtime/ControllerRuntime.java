@@ -182,9 +182,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         return new DecisionContext(clockMs, pieceBytes)
                 .withQuota(quota)
                 .withHold(liveness.failures().hold())
-                .withReports(
-                        observation,
-                        copies.view(image, observation, isNew, nowNs));
+                .withReports(observation, copies.view(image, observation, isNew, nowNs));
     }
 
     // ---- commands

@@ -91,7 +91,9 @@ class PiecesOfDecisionsTest {
 
         clients.forEach(client -> client.applied = -1);
         rig.pass(1000, () -> clients.forEach(Rig.Client::beat));
-        assertThat(created).as("the stall was an overload, which ends a second later").isNotDone();
+        assertThat(created)
+                .as("the stall was an overload, which ends a second later")
+                .isNotDone();
         rig.pass(1000, () -> clients.forEach(Rig.Client::beat));
         assertThat(created).isCompleted();
     }

@@ -39,7 +39,9 @@ public record CancelHandOver(long resourceId, int partition, long leaderEpoch) i
             return Decision.nothing(false);
         }
         int owner = state.releasing();
-        if (!image.mayBeLed(state) || !state.isReady(owner) || !transitions.brokers().mayLeadInNeed(state, owner)) {
+        if (!image.mayBeLed(state)
+                || !state.isReady(owner)
+                || !transitions.brokers().mayLeadInNeed(state, owner)) {
             return Decision.nothing(false);
         }
         PartitionState kept = transitions

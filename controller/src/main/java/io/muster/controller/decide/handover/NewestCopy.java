@@ -162,7 +162,9 @@ final class NewestCopy {
             return "only " + found + " of its " + replicas + " copies were found";
         }
         // These copies may be leftovers of a move to a broker that joined after the backup.
-        return reports.mayLackBrokers() ? "the controller has just started, and further brokers may still register" : "";
+        return reports.mayLackBrokers()
+                ? "the controller has just started, and further brokers may still register"
+                : "";
     }
 
     /**
