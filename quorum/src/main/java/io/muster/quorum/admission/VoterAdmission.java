@@ -350,7 +350,7 @@ public final class VoterAdmission {
         long beganNs = System.nanoTime();
         long learnedNs = beganNs;
         long saidNs = beganNs;
-        String said = "";
+        Verdict said = null;
         while (true) {
             questions.ask(claim(), takePart, roundMs);
             // First, because a voter of the recovered quorum keeps no record of this one: its answer proves nothing.
@@ -371,10 +371,9 @@ public final class VoterAdmission {
                 waits = wait.sentence();
                 // Not at once: voters that start together are not all reachable immediately.
                 boolean due = now - beganNs >= TimeUnit.MILLISECONDS.toNanos(GRACE_MS)
-                        && (!said.equals(wait.sentence())
-                                || now - saidNs >= TimeUnit.MILLISECONDS.toNanos(SAY_EVERY_MS));
+                        && (!wait.equals(said) || now - saidNs >= TimeUnit.MILLISECONDS.toNanos(SAY_EVERY_MS));
                 if (due) {
-                    said = wait.sentence();
+                    said = wait;
                     saidNs = now;
                     LOG.warn("{}", wait.sentence());
                 }
