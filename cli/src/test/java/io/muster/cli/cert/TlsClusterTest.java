@@ -219,9 +219,9 @@ class TlsClusterTest {
         assertThatThrownBy(() -> Answers.await(own.deleteResource("task"))).hasMessageContaining(key + "=true");
         assertThatThrownBy(() -> set(own, key, "true")).hasMessageContaining("node/2 may not call");
 
-        try (Credentials carl =
-                        credentials(certificates.issue(Principal.Kind.OPERATOR, "carl", TIMEOUT.multipliedBy(60)));
-                MusterAdmin operator = MusterAdmin.connect(cluster.bootstrap(), TIMEOUT, carl)) {
+        try (Credentials dana =
+                        credentials(certificates.issue(Principal.Kind.OPERATOR, "dana", TIMEOUT.multipliedBy(60)));
+                MusterAdmin operator = MusterAdmin.connect(cluster.bootstrap(), TIMEOUT, dana)) {
             set(operator, key, "true");
             assertThat(Answers.await(own.setPaused("task", true)).getResource().getPaused())
                     .isTrue();
