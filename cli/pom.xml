@@ -62,6 +62,13 @@
       <version>${commonmark.version}</version>
       <scope>provided</scope>
     </dependency>
+    <!-- colours the code of the site; DocSite copies its scripts, and names this version -->
+    <dependency>
+      <groupId>org.webjars</groupId>
+      <artifactId>highlightjs</artifactId>
+      <version>11.11.1</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -101,6 +101,21 @@ class ManualIT {
     }
 
     @Test
+    void codeIsColouredInBothSchemes() throws IOException {
+        try (Browser browser = new Browser()) {
+            browser.open(page("embedding"));
+            browser.sees(".language-java .hljs-keyword", "import");
+            browser.sees(".language-xml .hljs-name", "dependency");
+            String colour = "getComputedStyle(document.querySelector('%s')).color";
+            assertThat(browser.evaluate(colour.formatted(".hljs-keyword")))
+                    .isNotEqualTo(browser.evaluate(colour.formatted("pre")));
+            browser.inspect("site-code");
+            browser.screen(1440, 1250, "dark");
+            browser.inspect("site-code-dark");
+        }
+    }
+
+    @Test
     void theNavigationMarksTheCurrentPage() {
         try (Browser browser = new Browser()) {
             browser.open(page("security"));

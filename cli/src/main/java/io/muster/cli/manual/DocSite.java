@@ -2,6 +2,8 @@ package io.muster.cli.manual;
 
 import com.google.gson.Gson;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ final class DocSite {
             List.of(TablesExtension.create(), HeadingAnchorExtension.create());
     private static final Path CONTENTS = Path.of("docs/README.md");
     private static final Pattern HEADING = Pattern.compile("<h[1-3] id=\"([^\"]*)\">(.*?)</h[1-3]>");
+    private static final String HIGHLIGHT_JS = "/META-INF/resources/webjars/highlightjs/11.11.1/";
 
     private final Path root;
     private final Path site;
@@ -57,10 +60,22 @@ final class DocSite {
                             .replace("{{navigation}}", navigation(page, up))
                             .replace("{{body}}", body));
         }
-        for (String file : List.of("site.css", "search.js", "page.js")) {
+        for (String file : List.of("site.css", "search.js", "page.js", "code.js")) {
             Manual.write(site.resolve(file), Files.readString(design.resolve(file)));
         }
         Manual.write(site.resolve("sections.js"), "const sections = " + new Gson().toJson(sections) + ";\n");
+        // The main script has all other languages of the pages.
+        String highlighter = highlightJs("highlight.min.js") + "\n" + highlightJs("languages/properties.min.js");
+        Manual.write(site.resolve("highlight.js"), highlighter);
+    }
+
+    private static String highlightJs(String file) throws IOException {
+        try (InputStream script = DocSite.class.getResourceAsStream(HIGHLIGHT_JS + file)) {
+            if (script == null) {
+                throw new IOException(HIGHLIGHT_JS + file + " is missing; use the version of cli/pom.xml");
+            }
+            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     /** Marks the link to the page or, if it is not listed, the link to the index of its directory. */

@@ -18,4 +18,14 @@ class DocSiteTest {
                 .content()
                 .contains("src=\"../../docs/images/status-page.png\"");
     }
+
+    @Test
+    void theSiteHasItsOwnCopyOfTheHighlighter(@TempDir Path site) throws IOException {
+        new DocSite(Path.of("..").toAbsolutePath(), site).write();
+
+        assertThat(site.resolve("highlight.js")).content().contains("Highlight.js v", "`properties` grammar");
+        assertThat(site.resolve("docs/embedding.html"))
+                .content()
+                .contains("src=\"../highlight.js\"", "<code class=\"language-java\">");
+    }
 }
