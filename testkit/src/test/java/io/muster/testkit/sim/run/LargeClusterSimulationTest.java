@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 
-/** A cluster that is large enough for brokers to spread their reconnects. {@code -Dmuster.sim.brokers} gives the figures of docs/sizing.md. */
+/** A cluster that is large enough for brokers to spread their reconnects. {@code -Dmuster.sim.brokers} sets its size. */
 class LargeClusterSimulationTest {
     private static final long MS = 1_000_000;
     private static final int BROKERS = Integer.getInteger("muster.sim.brokers", 100);
