@@ -33,7 +33,10 @@ class ShadedQuorumIT {
             cluster.node(UNSHADED).setHome(Distribution.home());
             restart(cluster, UNSHADED);
             restart(cluster, SHADED);
-            assertThat(cluster.node(SHADED).metrics()).contains("ratis_server_");
+            // Its broker can be unfenced before its Raft server has started.
+            cluster.awaitThat(
+                    "the relocated Ratis publishes metrics",
+                    () -> cluster.node(SHADED).metrics().contains("ratis_server_"));
 
             // The controller is killed first. In each remaining pair, both voters lead and commit without the third.
             int first = cluster.controllerId();
