@@ -42,7 +42,7 @@ final class Lifecycle {
         }
         long epoch = controller.brokerEpoch();
         if (leaving.isLeaving()) {
-            enter(hasLeft ? AgentState.STOPPED : AgentState.RELEASING, "a leave was requested", epoch);
+            enter(hasLeft ? AgentState.STOPPED : AgentState.RELEASING, "the broker is exiting", epoch);
         } else if (leaving.isAsked()) {
             enter(AgentState.STOPPING, "a stop was requested", epoch);
         } else if (epoch < 0) {
