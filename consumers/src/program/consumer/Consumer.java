@@ -25,8 +25,15 @@ public final class Consumer {
         String command = System.getProperty("muster.command");
         Path directory = Path.of(args[0]);
         Files.createDirectories(directory);
-        int rpc = freePort();
-        int quorum = freePort();
+        int rpc;
+        int quorum;
+        int http;
+        // Open together, so that the ports differ.
+        try (ServerSocket first = anyPort(); ServerSocket second = anyPort(); ServerSocket third = anyPort()) {
+            rpc = first.getLocalPort();
+            quorum = second.getLocalPort();
+            http = third.getLocalPort();
+        }
         Path config = directory.resolve("n1.properties");
         Files.write(
                 config,
@@ -36,7 +43,7 @@ public final class Consumer {
                         "controller.quorum.voters=1@127.0.0.1:" + quorum,
                         "quorum.listener=127.0.0.1:" + quorum,
                         "listener=127.0.0.1:" + rpc,
-                        "http.listener=127.0.0.1:" + freePort(),
+                        "http.listener=127.0.0.1:" + http,
                         "log.dir=" + directory.resolve("data")));
         run(command, "storage", "format", "-c", config.toString(), "--cluster-id", "c0ffee00-0000-4000-8000-000000000001");
 
@@ -73,10 +80,8 @@ public final class Consumer {
         System.out.println("consumer: " + what);
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
+    private static ServerSocket anyPort() throws IOException {
+        return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     }
 
     private static void run(String... command) throws Exception {
