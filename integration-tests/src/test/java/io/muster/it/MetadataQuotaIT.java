@@ -38,7 +38,7 @@ class MetadataQuotaIT {
             small.setEnvironment(Map.of("MUSTER_HEAP_OPTS", "-Xmx128m", "MUSTER_PROCESS_ROLES", "controller"));
             cluster.nodes().forEach(NodeProcess::start);
             cluster.awaitUnfenced(1, 2);
-            cluster.awaitThat("voter 3 has joined", () -> small.output().contains("was admitted"));
+            cluster.awaitThat("voter 3 has joined", () -> small.output().contains("started in the quorum"));
 
             assertThatThrownBy(() -> fill(admin)).hasMessageContaining("heap of voter 3");
             assertThat(Answers.await(admin.listResources()).getResourcesList().stream()
