@@ -299,8 +299,8 @@ public final class VoterAdmission {
         if (removed.isEmpty() && isBlankInitial) {
             // A sole initial voter founded the log that another voter has, whether or not that one has a record of it.
             removed = newer.filter(answer -> voters.size() == 1 || !answer.names(raftId()))
-                    .map(answer -> "Node " + nodeId
-                            + " is configured as an initial voter, but the voters have since changed, according to voter "
+                    .map(answer -> "The log of voter " + nodeId
+                            + " is blank. It is configured as an initial voter, but the voters have since changed, according to voter "
                             + answer.nodeId() + ". " + WayBack.toTheQuorum(nodeId));
         }
         if (removed.isPresent()) {
