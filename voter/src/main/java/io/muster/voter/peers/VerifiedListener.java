@@ -1,5 +1,6 @@
 package io.muster.voter.peers;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -37,6 +38,8 @@ final class VerifiedListener implements AutoCloseable {
     private final Runnable news;
     /** Where the process {@link #incarnation} has answered. */
     private final Set<InetAddress> verified = new LinkedHashSet<>();
+
+    private final Set<ManagedChannel> awaited = ConcurrentHashMap.newKeySet();
 
     private String incarnation = "";
     private int attempts;
@@ -88,7 +91,7 @@ final class VerifiedListener implements AutoCloseable {
         ConnectivityState state = now.getState(true);
         if (state == ConnectivityState.READY) {
             connected = connected || verify(now);
-            now.notifyWhenStateChanged(state, news);
+            awaitChange(now);
             return connected;
         }
         connected = false;
@@ -96,6 +99,16 @@ final class VerifiedListener implements AutoCloseable {
             closeChannel(); // the name may have further addresses
         }
         return false;
+    }
+
+    /** A channel keeps each callback until its state changes, so it gets only one at a time. */
+    private void awaitChange(ManagedChannel ready) {
+        if (awaited.add(ready)) {
+            ready.notifyWhenStateChanged(ConnectivityState.READY, () -> {
+                awaited.remove(ready);
+                news.run();
+            });
+        }
     }
 
     private @Nullable ManagedChannel open() {

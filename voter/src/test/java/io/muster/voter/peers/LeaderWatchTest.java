@@ -1,5 +1,6 @@
 package io.muster.voter.peers;
 
+import io.muster.net.HostLookup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -102,6 +103,22 @@ class LeaderWatchTest {
         assertThat(watch.isGone(LEADER, "start-of-another-process")).isFalse();
         assertThat(watch.isGone(3, "start-1")).isFalse();
         assertThat(quorum.stillGone.getAsBoolean()).isTrue();
+    }
+
+    @Test
+    void checksOfAnOpenConnectionDoNotAccumulateCallbacks() {
+        var news = new AtomicInteger();
+        Channels direct = Channels.plain().map(builder -> builder.directExecutor());
+        var address = new HostPort("127.0.0.1", listener.port());
+        try (var verified = new VerifiedListener(
+                direct, LEADER, CLUSTER, address, HostLookup::addressesOf, MANY, news::incrementAndGet)) {
+            await().until(verified::isConnected);
+            for (int i = 0; i < MANY; i++) {
+                assertThat(verified.isConnected()).isTrue();
+            }
+        }
+        await().until(() -> news.get() > 0);
+        assertThat(news).hasValue(1);
     }
 
     @Test
