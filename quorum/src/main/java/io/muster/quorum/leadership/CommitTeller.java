@@ -1,5 +1,7 @@
 package io.muster.quorum.leadership;
 
+import io.muster.quorum.wire.RatisReflection;
+import java.lang.reflect.Field;
 import io.muster.logging.SafeLogger;
 import java.io.IOException;
 import java.util.List;
@@ -50,6 +52,11 @@ public final class CommitTeller {
     private final Map<RaftPeerId, LogAppender> appenders = new ConcurrentHashMap<>();
 
     private final StagingGate staging = new StagingGate();
+    private final AppendTimeouts timeouts = new AppendTimeouts(System::nanoTime);
+
+    /** Looked up here, so that another version of Ratis fails the start and not the first election. */
+    private final Field scheduler = RatisReflection.field(GrpcLogAppender.class, "scheduler");
+
     private final long intervalMs;
 
     private final Supplier<Optional<LogEntryProto>> committedVoters;
@@ -66,6 +73,11 @@ public final class CommitTeller {
     /** An entry was applied on this voter; if it leads, it informs its followers. Never blocks. */
     public void applied() {
         appenders.values().forEach(LogAppender::notifyLogAppender);
+    }
+
+    /** Fails the append requests whose timeout has passed. Must be called periodically, by one thread. */
+    void expireRequests() {
+        timeouts.runDue();
     }
 
     /** The appenders of the present leadership, including those for voters that are catching up to be added. */
@@ -132,6 +144,7 @@ public final class CommitTeller {
             this.intervalMs = teller.intervalMs;
             this.committedVoters = teller.committedVoters;
             this.staging = teller.staging;
+            RatisReflection.write(teller.scheduler, this, teller.timeouts);
         }
 
         /**

@@ -86,6 +86,7 @@ public final class PeerConnections {
 
     /** Checks the connections that this voter's role needs. Does not block. */
     public void look() {
+        teller.expireRequests();
         DivisionInfo info = division.getInfo();
         RaftPeerId leader = info.getLeaderId();
         boolean isLeaderless = leader == null;
