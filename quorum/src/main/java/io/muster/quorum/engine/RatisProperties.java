@@ -100,8 +100,11 @@ public final class RatisProperties {
         RaftServerConfigKeys.Log.setPreallocatedSize(p, PREALLOCATED_BYTES);
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 3);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, APPEND_BYTES);
-        // the default backs off to 5 s, so a voter that was away for 10 s rejoined only after 7 s
-        RaftServerConfigKeys.Log.Appender.setRetryPolicy(p, "1ms,10, 200ms,1000000");
+        // The default backs off to 5 s, which delays a returning voter. Only the first retries are immediate, because those to a dead
+        // leader compete with its successor's first decisions.
+        RaftServerConfigKeys.Log.Appender.setRetryPolicy(p, "1ms,4, 50ms,2, 200ms,1000000");
+        // the default keeps two appends 1 ms apart, and spins meanwhile; the controller batches its entries itself
+        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(p, TimeDuration.ZERO);
     }
 
     private static void snapshots(RaftProperties p, QuorumSettings settings) {
