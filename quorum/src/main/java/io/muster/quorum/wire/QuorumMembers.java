@@ -1,5 +1,8 @@
 package io.muster.quorum.wire;
 
+import java.util.function.Supplier;
+import org.apache.ratis.util.MemoizedSupplier;
+import java.util.HashMap;
 import io.muster.config.Voter;
 import io.muster.net.HostPort;
 import io.muster.quorum.NewestVoters;
@@ -8,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -28,8 +30,9 @@ public final class QuorumMembers {
     private final RaftPeerId self;
     private final List<RaftPeer> known;
     /** Voters at the addresses that they have reported themselves. Ratis cannot change the address in its log. */
-    private final Map<RaftPeerId, RaftPeer> moved = new ConcurrentHashMap<>();
+    private volatile Map<RaftPeerId, RaftPeer> moved = Map.of();
 
+    private volatile @Nullable Listing listing;
     private volatile RaftServer.@Nullable Division division;
     private volatile Settled settled = new Settled(-1, List.of());
     private volatile @Nullable LogEntryProto committed;
@@ -42,6 +45,13 @@ public final class QuorumMembers {
      * @param peers the voters
      */
     public record Settled(long sinceIndex, List<RaftPeer> peers) {}
+
+    /** The voters that follow from a configuration and the reported addresses. Timers ask for them many times a second. */
+    private record Listing(
+            @Nullable RaftConfiguration configuration,
+            Map<RaftPeerId, RaftPeer> moved,
+            List<RaftPeer> peers,
+            Supplier<List<Voter>> voters) {}
 
     /**
      * @param initial the voters to start with if none are stored
@@ -112,19 +122,36 @@ public final class QuorumMembers {
 
     /** All voters, in order of node id; during a change, those that there will be. */
     public List<RaftPeer> all() {
+        return listing().peers();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // both are immutable, and peers are equal whatever their addresses are
+    private Listing listing() {
         RaftServer.Division running = division;
-        Collection<RaftPeer> now =
-                running == null ? List.of() : running.getRaftConf().getCurrentPeers();
-        return (now.isEmpty() ? known : now)
+        RaftConfiguration configuration = running == null ? null : running.getRaftConf();
+        Map<RaftPeerId, RaftPeer> addresses = moved;
+        Listing last = listing;
+        if (last != null && last.configuration() == configuration && last.moved() == addresses) {
+            return last;
+        }
+        Collection<RaftPeer> now = configuration == null ? List.of() : configuration.getCurrentPeers();
+        List<RaftPeer> peers = (now.isEmpty() ? known : now)
                 .stream()
-                        .map(this::located)
+                        .map(peer -> addresses.getOrDefault(peer.getId(), peer))
                         .sorted(Comparator.comparingInt(peer -> RatisIds.nodeId(peer.getId())))
                         .toList();
+        var next = new Listing(configuration, addresses, peers, MemoizedSupplier.valueOf(() -> peers.stream()
+                .map(peer -> new Voter(RatisIds.nodeId(peer.getId()), HostPort.parse(peer.getAddress())))
+                .toList()));
+        listing = next;
+        return next;
     }
 
     /** Uses the address of {@code peer} instead of the one in the log. */
-    public void relocate(RaftPeer peer) {
-        moved.put(peer.getId(), peer);
+    public synchronized void relocate(RaftPeer peer) {
+        Map<RaftPeerId, RaftPeer> next = new HashMap<>(moved);
+        next.put(peer.getId(), peer);
+        moved = Map.copyOf(next);
     }
 
     /** The peer with its current address. */
@@ -134,9 +161,7 @@ public final class QuorumMembers {
 
     /** All voters by node id and Raft address. */
     public List<Voter> voters() {
-        return all().stream()
-                .map(peer -> new Voter(RatisIds.nodeId(peer.getId()), HostPort.parse(peer.getAddress())))
-                .toList();
+        return listing().voters().get();
     }
 
     /** All voters but this one. */
