@@ -1,5 +1,6 @@
 package io.muster.voter.peers;
 
+import java.util.Map;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
@@ -35,6 +36,12 @@ public final class OtherVotersClient implements SecondVoter, ReportSource, AutoC
     /** Longer, because no broker is fenced without reports, however slow the voters are. */
     private static final long REPORT_TIMEOUT_MS = 2_000;
 
+    /** The interval of the requests that test an open connection. */
+    private static final long PING_NS = TimeUnit.SECONDS.toNanos(4);
+
+    private static final ConfirmDeathRequest PING =
+            ConfirmDeathRequest.newBuilder().setBrokerId(-1).build();
+
     private final OpenChannels channels;
     private final PromiseReportRequest reportRequest;
     private final Supplier<Set<Integer>> otherVoters;
@@ -44,6 +51,9 @@ public final class OtherVotersClient implements SecondVoter, ReportSource, AutoC
 
     /** The voters whose report is outstanding. */
     private final Set<HostPort> awaited = ConcurrentHashMap.newKeySet();
+
+    /** When the last ping was sent that each voter has answered. */
+    private final Map<HostPort, Long> pingedNs = new ConcurrentHashMap<>();
 
     private boolean closed;
 
@@ -78,7 +88,18 @@ public final class OtherVotersClient implements SecondVoter, ReportSource, AutoC
      * a follower asks for no reports.
      */
     public void keepConnected() {
-        var unused = confirmation(-1, "");
+        Set<HostPort> servers = servers(otherVoters().stream());
+        pingedNs.keySet().retainAll(servers);
+        long nowNs = System.nanoTime();
+        for (HostPort server : servers) {
+            if (!channels.isReady(server) || nowNs - pingedNs.getOrDefault(server, nowNs - PING_NS) >= PING_NS) {
+                ask(
+                        SessionServiceGrpc.getConfirmDeathMethod(),
+                        PING,
+                        CONFIRM_TIMEOUT_MS,
+                        new Reply<>(server, reply -> pingedNs.put(server, nowNs), () -> {}));
+            }
+        }
     }
 
     @Override
