@@ -18,7 +18,7 @@ public final class SharedThreads {
     /** The pause before a task is started again after the system has refused a thread. */
     private static final long RETRY_MS = 100;
 
-    private static final ScheduledThreadPoolExecutor TIMER = timer();
+    private static final ScheduledThreadPoolExecutor TIMER = Threads.timer(task -> shared(Threads.daemon("muster-timer", task)));
 
     /** For tasks that block. */
     public static final Executor BLOCKING = Threads.elastic(task -> shared(Threads.daemon("muster-task", task)));
@@ -31,14 +31,6 @@ public final class SharedThreads {
             PROCESSORS, SharedThreads::worker, null, true, 0, Short.MAX_VALUE, PROCESSORS, null, 1, TimeUnit.SECONDS));
 
     private SharedThreads() {}
-
-    private static ScheduledThreadPoolExecutor timer() {
-        var timer = new ScheduledThreadPoolExecutor(1, task -> shared(Threads.daemon("muster-timer", task)));
-        timer.setKeepAliveTime(Threads.IDLE_S, TimeUnit.SECONDS);
-        timer.allowCoreThreadTimeOut(true);
-        timer.setRemoveOnCancelPolicy(true);
-        return timer;
-    }
 
     /** By itself the pool prefers tasks that its own threads have submitted, which can starve all others. */
     private static Executor inOrderOfArrival(ForkJoinPool pool) {

@@ -1,5 +1,6 @@
 package io.muster.task;
 
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionHandler;
@@ -26,6 +27,15 @@ public final class Threads {
     public static ExecutorService serial(String name, RejectedExecutionHandler afterShutdown) {
         return new ThreadPoolExecutor(
                 0, 1, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name), afterShutdown);
+    }
+
+    /** Runs delayed tasks on a thread that exists only while one is scheduled. */
+    public static ScheduledThreadPoolExecutor timer(ThreadFactory thread) {
+        var timer = new ScheduledThreadPoolExecutor(1, thread);
+        timer.setKeepAliveTime(IDLE_S, TimeUnit.SECONDS);
+        timer.allowCoreThreadTimeOut(true);
+        timer.setRemoveOnCancelPolicy(true);
+        return timer;
     }
 
     /** A thread that does not keep the process alive; not started yet. */

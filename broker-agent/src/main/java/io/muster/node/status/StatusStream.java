@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.Semaphore;
@@ -39,7 +38,7 @@ final class StatusStream implements AutoCloseable {
     private final String head;
     private final BooleanSupplier knowsController;
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-status"));
+            Threads.timer(Threads.daemons("muster-status"));
     private final Semaphore places = new Semaphore(VIEWERS_MAX);
     private CompletableFuture<String> query = CompletableFuture.completedFuture(IndexPage.NO_STATUS);
     private long nextQueryNs = System.nanoTime();

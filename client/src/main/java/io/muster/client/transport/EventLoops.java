@@ -122,6 +122,7 @@ public final class EventLoops implements AutoCloseable {
         if (builder instanceof NettyChannelBuilder netty) {
             netty.eventLoopGroup(loops)
                     .channelType(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class)
+                    .executor(SharedThreads.BLOCKING)
                     .offloadExecutor(SharedThreads.BLOCKING)
                     .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW);
             // Otherwise gRPC searches the class path for OpenCensus each time that it builds a channel.

@@ -1,5 +1,6 @@
 package io.muster.controller.rpc.feed;
 
+import java.util.concurrent.ThreadPoolExecutor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.muster.controller.decide.request.CheckedFields;
@@ -47,7 +48,7 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
     private final AtomicBoolean pumping = new AtomicBoolean();
     private final ScheduledExecutorService pump =
             Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-feed"));
-    private final ExecutorService renderer = Executors.newSingleThreadExecutor(Threads.daemons("muster-feed-snapshot"));
+    private final ExecutorService renderer = Threads.serial("muster-feed-snapshot", new ThreadPoolExecutor.AbortPolicy());
     private final Backlog backlog = new Backlog(MAX_BACKLOG_BYTES);
     private final SnapshotCache snapshots;
     /** The watchers are looked at again soon. On the feed's thread. */

@@ -81,7 +81,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
     private static ThreadPoolExecutor pool(String name, int threads) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUED), Threads.daemons(name));
+                threads, threads, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUED), Threads.daemons(name));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }
