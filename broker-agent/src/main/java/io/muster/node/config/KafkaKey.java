@@ -111,7 +111,11 @@ record KafkaKey(List<String> names, Answer answer, String clause) {
                     "metadata.max.*"),
             notNeeded("the voters store the metadata themselves", "zookeeper.*"),
             notNeeded("there is no protocol version to choose", "inter.broker.protocol.version"),
-            notNeeded("every node sets `node.id`", "broker.id.generation.enable", "reserved.broker.max.id"),
+            renamed(
+                    NodeKeys.NODE_ID,
+                    "with the value `auto` on a node that is only a broker",
+                    "broker.id.generation.enable",
+                    "reserved.broker.max.id"),
             notNeeded(
                     "a node retries until it finds the controller",
                     "initial.broker.registration.timeout.ms",
