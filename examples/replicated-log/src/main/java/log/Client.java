@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * The producer and the consumer of one topic. It retries for a minute, so a message may be stored twice. For one
  * thread.
  */
-final class Client {
+final class Client implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final long RETRY_MS = 10;
 
@@ -94,5 +94,10 @@ final class Client {
                 Thread.sleep(RETRY_MS);
             }
         }
+    }
+
+    @Override
+    public void close() {
+        connections.values().forEach(Wire::close);
     }
 }

@@ -60,7 +60,7 @@ public final class Demo {
                     TOPIC, ResourceSpec.of(1, 3).replicated(2).servedWithoutQuorum()));
             Client client = new Client(cluster, TOPIC);
             await("three ready replicas", () -> client.ready(0).size() == 3);
-            Verifier writes = new Verifier(cluster, TOPIC, 10);
+            Verifier writes = new Verifier(cluster, TOPIC, 8, 10);
             write(writes, client, "All is well");
 
             int leader = cluster.leaderOf(TOPIC, 0).orElseThrow().nodeId();

@@ -15,24 +15,28 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Writes messages on several threads, and then checks that each acknowledged one is read at its offset. */
 public final class Verifier {
-    private static final int PRODUCERS = 8;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private record Acknowledged(Client.Stored where, String message) {}
+    record Acknowledged(Client.Stored where, String message) {}
+
+    interface Reader {
+        List<String> read(int partition, long offset) throws Exception;
+    }
 
     private final RouteSource cluster;
     private final String topic;
     private final Queue<Acknowledged> acknowledged = new ConcurrentLinkedQueue<>();
     private final AtomicInteger sent = new AtomicInteger();
-    private final AtomicInteger failedProducers = new AtomicInteger(PRODUCERS);
+    private final AtomicInteger failedProducers = new AtomicInteger();
     private final List<Thread> producers = new ArrayList<>();
     private volatile boolean stopped;
 
     /** Begins to write. */
-    Verifier(RouteSource cluster, String topic, long pauseMs) {
+    Verifier(RouteSource cluster, String topic, int threads, long pauseMs) {
         this.cluster = cluster;
         this.topic = topic;
-        for (int i = 0; i < PRODUCERS; i++) {
+        failedProducers.set(threads);
+        for (int i = 0; i < threads; i++) {
             producers.add(Wire.daemon(() -> produce(pauseMs)));
         }
     }
@@ -43,7 +47,7 @@ public final class Verifier {
             while (cluster.routes().partitionsOf(args[1]) == 0) {
                 Thread.sleep(100);
             }
-            Verifier verifier = new Verifier(cluster, args[1], 10);
+            Verifier verifier = new Verifier(cluster, args[1], 8, 10);
             while (!Files.exists(Path.of(args[2]))) {
                 Thread.sleep(100);
             }
@@ -52,12 +56,13 @@ public final class Verifier {
     }
 
     private void produce(long pauseMs) throws Exception {
-        Client client = new Client(cluster, topic);
-        while (!stopped) {
-            int number = sent.getAndIncrement();
-            String message = "message " + number;
-            acknowledged.add(new Acknowledged(client.produce("key " + number, message), message));
-            Thread.sleep(pauseMs);
+        try (Client client = new Client(cluster, topic)) {
+            while (!stopped) {
+                int number = sent.getAndIncrement();
+                String message = "message " + number;
+                acknowledged.add(new Acknowledged(client.produce("key " + number, message), message));
+                Thread.sleep(pauseMs);
+            }
         }
         failedProducers.decrementAndGet();
     }
@@ -72,24 +77,35 @@ public final class Verifier {
         for (Thread producer : producers) {
             producer.join();
         }
-        Client client = new Client(cluster, topic);
-        Map<Integer, List<String>> logs = new TreeMap<>();
-        long endNs = System.nanoTime() + TIMEOUT.toNanos();
-        int lost = 0;
-        for (Acknowledged each : acknowledged) {
-            int offset = (int) each.where().offset();
-            List<String> log = logs.computeIfAbsent(each.where().partition(), partition -> new ArrayList<>());
-            while (log.size() <= offset && System.nanoTime() - endNs < 0) {
-                if (!log.addAll(client.consume(each.where().partition(), log.size()))) {
-                    Thread.sleep(20);
-                }
-            }
-            lost += log.size() > offset && log.get(offset).equals(each.message()) ? 0 : 1;
+        int lost;
+        try (Client client = new Client(cluster, topic)) {
+            lost = countLost(acknowledged, client::consume, TIMEOUT);
         }
         System.out.println(count() + " messages were acknowledged, and " + lost + " of them are lost.");
         if (failedProducers.get() > 0) {
             System.out.println(failedProducers + " producers had no acknowledgement for a minute.");
         }
         return lost == 0 && count() > 0 && failedProducers.get() == 0;
+    }
+
+    /** Counts the messages that are not at their offset. It waits for a log that is too short until the timeout. */
+    static int countLost(Iterable<Acknowledged> messages, Reader reader, Duration timeout) throws Exception {
+        Map<Integer, List<String>> logs = new TreeMap<>();
+        long endNs = System.nanoTime() + timeout.toNanos();
+        int lost = 0;
+        for (Acknowledged each : messages) {
+            int offset = (int) each.where().offset();
+            List<String> log = logs.computeIfAbsent(each.where().partition(), partition -> new ArrayList<>());
+            while (log.size() <= offset) {
+                if (!log.addAll(reader.read(each.where().partition(), log.size()))) {
+                    if (System.nanoTime() - endNs >= 0) {
+                        break;
+                    }
+                    Thread.sleep(20);
+                }
+            }
+            lost += log.size() > offset && log.get(offset).equals(each.message()) ? 0 : 1;
+        }
+        return lost;
     }
 }

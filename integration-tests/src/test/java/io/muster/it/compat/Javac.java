@@ -11,11 +11,11 @@ import java.nio.file.Path;
 import java.util.spi.ToolProvider;
 
 /** Compiles a source file in the test's JVM. */
-final class Javac {
+public final class Javac {
     private Javac() {}
 
     /** Returns a loader for the classes, which are written to {@code out}. */
-    static URLClassLoader compile(Path source, String classPath, Path out) throws IOException {
+    public static URLClassLoader compile(Path source, String classPath, Path out) throws IOException {
         StringWriter messages = new StringWriter();
         PrintWriter writer = new PrintWriter(messages);
         int code = ToolProvider.findFirst("javac")
