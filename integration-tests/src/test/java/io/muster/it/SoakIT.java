@@ -50,7 +50,7 @@ class SoakIT {
 
     /** The history expires within the run. */
     private static final Map<String, String> SETTINGS =
-            Map.of("snapshot.interval.batches", "250", "history.retention.bytes", Integer.toString(12 << 20));
+            Map.of("snapshot.interval.batches", "500", "history.retention.bytes", Integer.toString(12 << 20));
 
     @Test
     void nothingIsLostAndNothingLeaks(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path dir) throws Exception {

@@ -11,7 +11,7 @@ enum Gauge {
     HEAP_KIB(8192, 2048),
     /** The live heap without byte arrays. These hold the cached log, so this shows a smaller leak in a voter. */
     OBJECTS_KIB(2048, 1536),
-    /** The example has a thread and a descriptor for each connection, and these move with the leaders. */
+    /** Without idle pool threads that expire. The example has a thread and a descriptor for each connection, which move with the leaders. */
     THREADS(8, 8),
     DESCRIPTORS(8, 8),
     /** {@code log.dir} and the data directory, without the messages. */

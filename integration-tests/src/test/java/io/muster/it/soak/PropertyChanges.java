@@ -21,7 +21,9 @@ public final class PropertyChanges implements AutoCloseable {
     private static final int MEASURED_MIN = 13_500;
 
     private static final int MEASURED = 16_000;
-    private static final int VALUE_CHARS = 4096;
+
+    /** Each change logs all properties of the resource, so its entry has a little over 4 KiB. */
+    private static final String PADDING = "x".repeat(4000);
 
     private final AtomicInteger count = new AtomicInteger();
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -46,7 +48,8 @@ public final class PropertyChanges implements AutoCloseable {
         while (!stopped.await(dueNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
             Answers.await(admin.alterResource(AlterResourceRequest.newBuilder()
                     .setName(resource)
-                    .putProperties("soak", String.format("%0" + VALUE_CHARS + "d", count.get()))
+                    .putProperties("padding", PADDING)
+                    .putProperties("count", count.toString())
                     .build()));
             dueNs += count.incrementAndGet() < WARM_UP ? fifthNs / WARM_UP : 4 * fifthNs / MEASURED;
         }

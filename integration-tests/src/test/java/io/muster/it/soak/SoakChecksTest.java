@@ -1,6 +1,7 @@
 package io.muster.it.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.lang.ref.Reference;
@@ -8,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.IntToLongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +101,22 @@ class SoakChecksTest {
         assertThat(List.of(Gauge.OBJECTS_KIB, Gauge.THREADS, Gauge.DESCRIPTORS))
                 .allSatisfy(gauge -> assertThat(values.get(gauge)).isPositive());
         Reference.reachabilityFence(retained);
+    }
+
+    @Test
+    void theThreadOfALeakedPoolCountsUnlessItExpires() {
+        ExecutorService leaked = Executors.newFixedThreadPool(1, task -> new Thread(task, "planted-leak"));
+        ExecutorService cached = Executors.newCachedThreadPool(task -> new Thread(task, "planted-burst"));
+        try {
+            leaked.execute(() -> {});
+            cached.execute(() -> {});
+
+            await().untilAsserted(() ->
+                    assertThat(SoakNode.usage().lines()).contains("thread planted-leak", "expiring planted-burst"));
+        } finally {
+            leaked.shutdownNow();
+            cached.shutdownNow();
+        }
     }
 
     private NodeFiles files() throws IOException {

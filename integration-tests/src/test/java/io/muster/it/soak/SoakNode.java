@@ -10,7 +10,9 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
@@ -54,8 +56,9 @@ public final class SoakNode {
         // Counted first, because a collection closes leaked sockets and files.
         long descriptors =
                 ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getOpenFileDescriptorCount();
-        String threads = Thread.getAllStackTraces().keySet().stream()
-                .map(thread -> "thread " + thread.getName() + "\n")
+        String threads = Thread.getAllStackTraces().entrySet().stream()
+                .map(thread -> (isExpiring(thread.getValue()) ? "expiring " : "thread ")
+                        + thread.getKey().getName() + "\n")
                 .sorted()
                 .collect(Collectors.joining());
         Object histogram = ManagementFactory.getPlatformMBeanServer()
@@ -65,5 +68,13 @@ public final class SoakNode {
                         new Object[] {new String[0]},
                         new String[] {String[].class.getName()});
         return "descriptors " + descriptors + "\n" + threads + histogram;
+    }
+
+    /** An idle pool thread that ends after a timeout. The number of these follows the load of the machine, and cannot leak. */
+    private static boolean isExpiring(StackTraceElement[] stack) {
+        return IntStream.range(1, stack.length)
+                .anyMatch(i -> stack[i].getClassName().equals(ThreadPoolExecutor.class.getName())
+                        && stack[i].getMethodName().equals("getTask")
+                        && stack[i - 1].getMethodName().equals("poll"));
     }
 }
