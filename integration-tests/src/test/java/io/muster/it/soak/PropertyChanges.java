@@ -14,10 +14,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * segments. Without this load, its disk and heap would take days to reach their level. Thread-safe.
  */
 public final class PropertyChanges implements AutoCloseable {
-    /** Fills the preserved log, one more segment, and each cache in docs/bounds.md that grows with changes. */
+    /** Fills the preserved log, one more segment, the feed's batches and the cached responses. */
     private static final int WARM_UP = 12_000;
 
-    /** Ratis evicts its cache every four segments, or 4,000 of these changes. Each third of the measurement must contain one eviction. */
+    /** Ratis evicts its cache after four segments at most, or 4,000 of these changes. Each third of the measurement must contain one eviction. */
     private static final int MEASURED_MIN = 13_500;
 
     private static final int MEASURED = 16_000;

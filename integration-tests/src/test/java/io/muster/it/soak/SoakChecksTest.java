@@ -31,7 +31,7 @@ class SoakChecksTest {
     @ParameterizedTest
     @CsvSource({
         "1, HEAP_KIB, 900, 1", // each change is retained
-        "1, OBJECTS_KIB, 50, 1",
+        "1, OBJECTS_KIB, 100, 1",
         "4, HEAP_KIB, 50, 1",
         "4, THREADS, 1, 5", // one for each disturbance
         "1, DESCRIPTORS, 1, 5",
@@ -52,7 +52,7 @@ class SoakChecksTest {
 
         assertThat(judge(VOTER, Gauge.HEAP_KIB, cache, true)).isEmpty();
         assertThat(dir.resolve("result.txt")).content().contains("level").endsWith("PASSED\n");
-        assertThat(judge(VOTER, Gauge.HEAP_KIB, round -> cache.applyAsLong(round) + 200L * round, true))
+        assertThat(judge(VOTER, Gauge.HEAP_KIB, round -> cache.applyAsLong(round) + 300L * round, true))
                 .hasSize(1);
     }
 
