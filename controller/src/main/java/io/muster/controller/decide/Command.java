@@ -28,6 +28,14 @@ public interface Command<R> {
     }
 
     /**
+     * True for what clients request in bulk. It waits while an entry is in flight and joins the next one, because an entry costs the quorum
+     * far more than a batch. Any other command takes it along at once.
+     */
+    default boolean awaitsNextEntry() {
+        return false;
+    }
+
+    /**
      * Decides against {@code image}.
      *
      * @throws io.muster.error.MusterException if the request is refused; nothing changes (invariant 11)

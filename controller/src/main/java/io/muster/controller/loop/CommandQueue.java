@@ -111,6 +111,13 @@ final class CommandQueue {
         return !urgent.isEmpty() || !callers.isEmpty();
     }
 
+    /** Whether fewer than {@code limit} commands are next, and all of them {@linkplain io.muster.controller.decide.Command#awaitsNextEntry await the next entry}. */
+    boolean allAwaitNextEntry(int limit) {
+        return urgent.isEmpty()
+                && callers.size() < limit
+                && callers.stream().allMatch(caller -> caller.command.awaitsNextEntry());
+    }
+
     /** Takes the next urgent command that has not been decided at all; there must be one. */
     PendingCommand<?> next() {
         if (!urgent.isEmpty()) {

@@ -47,7 +47,6 @@ public final class DecisionLoop implements Submitter, DutyQueue {
     private final CommandQueue queue;
     private final DecisionMaker maker;
     private final ContextFactory contexts;
-    private MetadataImage committed = MetadataImage.EMPTY;
     private @Nullable Leadership leadership;
 
     /** What lasts for one epoch in which this is the controller. */
@@ -102,14 +101,9 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         return leadership != null;
     }
 
-    /** The newest committed image that this loop has heard of. */
-    public MetadataImage committed() {
-        return committed;
-    }
-
-    /** The image that the next decision would be made against; the committed one when this is not the controller. */
+    /** The image that the next decision would be made against; empty when this is not the controller. */
     public MetadataImage speculative() {
-        return leadership == null ? committed : leadership.speculation().image();
+        return leadership == null ? MetadataImage.EMPTY : leadership.speculation().image();
     }
 
     /** Commands that wait for a decision, those on their way here included. An estimate when read from another thread. */
@@ -193,7 +187,6 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         if (leadership != null) {
             onNotLeading("this voter was elected again");
         }
-        committed = image;
         leadership = new Leadership(
                 new Speculation(epoch, image),
                 new OutcomeBarrier(appends, epoch, loop, nanoClock),
@@ -221,12 +214,11 @@ public final class DecisionLoop implements Submitter, DutyQueue {
 
     /** A batch was applied on this voter, whoever decided it. */
     public void onApplied(Applied applied, long term, long nowNs) {
-        committed = applied.after();
         Leadership l = leadership;
         if (l == null) {
             return;
         }
-        l.clock().follow(committed.clockMs(), nowNs);
+        l.clock().follow(applied.after().clockMs(), nowNs);
         l.duties().onApplied(applied, nowNs);
         Speculation.Match match = l.speculation()
                 .applied(applied, term, entry -> events.onCommitted(entry.batches, nowNs - entry.handedInNs));
@@ -264,7 +256,6 @@ public final class DecisionLoop implements Submitter, DutyQueue {
 
     /** The image was replaced by a snapshot. */
     public void onImageReplaced(MetadataImage image, long nowNs) {
-        committed = image;
         Leadership l = leadership;
         if (l != null) {
             l.clock().follow(image.clockMs(), nowNs);
@@ -322,10 +313,15 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         l.clock().beginIfNew(wallMs, nowNs);
         l.duties().run(l.speculation().committed(), nowNs, l.clock().nowMs(nowNs));
         while (l.speculation().entriesInFlight() < settings.entriesInFlightMax()
-                && (queue.hasNext() || hasDuePatient(l, nowNs))
+                && (hasDueCommand(l) || hasDuePatient(l, nowNs))
                 && !l.barrier().isAwaited()) {
             appendOne(l, nowNs, wallMs);
         }
+    }
+
+    private boolean hasDueCommand(Leadership l) {
+        return queue.hasNext()
+                && (l.speculation().entriesInFlight() == 0 || !queue.allAwaitNextEntry(settings.batchesPerEntryMax()));
     }
 
     private boolean hasDuePatient(Leadership l, long nowNs) {
@@ -347,7 +343,7 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         if (l.barrier().isAwaited()) {
             return l.barrier().retryNs();
         }
-        long dutiesNs = l.duties().nextDeadlineNs(committed, nowNs);
+        long dutiesNs = l.duties().nextDeadlineNs(l.speculation().committed(), nowNs);
         return queue.hasPatient() ? Math.min(dutiesNs, nowNs + PiecePace.LOOK_NS) : dutiesNs;
     }
 

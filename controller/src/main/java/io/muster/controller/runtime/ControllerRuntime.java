@@ -407,10 +407,12 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         }
         observed.onApplied(applied);
         strictReads.onApplied();
-        environment
-                .loop()
-                .execute(() ->
-                        loop.onApplied(applied, term, environment.nanoClock().getAsLong()));
+        if (isActive()) { // a follower's loop needs no batch: a leadership begins with a whole image
+            environment
+                    .loop()
+                    .execute(() -> loop.onApplied(
+                            applied, term, environment.nanoClock().getAsLong()));
+        }
     }
 
     @Override

@@ -100,6 +100,59 @@ class DecisionLoopTest {
     }
 
     @Test
+    void bulkRequestsWaitForTheEntryInFlightAndShareTheNext() {
+        rig.lead();
+        int before = rig.quorum.committed().size();
+        List<CompletableFuture<Long>> answers = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            answers.add(rig.submit(new BulkNote("bulk-" + i)));
+            rig.loop();
+        }
+        assertThat(rig.quorum.tailLength()).isOne();
+
+        rig.settle();
+
+        assertThat(rig.quorum.committed().subList(before, before + 2))
+                .extracting(slot -> slot.entry().getBatchesCount())
+                .containsExactly(1, 9);
+        assertThat(answers).allSatisfy(answer -> assertThat(answer).isCompleted());
+    }
+
+    @Test
+    void anotherCommandTakesWaitingBulkRequestsAlongAtOnce() {
+        rig.lead();
+        var unused = rig.submit(new BulkNote("in flight"));
+        rig.loop();
+        CompletableFuture<Long> waiting = rig.submit(new BulkNote("waiting"));
+        rig.loop();
+
+        CompletableFuture<Long> other = rig.submit(new Note("other"));
+        rig.loop();
+
+        assertThat(rig.quorum.tailLength()).isEqualTo(2);
+        rig.settle();
+        assertThat(waiting).isCompletedWithValue(2L);
+        assertThat(other).isCompletedWithValue(3L);
+    }
+
+    private record BulkNote(String text) implements Command<Long> {
+        @Override
+        public String name() {
+            return "bulk-note";
+        }
+
+        @Override
+        public boolean awaitsNextEntry() {
+            return true;
+        }
+
+        @Override
+        public Decision<Long> decide(MetadataImage image, DecisionContext context) {
+            return new Note(text).decide(image, context);
+        }
+    }
+
+    @Test
     void anEmptyDecisionWaitsForWhatItRestsOn() {
         rig.lead();
         CompletableFuture<Long> first = rig.submit(new Note("a"));

@@ -46,6 +46,11 @@ public record AdminChange<R extends Message>(AdminCommand<R> change, ChangeOptio
     }
 
     @Override
+    public boolean awaitsNextEntry() {
+        return change.awaitsNextEntry();
+    }
+
+    @Override
     public Decision<R> decide(MetadataImage image, DecisionContext context) {
         checkLength("request id", options.getRequestId());
         checkLength("actor", options.getActor());

@@ -98,6 +98,11 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
     }
 
     @Override
+    public boolean awaitsNextEntry() {
+        return true;
+    }
+
+    @Override
     public boolean isDecidedByFirstPiece() {
         return true;
     }

@@ -36,8 +36,11 @@ record ResourceGroups(PersistentTreeMap<Long, PersistentTreeMap<String, Resource
     List<Resource> first(int count, long keyLimit) {
         List<Resource> found = new ArrayList<>();
         for (Map.Entry<Long, PersistentTreeMap<String, Resource>> group : groups) {
+            if (group.getKey() >= keyLimit) {
+                break;
+            }
             for (Map.Entry<String, Resource> member : group.getValue()) {
-                if (group.getKey() >= keyLimit || found.size() == count) {
+                if (found.size() == count) {
                     return found;
                 }
                 found.add(member.getValue());
