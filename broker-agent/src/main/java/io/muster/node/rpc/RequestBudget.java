@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +72,16 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
         }
         refuse(call, caller, callsOfOneCallerMax + " of its calls are in progress");
         return new ServerCall.Listener<>() {};
+    }
+
+    /** The bytes that have arrived of the request whose context is current. */
+    LongSupplier currentRequestBytes() {
+        Request request = Objects.requireNonNull(REQUEST.get());
+        return () -> bytesOf(request);
+    }
+
+    private synchronized long bytesOf(Request request) {
+        return request.bytes;
     }
 
     private static Object callerOf(ServerCall<?, ?> call) {

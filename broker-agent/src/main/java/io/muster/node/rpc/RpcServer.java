@@ -21,6 +21,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.net.HostPort;
+import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.LeaseServiceGrpc;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.rpc.v1.SessionServiceGrpc;
@@ -38,6 +39,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * The node's gRPC server, with the standard health service next to the node's own. Thread-safe.
@@ -75,7 +77,7 @@ public final class RpcServer implements AutoCloseable {
         RequestBudget budget = new RequestBudget(ServerLimits.REQUESTS_BYTES_MAX, ServerLimits.CALLS_OF_ONE_CALLER_MAX);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
                 .directExecutor()
-                .callExecutor(new Inline())
+                .callExecutor(new Inline(budget))
                 .bossEventLoopGroup(loops.group())
                 .workerEventLoopGroup(loops.group())
                 .channelFactory(this::listener)
@@ -130,12 +132,34 @@ public final class RpcServer implements AutoCloseable {
 
     /**
      * Serves leases, sessions and {@link NodeService} on the thread that read the message. Handling a heartbeat never blocks, and thousands of
-     * them a second would each wake another thread otherwise. A probe must be answered however busy the other threads are. All other
-     * calls may block, so they run on the executor.
+     * them a second would each wake another thread otherwise. A probe must be answered however busy the other threads are. A creation is
+     * only queued for the controller, so it is served there too, unless it takes long to parse. All other calls may block, so they run on
+     * the executor.
      */
     private final class Inline implements ServerCallExecutorSupplier {
+        private static final int SMALL_REQUEST_BYTES = 4096;
+        private static final String CREATE = AdminServiceGrpc.SERVICE_NAME + "/CreateResource";
+        private static final Metadata.Key<String> COMPRESSION =
+                Metadata.Key.of("grpc-encoding", Metadata.ASCII_STRING_MARSHALLER);
+
+        private final RequestBudget budget;
+
+        Inline(RequestBudget budget) {
+            this.budget = budget;
+        }
+
         @Override
         public <Q, A> Executor getExecutor(ServerCall<Q, A> call, Metadata metadata) {
+            if (CREATE.equals(call.getMethodDescriptor().getFullMethodName()) && !metadata.containsKey(COMPRESSION)) {
+                LongSupplier bytes = budget.currentRequestBytes();
+                return task -> {
+                    if (bytes.getAsLong() <= SMALL_REQUEST_BYTES) {
+                        task.run();
+                    } else {
+                        executor.execute(task);
+                    }
+                };
+            }
             String service = call.getMethodDescriptor().getServiceName();
             return LeaseServiceGrpc.SERVICE_NAME.equals(service)
                             || SessionServiceGrpc.SERVICE_NAME.equals(service)

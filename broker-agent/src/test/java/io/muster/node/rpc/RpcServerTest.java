@@ -8,9 +8,14 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.grpc.stub.StreamObserver;
 import io.muster.client.transport.Channels;
 import io.muster.client.transport.EventLoops;
 import io.muster.net.ConnectProbe;
+import io.muster.rpc.v1.AdminServiceGrpc;
+import io.muster.rpc.v1.CreateResourceReply;
+import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.ResourceInfo;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -73,6 +78,39 @@ class RpcServerTest {
             assertThat(ConnectProbe.at(InetAddress.getLoopbackAddress(), other.port(), 500))
                     .isEqualTo(ConnectProbe.ACCEPTED);
         }
+    }
+
+    @Test
+    void onlyASmallCreationIsServedOnTheIoThread() {
+        var service = new AdminServiceGrpc.AdminServiceImplBase() {
+            @Override
+            public void createResource(CreateResourceRequest request, StreamObserver<CreateResourceReply> reply) {
+                reply.onNext(CreateResourceReply.newBuilder()
+                        .setResource(ResourceInfo.newBuilder()
+                                .setName(Thread.currentThread().getName()))
+                        .build());
+                reply.onCompleted();
+            }
+        };
+        try (RpcServer server = RpcServer.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), List.of(service), builder -> {})) {
+            ManagedChannel channel =
+                    Channels.plain().to("127.0.0.1:" + server.port()).build();
+            var admin = AdminServiceGrpc.newBlockingStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
+
+            assertThat(servingThread(admin, "small")).contains("-io-");
+            assertThat(servingThread(admin, "x".repeat(100_000))).doesNotContain("-io-");
+            assertThat(servingThread(admin.withCompression("gzip"), "x".repeat(100_000)))
+                    .doesNotContain("-io-");
+            channel.shutdownNow();
+        }
+    }
+
+    private static String servingThread(AdminServiceGrpc.AdminServiceBlockingStub admin, String name) {
+        return admin.createResource(
+                        CreateResourceRequest.newBuilder().setName(name).build())
+                .getResource()
+                .getName();
     }
 
     @Test

@@ -124,7 +124,7 @@ public final class ControllerCall {
                     sent.setRequestId(RequestId.create(cluster.seenOffset));
                 }
                 sent.setFirstSentOffset(RequestId.firstSentOffset(sent.getRequestId()));
-                return call.apply(admin, sent.build());
+                return call.apply(admin.withInterceptors(new SingleWakeUp()), sent.build());
             });
         } catch (MusterException e) {
             if (!inDoubt || options.getDryRun()) {
