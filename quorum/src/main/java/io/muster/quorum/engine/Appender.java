@@ -5,6 +5,7 @@ import io.muster.log.v1.LogEntry;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.log.AppendOutcome;
 import io.muster.metadata.record.LogCodec;
+import io.muster.quorum.leadership.CreationSeries;
 import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,8 @@ final class Appender implements Runnable {
     private final RaftGroupId groupId;
     private final RaftClientAsynchronousProtocol division;
     private final DivisionInfo info;
+    private final RaftLog log;
+    private final CreationSeries series;
     private long lastCallId;
     private volatile boolean stopped;
 
@@ -50,11 +54,13 @@ final class Appender implements Runnable {
      * @param division accepts requests on the calling thread, in order; this saves a thread switch compared with the
      * server's own API
      */
-    Appender(RaftServer.Division division) {
+    Appender(RaftServer.Division division, CreationSeries series) {
         this.self = division.getMemberId().getPeerId();
         this.groupId = division.getMemberId().getGroupId();
         this.division = (RaftClientAsynchronousProtocol) division;
         this.info = division.getInfo();
+        this.log = division.getRaftLog();
+        this.series = series;
     }
 
     CompletionStage<AppendOutcome> append(LogEntry entry) {
@@ -131,6 +137,7 @@ final class Appender implements Runnable {
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
         try {
+            series.appending(next.message().entry(), log.getNextIndex(), System.nanoTime());
             var unused = division.submitClientRequestAsync(request)
                     .whenComplete((reply, error) -> next.outcome().complete(outcome(reply, error)));
         } catch (IOException | RuntimeException e) {

@@ -4,6 +4,7 @@ import io.muster.logging.SafeLogger;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * the next heartbeat: up to half an election timeout later. A broker that reads from that follower, and must release a
  * partition or take one over, waits just as long. So when the leader has applied an entry and has nothing else to send,
  * it sends an empty append with the commit index. This needs no log entry and no fsync. There is at most one for each
- * follower and commit, and none while entries flow, because they carry the commit index anyway.
+ * follower and commit, and none while entries flow, because they carry the commit index anyway. During a
+ * {@link CreationSeries} it waits up to {@link #SERIES_WAIT_MS} for the next entry.
  *
  * <p>Normally an idle leader is silent for half an election timeout. Here it is silent for at most {@link
  * io.muster.quorum.QuorumSettings#appendIntervalMs} while the follower replies, and it reconnects at once
@@ -46,10 +48,13 @@ public final class CommitTeller {
     /** After this many intervals without a reply, a follower gets messages only at Ratis's own pace. */
     private static final int UNANSWERED_INTERVALS = 4;
 
+    private static final long SERIES_WAIT_MS = 10;
+
     /** The latest appender for each follower. Appenders of an earlier leadership do nothing until they are replaced. */
     private final Map<RaftPeerId, LogAppender> appenders = new ConcurrentHashMap<>();
 
     private final StagingGate staging = new StagingGate();
+    private final CreationSeries series = new CreationSeries();
     private final long intervalMs;
 
     private final Supplier<Optional<LogEntryProto>> committedVoters;
@@ -66,6 +71,11 @@ public final class CommitTeller {
     /** An entry was applied on this voter; if it leads, it informs its followers. Never blocks. */
     public void applied() {
         appenders.values().forEach(LogAppender::notifyLogAppender);
+    }
+
+    /** Must be told of each entry that this voter appends. */
+    public CreationSeries series() {
+        return series;
     }
 
     /** The appenders of the present leadership, including those for voters that are catching up to be added. */
@@ -119,7 +129,9 @@ public final class CommitTeller {
         private final long intervalMs;
         private final Supplier<Optional<LogEntryProto>> committedVoters;
         private final StagingGate staging;
+        private final CreationSeries series;
         private volatile long told = -1;
+        private volatile @Nullable Timestamp awaitsEntrySince;
 
         private @Nullable Timestamp seemsLostSince;
         private volatile @Nullable Thread sender;
@@ -132,6 +144,7 @@ public final class CommitTeller {
             this.intervalMs = teller.intervalMs;
             this.committedVoters = teller.committedVoters;
             this.staging = teller.staging;
+            this.series = teller.series;
         }
 
         /**
@@ -169,7 +182,9 @@ public final class CommitTeller {
             } else {
                 staging.remove(this);
             }
-            return super.getWaitTimeMs();
+            long usualMs = super.getWaitTimeMs();
+            Timestamp since = awaitsEntrySince;
+            return since == null ? usualMs : Math.min(usualMs, Math.max(1, SERIES_WAIT_MS - since.elapsedTimeMs()));
         }
 
         private void checkStaging() {
@@ -226,13 +241,24 @@ public final class CommitTeller {
             // While entries are unacknowledged, an empty append would not carry the index.
             if (request == null
                     && !hasPendingDataRequests()
-                    && told < getRaftLog().getLastCommittedIndex()) {
+                    && told < getRaftLog().getLastCommittedIndex()
+                    && !awaitsEntry()) {
                 request = super.newAppendEntriesRequest(callId, true);
             }
             if (request != null) {
                 told = Math.max(told, request.getLeaderCommit());
+                awaitsEntrySince = null;
             }
             return request;
+        }
+
+        private boolean awaitsEntry() {
+            if (!series.isOnlyNews(told, getRaftLog().getLastCommittedIndex())) {
+                return false;
+            }
+            Timestamp since = Objects.requireNonNullElseGet(awaitsEntrySince, Timestamp::currentTime);
+            awaitsEntrySince = since;
+            return since.elapsedTimeMs() < SERIES_WAIT_MS;
         }
 
         /**
