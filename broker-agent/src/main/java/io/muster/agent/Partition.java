@@ -1,5 +1,8 @@
 package io.muster.agent;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Identifies one partition, the unit of work.
  *
@@ -8,6 +11,20 @@ package io.muster.agent;
  * @param number the partition's number in the resource, from 0
  */
 public record Partition(String resource, long resourceId, int number) {
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Partition that
+                && number == that.number
+                && resourceId == that.resourceId
+                && Objects.equals(resource, that.resource);
+    }
+
+    // The default hash codes of large resources with similar names and ids overlap almost completely.
+    @Override
+    public int hashCode() {
+        return Long.hashCode(resourceId * 0x9E3779B97F4A7C15L) + number;
+    }
+
     /** "orders/3". */
     @Override
     public String toString() {

@@ -27,6 +27,11 @@ public interface AgentOutputs {
     /** False if the application leaves this method to its default for the partition. The core then skips the steps that only serve the call. */
     boolean isImplemented(CallbackKind kind, Partition partition);
 
+    /** True if a call of this kind would do nothing and succeed, whatever the partition. */
+    default boolean ignores(CallbackKind kind) {
+        return false;
+    }
+
     /** Make this call into the application and answer with {@link AgentCore#callbackReturned}. */
     void run(Callback callback);
 

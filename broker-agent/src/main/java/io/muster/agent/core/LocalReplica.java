@@ -279,14 +279,7 @@ final class LocalReplica {
     void begin(Callback next) {
         call = next;
         switch (next.kind()) {
-            case PREPARE -> {
-                startOver(phase == ReplicaPhase.EMPTY ? ReplicaPhase.CREATING : ReplicaPhase.PREPARING);
-                preparedAtEpoch = target.leaderEpoch();
-                noteProperties();
-                if (replication != null) {
-                    replication.outdateView();
-                }
-            }
+            case PREPARE -> beginPrepare();
             case LEAD -> enter(ReplicaPhase.STARTING);
             case RELEASE -> enter(ReplicaPhase.RELEASING);
             case DROP -> {
@@ -299,6 +292,21 @@ final class LocalReplica {
             case PROPERTIES_CHANGED -> noteProperties();
             case BEFORE_RELEASE -> {}
         }
+    }
+
+    private void beginPrepare() {
+        startOver(phase == ReplicaPhase.EMPTY ? ReplicaPhase.CREATING : ReplicaPhase.PREPARING);
+        preparedAtEpoch = target.leaderEpoch();
+        noteProperties();
+        if (replication != null) {
+            replication.outdateView();
+        }
+    }
+
+    /** Like a {@code prepare} that succeeds at once; only if {@link #isNewAndStateless}. */
+    void skipPrepare() {
+        beginPrepare();
+        enter(ReplicaPhase.STANDBY);
     }
 
     private void startOver(ReplicaPhase next) {
@@ -452,6 +460,11 @@ final class LocalReplica {
         return target.leads() && phase == ReplicaPhase.STANDBY;
     }
 
+    /** It was never prepared, and has no durable data to track. */
+    boolean isNewAndStateless() {
+        return phase == ReplicaPhase.EMPTY && !hasFailed() && copy == null && replication == null;
+    }
+
     private boolean isIdle() {
         return grant == null && call == null;
     }
@@ -459,5 +472,14 @@ final class LocalReplica {
     /** Nothing is left of it, here or in the image. */
     boolean isGone() {
         return !isAssigned() && !target.releases() && phase == ReplicaPhase.EMPTY && isIdle();
+    }
+
+    /**
+     * Equality is identity. Each step looks the replica up in a dozen tables, and this hash code keeps consecutive partitions in adjacent
+     * buckets, which saves cache misses and work of the garbage collector.
+     */
+    @Override
+    public int hashCode() {
+        return partition.hashCode();
     }
 }

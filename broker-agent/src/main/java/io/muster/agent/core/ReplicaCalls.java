@@ -50,6 +50,15 @@ final class ReplicaCalls {
         }
     }
 
+    /** A new replica without durable data is prepared at once if the application has no {@code prepare}. Returns true if it was. */
+    boolean skipPrepare(LocalReplica replica) {
+        boolean skips = replica.isNewAndStateless() && outputs.ignores(CallbackKind.PREPARE);
+        if (skips) {
+            replica.skipPrepare();
+        }
+        return skips;
+    }
+
     /** Forgets a call that has returned. Returns its replica, or null if the call is unknown. */
     @Nullable
     LocalReplica remove(long callbackId) {

@@ -213,9 +213,14 @@ final class ReplicaSteps {
                     replica.partition());
         }
         calls.skipUnwanted(replica);
-        replica.nextCall(standing, nowNs)
-                .filter(kind -> admits(replica, kind, nowNs))
-                .ifPresent(kind -> call(replica, kind, nowNs));
+        CallbackKind next = admittedCall(replica, nowNs);
+        if (next == CallbackKind.PREPARE && calls.skipPrepare(replica)) {
+            retries.succeeded(replica);
+            next = admittedCall(replica, nowNs);
+        }
+        if (next != null) {
+            call(replica, next, nowNs);
+        }
         if (replica.waitsToLead() && !standing.tenure().holds()) {
             awaitingLease.add(replica);
         } else {
@@ -245,6 +250,11 @@ final class ReplicaSteps {
         while (due.size() > MAX_DUE_STEPS) {
             takeSteps(nowNs);
         }
+    }
+
+    private @Nullable CallbackKind admittedCall(LocalReplica replica, long nowNs) {
+        CallbackKind kind = replica.nextCall(standing, nowNs).orElse(null);
+        return kind != null && admits(replica, kind, nowNs) ? kind : null;
     }
 
     private boolean admits(LocalReplica replica, CallbackKind kind, long nowNs) {

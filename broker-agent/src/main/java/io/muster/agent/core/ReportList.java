@@ -32,11 +32,13 @@ final class ReportList {
 
     /** Puts {@code replica} on the list, or takes it off. */
     void update(LocalReplica replica, boolean needed) {
-        if (!needed) {
+        if (needed) {
+            if (!sentAtNs.containsKey(replica)) {
+                unsent.add(replica);
+            }
+        } else if (!unsent.isEmpty() || !sentAtNs.isEmpty()) { // nearly every step finds both empty
             unsent.remove(replica);
             sentAtNs.remove(replica);
-        } else if (!sentAtNs.containsKey(replica)) {
-            unsent.add(replica);
         }
     }
 

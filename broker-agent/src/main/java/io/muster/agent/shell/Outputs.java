@@ -50,8 +50,13 @@ record Outputs(
     }
 
     @Override
+    public boolean ignores(CallbackKind kind) {
+        return application.ignores(kind);
+    }
+
+    @Override
     public void run(Callback callback) {
-        if (application.ignores(callback.kind())) {
+        if (ignores(callback.kind())) {
             inbox.callbackReturned(callback, null);
         } else {
             runner.run(callback);

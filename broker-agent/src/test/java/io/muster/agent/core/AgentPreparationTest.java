@@ -35,6 +35,39 @@ class AgentPreparationTest {
     }
 
     @Test
+    void withoutAPrepareMethodANewReplicaLeadsAtOnce() {
+        rig.ignored.add(CallbackKind.PREPARE);
+
+        rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
+
+        assertThat(rig.callKinds()).containsExactly(CallbackKind.LEAD);
+    }
+
+    @Test
+    void withoutAPrepareMethodAnAddedReplicaIsReportedReadyAndLaterDropped() {
+        rig.ignored.add(CallbackKind.PREPARE);
+        rig.apply(rig.log.register(2, "other"));
+        rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, NONE, 2));
+
+        rig.apply(rig.log.change("orders", edit -> edit.addReplica(ME)));
+        rig.pass(10);
+
+        assertThat(rig.calls).isEmpty();
+        assertThat(rig.heartbeat().getBecameReadyCount()).isOne();
+        rig.apply(rig.log.delete("orders"));
+        assertThat(rig.callKinds()).containsExactly(CallbackKind.DROP);
+    }
+
+    @Test
+    void aDurableReplicaTakesEveryStepEvenWithoutAPrepareMethod() {
+        rig.ignored.add(CallbackKind.PREPARE);
+
+        rig.apply(rig.log.create("orders", StateKind.STATE_DURABLE, 1, ME, ME));
+
+        assertThat(rig.callKinds()).containsExactly(CallbackKind.PREPARE);
+    }
+
+    @Test
     void aPrepareThatNeverBeganNeedsNoDrop() {
         PreparationHandle preparation = preparing();
         rig.apply(rig.log.delete("orders"));
