@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
-# What three nodes without work cost: processor time, and how often the threads of the controller's node and of a follower wake up.
+# What three nodes without work cost: processor time, threads and live heap of the controller's node and of a follower. Below the
+# table, comment lines show how often their threads wake up.
 #
-#   benchmarks/idle.sh [SECONDS]     default: 20, after half a minute of rest
+#   benchmarks/idle.sh [SECONDS] [WARM_UP_SECONDS]     default: 15 30
 set -euo pipefail
 cd "$(dirname "$0")/.."
 source benchmarks/nodes.sh
 
-seconds=${1:-20}
+seconds=${1:-15}
 start_nodes 3
-sleep 30
+sleep "${2:-30}"
 
 ticks() { awk '{ print $14 + $15 }' "/proc/$1/stat"; }
 wakes() { # wakes PID: a line "STATUS-FILE NAME COUNT" for each thread
@@ -25,14 +26,28 @@ for i in 0 1 2; do
     ticks "${pids[i]}" >"$dir/ticks-now$i"
     wakes "${pids[i]}" >"$dir/now$i"
 done
-leader=$(bin/muster quorum status | awk '/^LeaderId/ { print $2 }')
-for i in 0 1 2; do
-    role=$([[ $((i + 1)) == "$leader" ]] && echo controller || echo follower)
-    awk -v ticks="$(($(<"$dir/ticks-now$i") - $(<"$dir/ticks$i")))" -v s="$seconds" -v role="$role" -v hz="$(getconf CLK_TCK)" '
+
+live_heap_mb() { # live_heap_mb PID
+    "${java%java}jcmd" "$1" GC.run >/dev/null
+    "${java%java}jcmd" "$1" GC.heap_info | awk '/ total / && match($0, /used [0-9]+K/) { kb += substr($0, RSTART + 5, RLENGTH - 6) }
+        END { printf "%.0f", kb / 1024 }'
+}
+
+show() { # show ROLE INDEX
+    awk -v ticks="$(($(<"$dir/ticks-now$2") - $(<"$dir/ticks$2")))" -v s="$seconds" -v role="$1" -v hz="$(getconf CLK_TCK)" \
+        -v heap="$(live_heap_mb "${pids[$2]}")" -v details="$dir/details" '
         NR == FNR { before[$1] = $3; next }
-        { threads++; name = $2; gsub(/[0-9]+/, "#", name); count[name]++; woke[name] += $3 - before[$1]; all += $3 - before[$1] }
+        { threads++; name = $2; gsub(/[0-9]+/, "#", name); count[name]++; woke[name] += $3 - before[$1] }
         END {
-            printf "%s: %.1f %% of a core, %d threads, %.0f wakes/s\n", role, 100 * ticks / hz / s, threads, all / s
-            for (name in woke) if (woke[name] / s >= 0.5) printf "  %-16s %3d threads %7.1f wakes/s\n", name, count[name], woke[name] / s | "sort -k4 -nr"
-        }' "$dir/wakes$i" "$dir/now$i"
-done
+            printf "| %s | %.1f %% | %d | %d MB |\n", role, 100 * ticks / hz / s, threads, heap
+            for (name in woke) if (woke[name] / s >= 0.5)
+                printf "# %-10s %-16s %3d threads %7.1f wakes/s\n", role, name, count[name], woke[name] / s >>details
+        }' "$dir/wakes$2" "$dir/now$2"
+}
+
+leader=$("$muster" quorum status | awk '/^LeaderId/ { print $2 }')
+: >"$dir/details"
+printf '| node | share of one core | threads | live heap |\n|---|---|---|---|\n'
+show controller $((leader - 1))
+show follower $((leader % 3))
+sort -k2,2 -k6,6nr "$dir/details"

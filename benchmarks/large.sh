@@ -1,21 +1,25 @@
 #!/usr/bin/env bash
-# Creates large resources one after the other on three fresh nodes with the default heap, and shows whether load alone cost anybody
-# anything: brokers that were fenced, leases that expired. Nobody is killed.
+# Creates RUNS large resources one after the other on three new nodes, and shows whether the load alone fenced a broker or let a
+# lease lapse.
 #
-#   benchmarks/large.sh [RESOURCES] [PARTITIONS] [REPLICAS]     default: 5 100000 1
+#   benchmarks/large.sh [PARTITIONS] [REPLICAS]     default: 250000 2
 set -euo pipefail
 cd "$(dirname "$0")/.."
 source benchmarks/nodes.sh
 
-resources=${1:-5}
-partitions=${2:-100000}
-replicas=${3:-1}
+partitions=${1:-250000}
+replicas=${2:-2}
+export MUSTER_HEAP_OPTS=${MUSTER_HEAP_OPTS:--Xms1500m -Xmx1500m}
+
+logged() { cat "$dir"/*.log | grep -c "$1" || true; }
+
 start_nodes 3
-for ((i = 1; i <= resources; i++)); do
+for ((i = 1; i <= runs; i++)); do
     began=$(now)
-    bin/muster resources create "large-$i" --partitions "$partitions" --replicas "$replicas" --timeout 60s >/dev/null
-    printf 'create %s x %s: %s ms\n' "$partitions" "$replicas" $(($(now) - began))
+    "$muster" resources create "large-$i" --partitions "$partitions" --replicas "$replicas" --timeout 120s >/dev/null
+    echo $(($(now) - began)) >>"$dir/times"
 done
-sleep 10
-bin/muster brokers list
-show_harm
+sleep 4 # longer than the session timeout
+printf '| resource | creation, ms | leases that lapsed | brokers fenced |\n|---|---|---|---|\n'
+printf '| %s × %s | %s | %s | %s |\n' "$(commas <<<"$partitions")" "$replicas" "$(spread <"$dir/times")" \
+    "$(logged 'the lease has expired')" "$(logged 'Fencing broker')"

@@ -21,15 +21,6 @@
       <groupId>io.muster</groupId>
       <artifactId>muster-cli</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-generator-annprocess</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <!-- the requests of the comparison with Kafka; the server is in kafka/pom.xml -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -48,26 +39,16 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- room for two images of a million partitions -->
           <argLine>-XX:+UseSerialGC -Xmx3g</argLine>
+          <systemPropertyVariables>
+            <muster.dist>${project.basedir}/../cli/target/muster-${project.version}</muster.dist>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- the class path that run.sh starts with -->
+      <!-- the class path of the comparison with Kafka -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

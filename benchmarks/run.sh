@@ -1,75 +1,87 @@
 #!/usr/bin/env bash
-# Measures Muster and prints the tables of docs/benchmarks.md. About ten minutes on two cores; nothing else should run meanwhile.
+# Measures Muster and prints the tables of docs/benchmarks.md.
 #
-#   benchmarks/run.sh                  all parts but failover
-#   benchmarks/run.sh image commit     only these parts
-#   benchmarks/run.sh headline         what a user reads first: four kinds of failover, with and without proof (about twelve minutes)
-#   benchmarks/run.sh failover         kill -9 on real processes, 10 runs of each of four kinds (about twelve minutes)
-#   benchmarks/run.sh spectators      a thousand programs that follow the cluster: how soon does each know of a change? (about two minutes)
-#   benchmarks/run.sh large            large resources on three nodes: does load alone cost a lease? (about two minutes)
-#   benchmarks/run.sh kafka            Muster beside Kafka, which is downloaded: a table and the README's chart (about ten minutes)
-#   benchmarks/run.sh processes        Muster's column of that table alone (about two minutes)
-#   benchmarks/run.sh start            starts of commands and of three nodes (about two minutes)
+#   benchmarks/run.sh [PART...]     default: all parts but kafka and processes
 #
-# Parts: image routes acknowledge decision liveness snapshot heap commit controller heartbeat spectators headline failover large start
-# kafka processes.
-# MUSTER_SKIP_BUILD=1 measures what was built before.
+# Timed parts, which need an otherwise idle machine:
+#   failover    the faults of `muster demo`; needs root
+#   faults      delay, loss, stalled disks, frozen voters and a lost zone; needs root, ip and gcc
+#   brokers     BROKERS (300) brokers and PARTITIONS (30000) partitions
+#   large       large resources on three nodes
+#   idle        processor time, threads and heap of nodes without work
+#   start       the start of a node and of a command
+#   check       the check of an ownership
+#   kafka       Muster beside Kafka, which is downloaded: a table and the README's chart
+#   processes   Muster's column of that table alone
+# Parts whose results do not depend on the machine's load:
+#   heap        heap for each partition and replica
+#   jars        the dependencies of each artifact
+#   placement   replicas moved as brokers join and leave, among BROKERS (30) and PARTITIONS (10000)
+#
+# RUNS (3) sets the repetitions of failover, large and start. MUSTER_SKIP_BUILD=1 measures what was built before.
+# MUSTER_DIST names another unpacked distribution to measure, by its absolute path.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 parts=("$@")
-((${#parts[@]})) || parts=(image routes acknowledge decision liveness snapshot heap commit controller heartbeat)
+((${#parts[@]})) || parts=(failover faults brokers large idle start check heap jars placement)
+for part in "${parts[@]}"; do
+    if ! grep -q "^#   $part  " benchmarks/run.sh; then
+        printf 'run.sh: no part is called %s; see the head of this file.\n' "$part" >&2
+        exit 2
+    fi
+done
 
 if [[ -z ${MUSTER_SKIP_BUILD:-} ]]; then
-    mvn -B -q -Dmaven.test.skip package -pl benchmarks -am
+    mvn -B -q -Dmaven.test.skip package -pl benchmarks,embedded -am
 fi
-class_path=benchmarks/target/classes:$(<benchmarks/target/classpath.txt)
-java=${JAVA_HOME:+$JAVA_HOME/bin/}java
+source benchmarks/common.sh
+make_class_archive
 
-bench() { # bench HEAP MAIN ARGS...
-    "$java" "-Xmx$1" -cp "$class_path" "io.muster.bench.$2" "${@:3}"
+# A measuring process shares the processors with the nodes, so it does without the optimising compiler.
+observer=(-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
+
+bench() { # bench MAIN ARGS...
+    "$java" -Xmx2g -cp "$class_path" "io.muster.bench.$1" "${@:2}"
+}
+
+observe() { # observe MAIN ARGS...
+    "$java" "${observer[@]}" -cp "$class_path" "io.muster.bench.$1" "${@:2}"
 }
 
 compare() { # compare [KAFKA-CLASS-PATH CHART]
-    MUSTER_CDS=now bin/muster --version >/dev/null
-    # The client shares the processors with the nodes, so it does without the optimising compiler.
-    MUSTER_SKIP_BUILD=1 "$java" -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$class_path" \
-        io.muster.bench.KafkaComparison bin/muster "$@"
+    "$java" "${observer[@]}" -cp "benchmarks/target/classes:$(<benchmarks/target/classpath.txt)" \
+        io.muster.bench.KafkaComparison "$muster" "$@"
 }
 
-printf '# %s, %s cores, %s\n' "$("$java" -version 2>&1 | sed -n 2p)" "$(nproc)" "$(uname -srm)"
+faults() {
+    local tools=$PWD/benchmarks/target
+    gcc -O2 -o "$tools/slowlink" benchmarks/src/main/c/slowlink.c
+    gcc -O2 -shared -fPIC -o "$tools/slowdisk.so" integration-tests/src/test/resources/io/muster/it/lab/slowdisk.c
+    observe cluster.FaultScenes "$dist" "$tools/slowlink" "$tools/slowdisk.so"
+}
+
+printf '# %s; %s; %s cores; %s\n' "$("$muster" --version | sed -n 1p)" "$("$java" -version 2>&1 | sed -n 2p)" "$(nproc)" "$(uname -srm)"
 printf '# load before: %s\n' "$(cut -d' ' -f1-3 /proc/loadavg 2>/dev/null || uptime)"
 for part in "${parts[@]}"; do
     printf '\n## %s\n' "$part"
+    began=$SECONDS
     case $part in
-        image) bench 512m JmhFigures ImageBenchmark ;;
-        routes) bench 512m JmhFigures RoutesBenchmark ;;
-        acknowledge) bench 512m JmhFigures AcknowledgeBenchmark ;;
-        decision) bench 512m JmhFigures DecisionBenchmark ;;
-        liveness) bench 512m JmhFigures LivenessBenchmark ;;
-        snapshot) bench 512m JmhFigures SnapshotBenchmark ;;
-        heap) bench 2g HeapPerPartition ;;
-        commit) bench 2g CommitLatency ;;
-        controller) bench 2g ControllerFigures ;;
-        heartbeat) bench 2g HeartbeatCost ;;
-        spectators) bench 2g SpectatorFigures 1000 4 100 ;;
-        large) benchmarks/large.sh ;;
-        start) benchmarks/start.sh ;;
+        failover) observe HeadlineFigures "$muster" "$runs" ;;
+        faults) faults ;;
+        brokers) observe cluster.ManyBrokers "$dist" "${BROKERS:-300}" "${PARTITIONS:-30000}" ;;
+        large | idle | start | jars) "benchmarks/$part.sh" ;;
+        check) bench OwnershipCheck 2000000 ;;
         kafka)
             mvn -B -q -Pkafka -pl benchmarks/kafka package
             compare "$(<benchmarks/kafka/target/classpath.txt)" benchmarks/target/kafka.svg
             ;;
         processes) compare ;;
-        headline) bench 256m HeadlineFigures bin/muster "${RUNS:-10}" ;;
-        failover)
-            bench 256m FailoverBench bin/muster 10 --partitions 300
-            bench 256m FailoverBench bin/muster 10 --partitions 10000
-            bench 256m FailoverBench bin/muster 10 --partitions 300 --kill controller
-            bench 256m FailoverBench bin/muster 10 --partitions 300 --set broker.proof.of.death.enabled=false
+        heap)
+            bench HeapPerPartition
+            observe cluster.HeapPerReplica "$dist" 50000
             ;;
-        *)
-            printf 'run.sh: no part is called %s; see the head of this file.\n' "$part" >&2
-            exit 2
-            ;;
+        placement) bench placement.PlacementFigures "${PARTITIONS:-10000}" "${BROKERS:-30}" ;;
     esac
+    printf '# took %d s\n' $((SECONDS - began))
 done

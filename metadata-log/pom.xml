@@ -33,7 +33,7 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
     </dependency>
-    <!-- persistent vector with cheap bulk edits: measured in docs/benchmarks.md -->
+    <!-- persistent vector with cheap bulk edits -->
     <dependency>
       <groupId>org.organicdesign</groupId>
       <artifactId>Paguro</artifactId>

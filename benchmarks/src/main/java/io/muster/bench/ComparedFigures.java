@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /** Puts one system through the steps of {@link KafkaComparison}, on two new clusters. Not thread-safe. */
 final class ComparedFigures {
@@ -100,20 +101,7 @@ final class ComparedFigures {
     }
 
     private void createSmall(ComparedCluster cluster) {
-        Committer creations = new Committer() {
-            @Override
-            public String name() {
-                return name;
-            }
-
-            @Override
-            public CompletionStage<?> commit(int caller) {
-                return createOne(cluster, caller);
-            }
-
-            @Override
-            public void close() {}
-        };
+        IntFunction<CompletionStage<?>> creations = caller -> createOne(cluster, caller);
         cluster.awaitIdle();
         Latencies.sequential(creations, WARM_UP_CREATIONS);
         add(

@@ -4,69 +4,51 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
-/**
- * The figures that a user reads first: how long work is unserved when a broker is killed, when the controller's node is, when a
- * node falls silent, and in a rolling restart; each with proof of death and without.
- */
+/** How long partitions are unserved in {@code muster demo}, for each kind of fault. */
 public final class HeadlineFigures {
-    private static final String NEVER = "broker.proof.of.death.enabled=false";
-
     private static final List<Scenario> SCENARIOS = List.of(
-            new Scenario("kill -9 of a broker", "lastServedMs", List.of()),
-            new Scenario("kill -9 of the controller's node", "lastServedMs", List.of("--kill", "controller")),
-            new Scenario("silent death (network cut)", "lastServedMs", List.of("--fault", "partition")),
-            new Scenario("rolling restart, longest gap", "longestGapMs", List.of("--fault", "restart")));
+            new Scenario("kill -9 of a broker", List.of()),
+            new Scenario("kill -9 of the controller's node", List.of("--kill", "controller")),
+            new Scenario("silent death of a broker (network cut)", List.of("--fault", "partition")));
 
     private HeadlineFigures() {}
 
-    /**
-     * @param figure the number of the demo's report that counts, milliseconds
-     * @param options of {@code muster demo}
-     */
-    private record Scenario(String name, String figure, List<String> options) {}
-
-    private record Outcome(double[] sortedMs, long overlaps) {}
+    private record Scenario(String name, List<String> options) {}
 
     /** Arguments: the {@code muster} command and the number of runs of each kind. */
     public static void main(String[] args) throws IOException, InterruptedException {
         Path muster = Path.of(args[0]);
         int runs = Integer.parseInt(args[1]);
-        System.out.printf(
-                "| %d runs each, ms: min / median / max | with proof | never | overlaps |%n|---|---|---|---|%n", runs);
+        Table.header("fault", "command", "served again, ms");
         for (Scenario scenario : SCENARIOS) {
-            Outcome proof = measure(muster, runs, scenario, List.of());
-            Outcome never = measure(muster, runs, scenario, List.of("--set", NEVER));
-            System.out.printf(
-                    "| %s | %s | %s | %d |%n",
-                    scenario.name(), range(proof), range(never), proof.overlaps() + never.overlaps());
-        }
-    }
-
-    private static Outcome measure(Path muster, int runs, Scenario scenario, List<String> more)
-            throws IOException, InterruptedException {
-        List<String> options = new ArrayList<>(scenario.options());
-        options.addAll(more);
-        double[] values = new double[runs];
-        long overlaps = 0;
-        for (int run = 0; run < runs; run++) {
-            JsonObject report = DemoRun.report(muster, options);
-            JsonElement value = report.get(scenario.figure());
-            if (value == null || value.isJsonNull()) {
-                throw new IllegalStateException("The demo reported no " + scenario.figure() + ": " + report);
+            double[] servedMs = new double[runs];
+            for (int run = 0; run < runs; run++) {
+                servedMs[run] = figure(DemoRun.report(muster, scenario.options()), "lastServedMs");
             }
-            values[run] = value.getAsDouble();
-            overlaps += report.get("overlaps").getAsLong();
+            Table.row(scenario.name(), command(scenario.options()), Table.spread(servedMs));
         }
-        Arrays.sort(values);
-        return new Outcome(values, overlaps);
+        // One run is enough: the figure is already the maximum over hundreds of hand-overs.
+        List<String> restart = List.of("--fault", "restart");
+        Table.row(
+                "rolling restart: longest gap of any partition",
+                command(restart),
+                Table.format("%,.0f", figure(DemoRun.report(muster, restart), "longestGapMs")));
     }
 
-    private static String range(Outcome outcome) {
-        double[] ms = outcome.sortedMs();
-        return "%.0f / %.0f / %.0f".formatted(ms[0], Latencies.median(ms), ms[ms.length - 1]);
+    private static double figure(JsonObject report, String name) {
+        JsonElement value = report.get(name);
+        if (value == null || value.isJsonNull()) {
+            throw new IllegalStateException("The demo reported no " + name + ": " + report);
+        }
+        if (report.get("overlaps").getAsLong() > 0) {
+            throw new IllegalStateException("A partition had two owners at once: " + report);
+        }
+        return value.getAsDouble();
+    }
+
+    private static String command(List<String> options) {
+        return "`" + ("bin/muster demo " + String.join(" ", options)).strip() + "`";
     }
 }

@@ -12,17 +12,20 @@ import java.lang.ref.Reference;
  * partitions × 3 replicas on 300 brokers, less that without it. And what one of these brokers holds of it.
  */
 public final class HeapPerPartition {
-    static final int PARTITIONS = 1_000_000;
+    private static final int PARTITIONS = 1_000_000;
     private static final int COLLECTIONS = 5;
 
     private HeapPerPartition() {}
 
     public static void main(String[] args) {
-        System.out.printf("heap per partition: %.1f bytes%n", bytes());
-        System.out.printf("a broker with 10,000 of 1,000,000: %d kB%n", excerptKb(300, PARTITIONS));
-        System.out.printf("a broker with 10,000 of 10,000: %d kB%n", excerptKb(3, 10_000));
-        System.out.printf("a spectator of 10,000: %d kB%n", spectatorKb(3, 10_000));
-        System.out.printf("a spectator of 1,000,000: %d kB%n", spectatorKb(300, PARTITIONS));
+        Table.header("", "live heap");
+        Table.row("each partition in a voter's image, 1,000,000 × 3", Table.format("%.0f bytes", bytes()));
+        Table.row(
+                "the image of a broker that is not a voter and holds 10,000 of them",
+                Table.format("%,d kB", excerptKb(300, PARTITIONS)));
+        Table.row(
+                "a `MusterClient`, 10,000 and 1,000,000 partitions",
+                Table.format("%,d kB and %,d kB", spectatorKb(3, 10_000), spectatorKb(300, PARTITIONS)));
     }
 
     /** What one of {@code brokers} holds that share {@code partitions} × 3 replicas. */
@@ -55,7 +58,7 @@ public final class HeapPerPartition {
         return loader.finish().after();
     }
 
-    static double bytes() {
+    private static double bytes() {
         long before = usedAfterCollection();
         MetadataImage image = SampleCluster.spread(300, 100, PARTITIONS, 3);
         try {

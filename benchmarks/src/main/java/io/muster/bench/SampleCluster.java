@@ -12,10 +12,7 @@ import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceRecord;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.PartitionChanges;
-import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.record.LogCodec;
-import io.muster.rpc.v1.Registration;
 import java.util.Arrays;
 import java.util.List;
 
@@ -30,7 +27,7 @@ final class SampleCluster {
     private SampleCluster() {}
 
     /** {@code brokers} live brokers and nothing for them to do. */
-    static MetadataImage ofBrokers(int brokers) {
+    private static MetadataImage ofBrokers(int brokers) {
         MetadataImage image = apply(
                 MetadataImage.EMPTY,
                 CauseKind.BOOTSTRAP,
@@ -52,22 +49,13 @@ final class SampleCluster {
         MetadataImage image = ofBrokers(brokers);
         int each = partitions / resources;
         for (int r = 0; r < resources; r++) {
-            image = apply(image, CauseKind.RESOURCE_CHANGE, resource("resource-" + r, image, each, replicas, 0));
+            image = apply(image, CauseKind.RESOURCE_CHANGE, resource("resource-" + r, image, each, replicas));
         }
         return image;
     }
 
-    /**
-     * {@code brokers} live brokers and one resource of {@code led} partitions that broker 1 leads alone; the standbys are
-     * spread over the others.
-     */
-    static MetadataImage ledByOne(int brokers, int led, int replicas) {
-        MetadataImage image = ofBrokers(brokers);
-        return apply(image, CauseKind.RESOURCE_CHANGE, resource("orders", image, led, replicas, 1));
-    }
-
     /** A resource placed round robin with a stride that grows, so that standbys of one leader are on all brokers. */
-    static Record resource(String name, MetadataImage image, int partitions, int replicas, int onlyLeader) {
+    private static Record resource(String name, MetadataImage image, int partitions, int replicas) {
         int brokers = image.brokerCount();
         ResourceRecord.Builder record = ResourceRecord.newBuilder()
                 .setName(name)
@@ -77,7 +65,7 @@ final class SampleCluster {
                 .setOwnership(OwnershipMode.LEASED)
                 .setFirstSlot(image.allocateSlots(partitions));
         for (int p = 0; p < partitions; p++) {
-            int[] placed = onlyLeader == 0 ? strided(p, brokers, replicas) : behind(onlyLeader, p, brokers, replicas);
+            int[] placed = strided(p, brokers, replicas);
             for (int broker : placed) {
                 record.addReplicas(broker);
             }
@@ -93,34 +81,8 @@ final class SampleCluster {
         return placed;
     }
 
-    private static int[] behind(int leader, int partition, int brokers, int replicas) {
-        int[] placed = new int[replicas];
-        placed[0] = leader;
-        for (int i = 1; i < replicas; i++) {
-            int other = 1 + (partition + i - 1) % (brokers - 1);
-            placed[i] = other < leader ? other : other + 1;
-        }
-        return placed;
-    }
-
-    /** A batch in which {@code count} partitions, {@code step} slots apart, get their second replica as leader. */
-    static Batch leadersMoved(MetadataImage image, int count, int step) {
-        PartitionChanges changes = new PartitionChanges(image);
-        for (int i = 0; i < count; i++) {
-            PartitionState state = image.partitionAt(i * step);
-            int next = state.leader() == state.replica(0) ? state.replica(1) : state.replica(0);
-            changes.put(state.edit().leader(next).build());
-        }
-        return batch(
-                image,
-                CauseKind.BALANCE,
-                List.of(Record.newBuilder()
-                        .setPartitionChanges(changes.toRecord())
-                        .build()));
-    }
-
     /** The batch that holds {@code records} and comes next after {@code image}. */
-    static Batch batch(MetadataImage image, CauseKind kind, List<Record> records) {
+    private static Batch batch(MetadataImage image, CauseKind kind, List<Record> records) {
         return Batch.newBuilder()
                 .setControllerEpoch(EPOCH)
                 .setBaseOffset(image.nextOffset())
@@ -135,27 +97,12 @@ final class SampleCluster {
         return image.apply(batch(image, kind, List.of(record))).after();
     }
 
-    static Record registration(int id) {
+    private static Record registration(int id) {
         return Record.newBuilder().setBroker(brokerRecord(id)).build();
     }
 
-    static BrokerRecord brokerRecord(int id) {
+    private static BrokerRecord brokerRecord(int id) {
         return BrokerRecord.newBuilder()
-                .setBrokerId(id)
-                .setIncarnation("incarnation-" + id)
-                .setDirectoryId("directory-" + id)
-                .setHost("127.0.0.1")
-                .setPort(10_000 + id)
-                .setRack("rack-" + id % 3)
-                .setCapacity(100)
-                .setMinFormatLevel(1)
-                .setMaxFormatLevel(LogCodec.NEWEST_LEVEL)
-                .build();
-    }
-
-    /** The same broker, as it registers. */
-    static Registration registering(int id) {
-        return Registration.newBuilder()
                 .setBrokerId(id)
                 .setIncarnation("incarnation-" + id)
                 .setDirectoryId("directory-" + id)

@@ -1,6 +1,6 @@
 /**
- * What is measured: JMH benchmarks of the pure parts, and mains that measure a quorum, a heap and a whole failover. What each
- * figure means and how to take it is in {@code docs/benchmarks.md}. May depend on every module; nothing depends on it.
+ * The programs behind {@code benchmarks/run.sh}. Each prints rows of a table in {@code docs/benchmarks.md}, which explains the figures.
+ * May depend on every module; nothing depends on it.
  */
 @NullMarked
 package io.muster.bench;

@@ -2,48 +2,63 @@ package io.muster.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.controller.decide.membership.RegisterBroker;
+import io.muster.bench.cluster.ManyBrokers;
+import io.muster.bench.placement.PlacementFigures;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.results.RunResult;
-import org.openjdk.jmh.runner.Runner;
-import org.openjdk.jmh.runner.RunnerException;
-import org.openjdk.jmh.runner.options.OptionsBuilder;
-import org.openjdk.jmh.runner.options.VerboseMode;
+import org.junit.jupiter.api.function.Executable;
 
-/** Each JMH benchmark runs once, in this JVM, with its smallest parameters: no figure, only proof that it works. */
+/** Benchmarks run at a small size, and print the rows that {@code docs/benchmarks.md} publishes. No time is checked. */
 @Tag("benchmarks")
 class BenchmarksRunTest {
-    /** Fifteen methods; a benchmark of a million partitions sets up in a second or two. */
-    private static final int FEWEST = 15;
-
     @Test
-    void everyBenchmarkRunsOnce() throws RunnerException {
-        Collection<RunResult> results = new Runner(new OptionsBuilder()
-                        .include("io\\.muster\\.bench\\..*")
-                        .param("partitions", "50000")
-                        .param("led", "10000")
-                        .forks(0)
-                        .warmupIterations(0)
-                        .measurementIterations(1)
-                        .mode(Mode.SingleShotTime)
-                        .shouldFailOnError(true)
-                        .verbosity(VerboseMode.SILENT)
-                        .build())
-                .run();
-        assertThat(results).hasSizeGreaterThanOrEqualTo(FEWEST);
+    void placement() throws Throwable {
+        publishedRows(() -> PlacementFigures.main(new String[] {"1000", "12"}));
     }
 
-    /** The figures of a real quorum are no JMH benchmarks, and all of them begin like this. */
     @Test
-    void aSampleBrokerJoinsANewCluster(@TempDir Path dir) {
-        try (ControllerCommitter quorum = new ControllerCommitter(dir)) {
-            quorum.run(new RegisterBroker(SampleCluster.registering(1), false));
-            assertThat(quorum.image().broker(1)).isPresent();
+    void ownershipCheck() throws Throwable {
+        publishedRows(() -> OwnershipCheck.main(new String[] {"1000"}));
+    }
+
+    @Test
+    void heap() throws Throwable {
+        publishedRows(() -> HeapPerPartition.main(new String[0]));
+    }
+
+    @Test
+    void manyBrokers() throws Throwable {
+        String distribution = Objects.requireNonNull(System.getProperty("muster.dist"));
+        assertThat(publishedRows(() -> ManyBrokers.main(new String[] {distribution, "3", "30"})))
+                .contains("| kill -9 of the controller: partitions released | 0 |");
+    }
+
+    /** The rows that the benchmark prints below its header; each must have its title in the page. */
+    private static List<String> publishedRows(Executable benchmark) throws Throwable {
+        PrintStream original = System.out;
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        try {
+            benchmark.execute();
+        } finally {
+            System.setOut(original);
         }
+        List<String> rows = printed.toString(StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> line.startsWith("| "))
+                .skip(1)
+                .toList();
+        String page = Files.readString(Path.of("../docs/benchmarks.md"));
+        assertThat(rows)
+                .isNotEmpty()
+                .allMatch(row -> page.contains(row.substring(0, row.indexOf('|', 1) + 1)), "has its title in the page");
+        return rows;
     }
 }

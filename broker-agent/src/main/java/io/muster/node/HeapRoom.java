@@ -1,6 +1,6 @@
 package io.muster.node;
 
-/** How much work the heap of a node is enough for. The figures come from {@code benchmarks/many.sh}; docs/sizing.md has the table. */
+/** How much work the heap of a node is enough for. The figures come from {@code benchmarks/run.sh heap}; docs/sizing.md has the table. */
 final class HeapRoom {
     private static final long OWN_BYTES = 100L << 20;
     /** A replica in the agent takes half of it while it is idle; the rest is for what moves, and for the voter's image. */

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  */
 enum Hashing {
     /** Every broker stands at 100 points of a ring; a partition takes the next brokers after its own point. */
-    RING("hash ring, 100 points a broker") {
+    RING("hash ring") {
         @Override
         int[][] place(List<Member> members, int perRack, long firstKey, int partitions, int replicas) {
             record Point(long at, Member member) {}

@@ -2,12 +2,7 @@ package io.muster.bench.placement;
 
 /** How the brokers of a cluster are spread over racks. */
 enum Layout {
-    /** All in one. */
-    ONE("1 rack"),
-    /** Fewer than a partition has replicas. */
-    TWO("2 racks"),
     THREE("3 racks"),
-    FIVE("5 racks"),
     /** With 40, 20, 20, 10 and 10 of a hundred brokers, every fourth broker with twice the capacity. */
     UNEVEN("uneven racks");
 
@@ -24,14 +19,7 @@ enum Layout {
     }
 
     Member member(int id) {
-        int rack =
-                switch (this) {
-                    case ONE -> 0;
-                    case TWO -> id % 2;
-                    case THREE -> id % 3;
-                    case FIVE -> id % 5;
-                    case UNEVEN -> UNEQUAL[id % UNEQUAL.length];
-                };
+        int rack = this == UNEVEN ? UNEQUAL[id % UNEQUAL.length] : id % 3;
         return new Member(id, "rack-" + rack, this == UNEVEN && id % 4 == 0 ? 200 : 100);
     }
 }

@@ -8,7 +8,6 @@ import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.handover.ReportReleased;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.membership.RegisterBroker;
-import io.muster.controller.decide.membership.StopBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.StartOperation;
@@ -18,6 +17,7 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta.PartitionChange;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -27,8 +27,6 @@ import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.Released;
 import io.muster.rpc.v1.StartOperationRequest;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,20 +34,18 @@ import java.util.PrimitiveIterator;
 import java.util.TreeMap;
 
 /**
- * A controller without log or network, whose decisions are measured, and the agents of its brokers, which do at once what they are asked.
+ * A controller without log or network, whose moves are counted, and the agents of its brokers, which do at once what they are asked.
  * Begins at any image. Not thread-safe.
  */
 final class MeasuredCluster {
     private static final long REPLACEMENT_DELAY_MS = 300_000;
-    /** Time of the processor, not of the clock: others may use the machine. */
-    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private final int movesMax;
-    private final Cost cost = new Cost();
     private final List<List<Member>> memberships = new ArrayList<>();
     private MetadataImage image;
     private long clockMs;
     private long starts;
+    private long copies;
 
     /** @param movesMax most partitions that may move at once */
     MeasuredCluster(MetadataImage image, int movesMax) {
@@ -73,8 +69,9 @@ final class MeasuredCluster {
         return image;
     }
 
-    Cost cost() {
-        return cost;
+    /** How many replicas brokers have gained; one that moves twice counts twice. */
+    long copies() {
+        return copies;
     }
 
     /** The brokers that had a share of the work, at the beginning and whenever the cluster came to rest. */
@@ -85,9 +82,7 @@ final class MeasuredCluster {
     private <R> R run(Command<R> command) {
         Command<R> rest = command;
         while (true) {
-            long began = THREADS.getCurrentThreadCpuTime();
             Decision<R> decision = rest.decide(image, clockMs);
-            cost.decided(command.name(), THREADS.getCurrentThreadCpuTime() - began, decision.records());
             R reply = decision.reply().apply(image.nextOffset());
             if (!decision.isEmpty()) {
                 apply(decision);
@@ -108,8 +103,18 @@ final class MeasuredCluster {
                 .setCause(decision.cause())
                 .addAllRecords(decision.records())
                 .build());
-        cost.changed(applied.delta().partitions());
+        applied.delta().partitions().forEach(this::countCopies);
         image = applied.after();
+    }
+
+    private void countCopies(PartitionChange change) {
+        PartitionState before = change.before();
+        PartitionState after = change.after();
+        if (before != null && after != null) {
+            for (int i = 0; i < after.replicaCount(); i++) {
+                copies += before.hasReplica(after.replica(i)) ? 0 : 1;
+            }
+        }
     }
 
     /** A process of a broker starts: of a new one, or of one that was fenced. */
@@ -134,27 +139,6 @@ final class MeasuredCluster {
 
     void die(int id) {
         run(new FenceBroker(id, epoch(id), CauseKind.SESSION_TIMEOUT, "no heartbeat for 3000 ms"));
-        cost.tookOver(busiestLeader());
-    }
-
-    /** Leaderships of the broker that leads most for its capacity, 1 if all lead the same. */
-    private double busiestLeader() {
-        List<Member> members = members();
-        double capacity = members.stream().mapToInt(Member::capacity).sum();
-        double led =
-                members.stream().mapToInt(m -> image.work(m.id()).leaders()).sum();
-        return members.stream()
-                .mapToDouble(m -> image.work(m.id()).leaders() / (led * m.capacity() / capacity))
-                .max()
-                .orElse(0);
-    }
-
-    /** Hands its leaderships over, then ends. */
-    void stop(int id) {
-        while (!run(new StopBroker(id, epoch(id)))) {
-            agentsWork();
-        }
-        run(new FenceBroker(id, epoch(id), CauseKind.GRACEFUL_STOP, "It shut down gracefully."));
     }
 
     void begin(OperationKind kind, int id) {

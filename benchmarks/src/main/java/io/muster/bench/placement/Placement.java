@@ -73,7 +73,7 @@ record Placement(Map<String, int[][]> resources) {
             FairShares shares = new FairShares(members, lists.length, lists[0].length);
             long lack = 0;
             long surplus = 0;
-            long[] held = held(lists, lists[0].length);
+            long[] held = held(lists);
             for (int id : brokers(members, held)) {
                 lack += Math.max(0, FairShares.floor(shares.of(id)) - at(held, id));
                 surplus += Math.max(0, at(held, id) - FairShares.ceil(shares.of(id)));
@@ -83,15 +83,14 @@ record Placement(Map<String, int[][]> resources) {
         return least;
     }
 
-    /** How even the replicas are, or the preferences for leaders. */
-    Evenness evenness(List<Member> members, boolean leadersOnly) {
+    /** How even the replicas are. */
+    Evenness evenness(List<Member> members) {
         Evenness evenness = new Evenness();
         for (int[][] lists : resources.values()) {
             int replicas = lists[0].length;
             FairShares shares = new FairShares(members, lists.length, replicas);
-            long[] held = held(lists, leadersOnly ? 1 : replicas);
-            evenness.add(
-                    brokers(members, held), id -> at(held, id), id -> shares.of(id) / (leadersOnly ? replicas : 1));
+            long[] held = held(lists);
+            evenness.add(brokers(members, held), id -> at(held, id), shares::of);
         }
         return evenness;
     }
@@ -113,15 +112,15 @@ record Placement(Map<String, int[][]> resources) {
         return crowded;
     }
 
-    private static long[] held(int[][] lists, int firsts) {
+    private static long[] held(int[][] lists) {
         int most = 0;
         for (int[] list : lists) {
             most = Math.max(most, Arrays.stream(list).max().orElse(0));
         }
         long[] held = new long[most + 1];
         for (int[] list : lists) {
-            for (int i = 0; i < firsts; i++) {
-                held[list[i]]++;
+            for (int id : list) {
+                held[id]++;
             }
         }
         return held;

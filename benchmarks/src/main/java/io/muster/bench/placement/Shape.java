@@ -29,6 +29,6 @@ record Shape(Layout layout, int resources, StateKind state) {
     String title() {
         return (layout == USUAL.layout ? "" : ", " + layout.title())
                 + (resources == USUAL.resources ? "" : ", " + resources + " resources")
-                + (state == USUAL.state ? "" : ", work without data");
+                + (state == USUAL.state ? "" : ", stateless work");
     }
 }

@@ -1,6 +1,6 @@
 /**
- * How good the placement is: what moves when the cluster changes, how even it is afterwards, and what deciding it costs. The real
- * commands of the controller run without log or network; hash rings and the like are asked the same.
+ * Placement quality: what moves when the cluster changes, and how even the load is afterwards. The real commands of the controller run
+ * without log or network, and are compared with placement by hashing.
  */
 @NullMarked
 package io.muster.bench.placement;

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A million partitions survive a snapshot. {@code benchmarks/run.sh snapshot} measures the speed. */
+/** A million partitions survive a snapshot. */
 class LargeSnapshotTest {
     private static final int PARTITIONS = 1_000_000;
 

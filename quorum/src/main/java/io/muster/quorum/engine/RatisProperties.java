@@ -17,7 +17,7 @@ import org.apache.ratis.util.TimeDuration;
  * All Ratis properties that Muster sets, with the reason for each. The others keep the defaults of Ratis 3.3.0.
  * Stateless.
  */
-public final class RatisProperties {
+final class RatisProperties {
     /** Ratis's own limit for one entry; the codec refuses entries well below it. */
     private static final SizeInBytes APPEND_BYTES = SizeInBytes.valueOf(4L << 20);
 
@@ -31,11 +31,8 @@ public final class RatisProperties {
 
     private RatisProperties() {}
 
-    /**
-     * The properties of a voter that keeps its Raft files in {@code raftDirectory}. Public for benchmarks of Ratis
-     * alone.
-     */
-    public static RaftProperties of(QuorumSettings settings, Path raftDirectory) {
+    /** The properties of a voter that keeps its Raft files in {@code raftDirectory}. */
+    static RaftProperties of(QuorumSettings settings, Path raftDirectory) {
         var p = new RaftProperties();
         rpc(p, settings);
         election(p, settings);

@@ -72,7 +72,7 @@ public final class NetworkLab implements NodeHosts, AutoCloseable {
         int number = LABS.incrementAndGet();
         this.name = PREFIX + "-" + pid + "-" + number + "-";
         this.outside = "ml" + pid + "x" + number;
-        this.rejections = new RejectRules(List.of("ip", "netns", "exec", hub()));
+        this.rejections = new RejectRules(hubLauncher());
     }
 
     /** The reason why this machine cannot run a lab, if it cannot. */
@@ -228,6 +228,11 @@ public final class NetworkLab implements NodeHosts, AutoCloseable {
     @Override
     public List<String> launcher(int node) {
         return List.of("ip", "netns", "exec", namespace(node));
+    }
+
+    /** The prefix of a command that runs in the hub, where the device {@code nN} leads to node N. */
+    public List<String> hubLauncher() {
+        return List.of("ip", "netns", "exec", hub());
     }
 
     // ---- faults

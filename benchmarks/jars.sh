@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# The number and size of the jars that each artifact adds to an application. Needs the jars of `mvn package`.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+source benchmarks/common.sh
+
+tree=$(mktemp)
+trap 'rm -f "$tree"' EXIT
+
+printf '| artifact | jars | size |\n|---|---|---|\n'
+for module in client broker-agent voter embedded; do
+    if [[ $module == embedded ]]; then # its jar contains most dependencies, and its published POM lists the rest
+        project=(-f embedded/target/dependency-reduced-pom.xml)
+    else
+        project=(-pl "$module" -am) # the module comes last, and overwrites the file
+    fi
+    mvn -B -q "${project[@]}" dependency:tree -Dscope=runtime "-DoutputFile=$tree" >&2
+    jars=("$module/target/muster-$module-$version.jar")
+    while IFS=: read -r _ artifact _ its_version _; do
+        jars+=("$dist/lib/$artifact-$its_version.jar")
+    done < <(grep -E ':(compile|runtime)$' "$tree")
+    bytes=$(cat "${jars[@]}" | wc -c)
+    printf "| \`muster-%s\` | %d | %d MB |\n" "$module" "${#jars[@]}" $(((bytes + 500000) / 1000000))
+done

@@ -1,0 +1,126 @@
+package io.muster.bench.cluster;
+
+import io.muster.Muster;
+import io.muster.agent.Ownership;
+import io.muster.agent.Workload;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * An application that embeds any number of members, whose work does nothing. It prints {@link #READY} when all are unfenced, answers
+ * each {@link Query} on standard input with one line, and halts at the end of the input.
+ */
+public final class Members {
+    static final String READY = "ready";
+
+    /** What the measuring process can ask. */
+    enum Query {
+        /** The numbers of the partitions with a valid ownership, as a bit set in Base64. */
+        VALID,
+        /** How often a member's lease has lapsed. */
+        LAPSES,
+        /** The number of calls of {@link Workload#release}. */
+        RELEASES,
+        /** The live heap in bytes. Pauses the JVM. */
+        HEAP
+    }
+
+    private final Set<Ownership> held = ConcurrentHashMap.newKeySet();
+    private final AtomicLong lapses = new AtomicLong();
+    private final AtomicLong releases = new AtomicLong();
+
+    /** Arguments: the config file of each member. The members join one after the other. */
+    public static void main(String[] args) throws IOException, InterruptedException {
+        PrintStream answers = System.out;
+        System.setOut(System.err); // the log
+        Members application = new Members();
+        List<Muster> members = new ArrayList<>();
+        for (String config : args) {
+            members.add(Muster.builder(Path.of(config)).shutdownHook(false).join(application.newWorkload()));
+        }
+        for (Muster member : members) {
+            if (!member.awaitUnfenced(BrokerCluster.TIMEOUT)) {
+                System.err.println("Member " + member.nodeId() + " is still fenced.");
+                Runtime.getRuntime().halt(1);
+            }
+        }
+        answers.println(READY);
+        BufferedReader queries = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String query = queries.readLine(); query != null; query = queries.readLine()) {
+            answers.println(application.answer(Query.valueOf(query)));
+        }
+        Runtime.getRuntime().halt(0);
+    }
+
+    String answer(Query query) {
+        return switch (query) {
+            case VALID -> Base64.getEncoder().encodeToString(valid().toByteArray());
+            case LAPSES -> lapses.toString();
+            case RELEASES -> releases.toString();
+            case HEAP -> Long.toString(liveHeapBytes());
+        };
+    }
+
+    private BitSet valid() {
+        BitSet valid = new BitSet();
+        held.stream()
+                .filter(Ownership::isValid)
+                .forEach(ownership -> valid.set(ownership.partition().number()));
+        return valid;
+    }
+
+    private static long liveHeapBytes() {
+        System.gc();
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    }
+
+    Workload newWorkload() {
+        return new Recorder();
+    }
+
+    /** The workload of one member. A lapse is a suspension or, without a grace period, a series of releases with no time left. */
+    private final class Recorder implements Workload {
+        private final AtomicBoolean lapsed = new AtomicBoolean();
+
+        @Override
+        public void lead(Ownership ownership) {
+            held.add(ownership);
+            lapsed.set(false);
+        }
+
+        @Override
+        public void release(Ownership ownership, Duration timeLeft) {
+            held.remove(ownership);
+            releases.incrementAndGet();
+            if (timeLeft.isZero()) {
+                leaseSuspended();
+            }
+        }
+
+        @Override
+        public void leaseSuspended() {
+            if (!lapsed.getAndSet(true)) {
+                lapses.incrementAndGet();
+            }
+        }
+
+        @Override
+        public void leaseResumed() {
+            lapsed.set(false);
+        }
+    }
+}
