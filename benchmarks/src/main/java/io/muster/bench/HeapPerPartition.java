@@ -18,11 +18,12 @@ public final class HeapPerPartition {
     private HeapPerPartition() {}
 
     public static void main(String[] args) {
-        Table.header("", "live heap");
+        Table.header("", "size");
         Table.row("each partition in a voter's image, 1,000,000 × 3", Table.format("%.0f bytes", bytes()));
         Table.row(
                 "the image of a broker that is not a voter and holds 10,000 of them",
                 Table.format("%,d kB", excerptKb(300, PARTITIONS)));
+        Table.row("that broker's initial snapshot, on the network", Table.format("%,d kB", snapshotKb()));
         Table.row(
                 "a `MusterClient`, 10,000 and 1,000,000 partitions",
                 Table.format("%,d kB and %,d kB", spectatorKb(3, 10_000), spectatorKb(300, PARTITIONS)));
@@ -37,6 +38,15 @@ public final class HeapPerPartition {
         Reference.reachabilityFence(whole);
         Reference.reachabilityFence(excerpt);
         return kb;
+    }
+
+    private static long snapshotKb() {
+        ExcerptWriter writer = ExcerptWriter.whole(SampleCluster.spread(300, 10, PARTITIONS, 3), 1);
+        long bytes = 0;
+        while (writer.hasNext()) {
+            bytes += writer.next().getSerializedSize();
+        }
+        return bytes / 1024;
     }
 
     /** What a client for routes holds of {@code partitions} × 3 replicas. */
