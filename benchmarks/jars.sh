@@ -14,10 +14,11 @@ for module in client broker-agent voter embedded; do
     else
         project=(-pl "$module" -am) # the module comes last, and overwrites the file
     fi
-    mvn -B -q "${project[@]}" dependency:tree -Dscope=runtime "-DoutputFile=$tree" >&2
+    mvn -B -q -Djansi.noreset=true "${project[@]}" dependency:tree -Dscope=runtime "-DoutputFile=$tree" >&2
     jars=("$module/target/muster-$module-$version.jar")
     while IFS=: read -r _ artifact _ its_version _; do
-        jars+=("$dist/lib/$artifact-$its_version.jar")
+        jar=$dist/lib/$artifact-$its_version.jar
+        if [[ -e $jar ]]; then jars+=("$jar"); fi # the others are relocated into the jar of the broker agent
     done < <(grep -E ':(compile|runtime)$' "$tree")
     bytes=$(cat "${jars[@]}" | wc -c)
     printf "| \`muster-%s\` | %d | %d MB |\n" "$module" "${#jars[@]}" $(((bytes + 500000) / 1000000))

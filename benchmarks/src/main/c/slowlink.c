@@ -1,5 +1,6 @@
 /* slowlink DEVICE: creates a TUN device, and hands each packet that is routed into it back to the kernel, late or not at all.
- * Each line "DELAY_MS LOSS_PERCENT" on standard input sets the link, and is answered with "ok". Exits at the end of the input. */
+ * Each line "DELAY_MS LOSS_PERCENT" on standard input sets the link, and is answered with the number of packets since the last line.
+ * Exits at the end of the input. */
 #include <fcntl.h>
 #include <linux/if.h>
 #include <linux/if_tun.h>
@@ -37,7 +38,7 @@ int main(int argc, char **argv) {
     return 1;
   }
   int delay_ms = 0, loss_percent = 0;
-  unsigned first = 0, end = 0;
+  unsigned first = 0, end = 0, packets = 0;
   for (;;) {
     for (; first != end && queue[first % QUEUE].due_us <= now_us(); first++) {
       struct packet *due = &queue[first % QUEUE];
@@ -57,12 +58,14 @@ int main(int argc, char **argv) {
         fputs("slowlink: expected DELAY_MS LOSS_PERCENT\n", stderr);
         return 2;
       }
-      puts("ok");
+      printf("%u\n", packets);
+      packets = 0;
       fflush(stdout);
     }
     if (inputs[1].revents & POLLIN) {
       struct packet *next = &queue[end % QUEUE];
       next->length = read(tun, next->bytes, MTU);
+      packets++;
       next->due_us = now_us() + delay_ms * 1000LL;
       if (next->length > 0 && random() % 100 >= loss_percent) end++;
     }

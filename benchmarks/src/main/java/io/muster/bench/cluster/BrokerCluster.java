@@ -5,6 +5,7 @@ import io.muster.config.ports.FreePorts;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.storage.FileTree;
 import io.muster.metadata.storage.StorageDirectory;
+import io.muster.net.HostPort;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.ReadHistoryRequest;
@@ -12,6 +13,7 @@ import io.muster.task.Waits;
 import io.muster.testkit.process.ManagedProcess;
 import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +61,7 @@ final class BrokerCluster implements AutoCloseable {
     }
 
     /** Starts the voters, and waits for a controller. */
-    void startVoters(Map<String, String> environment) throws IOException {
+    void startVoters(Map<String, String> environment) throws IOException, InterruptedException {
         String quorum = VOTERS.stream().map(id -> id + "@" + newAddress(id)).collect(Collectors.joining(","));
         for (int id : VOTERS) {
             Path config = format(id, "controller", listeners.get(id - 1), "controller.quorum.voters=" + quorum);
@@ -73,7 +75,17 @@ final class BrokerCluster implements AutoCloseable {
             });
         }
         voters.forEach(ManagedProcess::start);
+        await("the voters' listeners", () -> listeners.stream().allMatch(BrokerCluster::listens));
         controller();
+    }
+
+    private static boolean listens(String address) {
+        HostPort listener = HostPort.parse(address);
+        try (Socket socket = new Socket(listener.host(), listener.port())) {
+            return socket.isConnected();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Starts a JVM with {@code count} brokers; each also gets the config line {@code setting}. */

@@ -78,7 +78,13 @@ public final class FaultScenes {
     }
 
     private void network(String title, int oneWayMs, int lossPercent) throws InterruptedException {
-        play(title, LONG, () -> link.ask(oneWayMs + " " + lossPercent), () -> link.ask("0 0"));
+        play(title, LONG, () -> link.ask(oneWayMs + " " + lossPercent), this::mendNetwork);
+    }
+
+    private void mendNetwork() {
+        if (Long.parseLong(link.ask("0 0")) == 0) {
+            throw new IllegalStateException("No packet passed the slow link, so the scene had no fault.");
+        }
     }
 
     private void delayDisks(Duration delay) {

@@ -13,7 +13,7 @@ final class SlowLink {
 
     private SlowLink() {}
 
-    /** Returns the process, which takes lines of {@code "ONE_WAY_DELAY_MS LOSS_PERCENT"}. */
+    /** Returns the process, which answers {@code "ONE_WAY_DELAY_MS LOSS_PERCENT"} with the number of packets since the last line. */
     static LineProcess insert(NetworkLab lab, String program, Path logs) throws IOException {
         LineProcess link = new LineProcess(inHub(lab, program, DEVICE), logs.resolve("slowlink.log"));
         link.ask("0 0"); // the device exists once it answers
