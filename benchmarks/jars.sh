@@ -14,7 +14,7 @@ for module in client broker-agent voter embedded; do
     else
         project=(-pl "$module" -am) # the module comes last, and overwrites the file
     fi
-    mvn -B -q -Djansi.noreset=true "${project[@]}" dependency:tree -Dscope=runtime "-DoutputFile=$tree" >&2
+    mvn -B -q "${project[@]}" dependency:tree -Dscope=runtime "-DoutputFile=$tree" >&2
     jars=("$module/target/muster-$module-$version.jar")
     while IFS=: read -r _ artifact _ its_version _; do
         jar=$dist/lib/$artifact-$its_version.jar

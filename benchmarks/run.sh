@@ -79,7 +79,8 @@ for part in "${parts[@]}"; do
         processes) compare ;;
         heap)
             bench HeapPerPartition
-            observe cluster.HeapPerReplica "$dist" 50000
+            observe cluster.HeapPerReplica "$dist" 50000 3
+            observe cluster.HeapPerReplica "$dist" 50000 1
             ;;
         placement) bench placement.PlacementFigures "${PARTITIONS:-10000}" "${BROKERS:-30}" ;;
     esac

@@ -8,6 +8,7 @@ import io.muster.metadata.storage.StorageDirectory;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DescribeQuorumRequest;
+import io.muster.rpc.v1.ListBrokersRequest;
 import io.muster.rpc.v1.ReadHistoryRequest;
 import io.muster.task.Waits;
 import io.muster.testkit.process.ManagedProcess;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -153,6 +155,11 @@ final class BrokerCluster implements AutoCloseable {
 
     void awaitServed(int partitions) throws InterruptedException {
         await("an owner for every partition", () -> BrokerJvm.valid(brokers).cardinality() == partitions);
+    }
+
+    /** Starts a strict read, which commits a log entry. */
+    CompletionStage<?> commit() {
+        return admin.listBrokers(ListBrokersRequest.newBuilder().setStrict(true).build());
     }
 
     /** How often the controller has fenced a broker that it considered failed. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** What an application sees of network and disk faults. Each of three zones is a network namespace with one voter and one broker. */
 public final class FaultScenes {
@@ -70,7 +71,7 @@ public final class FaultScenes {
         Table.header("fault", "longest gap", "leases that lapsed", "partitions released", "brokers fenced");
         network("round trip of 200 ms for 10 s", 100, 0);
         network("5 % packet loss for 10 s", 1, 5);
-        play("fsync stalls on all voters for 10 s", LONG, () -> delayDisks(LONG), () -> delayDisks(Duration.ZERO));
+        stallDisks();
         freeze("the controller is frozen for 5 s", List.of(cluster.controller()));
         freeze("all voters are frozen for 5 s", cluster.voters());
         network("20 % packet loss for 10 s", 1, 20);
@@ -85,6 +86,22 @@ public final class FaultScenes {
         if (Long.parseLong(link.ask("0 0")) == 0) {
             throw new IllegalStateException("No packet passed the slow link, so the scene had no fault.");
         }
+    }
+
+    /** An idle cluster writes nothing, so a request makes it use its disks. */
+    private void stallDisks() throws InterruptedException {
+        AtomicBoolean committed = new AtomicBoolean();
+        Runnable stall = () -> {
+            delayDisks(BrokerCluster.TIMEOUT);
+            cluster.commit().thenRun(() -> committed.set(true));
+        };
+        Runnable mend = () -> {
+            if (committed.get()) {
+                throw new IllegalStateException("An entry was committed, so the disks did not stall.");
+            }
+            delayDisks(Duration.ZERO);
+        };
+        play("fsync stalls on all voters for 10 s", LONG, stall, mend);
     }
 
     private void delayDisks(Duration delay) {
