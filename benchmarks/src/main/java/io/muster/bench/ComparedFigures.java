@@ -43,6 +43,7 @@ final class ComparedFigures {
     final String name;
     private final Function<Path, ComparedCluster> clusters;
     private final Map<Figure, List<Double>> samples = new EnumMap<>(Figure.class);
+    private final List<Double> exitsMs = new ArrayList<>();
     private final AtomicInteger created = new AtomicInteger();
 
     /** @param clusters prepares a cluster in an empty directory */
@@ -53,8 +54,16 @@ final class ComparedFigures {
 
     /** The median of the samples; NaN without any. */
     double median(Figure figure) {
-        List<Double> all = samples.get(figure);
-        return all == null
+        return median(samples.getOrDefault(figure, List.of()));
+    }
+
+    /** The median time that the kernel took to end a killed node. It closes the sockets last, so no failover can be faster. */
+    double exitMs() {
+        return median(exitsMs);
+    }
+
+    private static double median(List<Double> all) {
+        return all.isEmpty()
                 ? Double.NaN
                 : Latencies.median(all.stream().mapToDouble(Double::doubleValue).toArray());
     }
@@ -88,7 +97,7 @@ final class ComparedFigures {
             cluster.awaitIdle();
             int victim = cluster.controller();
             time(Figure.CONTROLLER_KILL, () -> {
-                cluster.kill(victim);
+                kill(cluster, victim);
                 createOne(cluster, 0).toCompletableFuture().join();
             });
             cluster.start(victim);
@@ -125,7 +134,7 @@ final class ComparedFigures {
             cluster.awaitIdle();
             int victim = cluster.controller() % ComparedCluster.NODES.size() + 1;
             time(i == 0 ? Figure.FIRST_BROKER_KILL : Figure.LATER_BROKER_KILL, () -> {
-                cluster.kill(victim);
+                kill(cluster, victim);
                 cluster.await("new leaders", () -> {
                     Map<Integer, Integer> led = cluster.leaders("large");
                     return cluster.running().stream()
@@ -139,6 +148,12 @@ final class ComparedFigures {
                 cluster.awaitBrokers();
             }
         }
+    }
+
+    private void kill(ComparedCluster cluster, int node) {
+        long beganNs = System.nanoTime();
+        cluster.kill(node);
+        exitsMs.add((System.nanoTime() - beganNs) / 1e6);
     }
 
     private void time(Figure figure, Runnable step) {

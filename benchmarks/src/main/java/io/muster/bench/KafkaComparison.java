@@ -39,6 +39,7 @@ public final class KafkaComparison {
         for (Figure figure : Figure.values()) {
             printRow(figure.label + " (" + figure.unit + ")", systems, system -> number(system.median(figure)));
         }
+        printRow("kill -9, until the process has ended (ms)", systems, system -> number(system.exitMs()));
         if (withKafka) {
             Files.writeString(Path.of(args[2]), ComparisonChart.svg(systems));
             System.out.println("\nThe chart is in " + args[2]);
