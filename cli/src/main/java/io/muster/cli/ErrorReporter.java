@@ -36,7 +36,11 @@ final class ErrorReporter implements IExecutionExceptionHandler, IParameterExcep
 
     @Override
     public int handleExecutionException(Exception e, CommandLine command, ParseResult parsed) {
-        PrintWriter err = command.getErr();
+        return report(e, command.getErr());
+    }
+
+    /** Prints the failure of a command and returns the exit code. */
+    int report(Exception e, PrintWriter err) {
         int code;
         if (e instanceof MusterException known) {
             String message = ConnectionAdvice.forClient(known);

@@ -1,6 +1,7 @@
 package io.muster.cli;
 
 import io.muster.cli.command.Listing;
+import io.muster.cli.command.node.NodeRunner;
 import io.muster.cli.input.NodeIds;
 import io.muster.cli.input.WholeNumber;
 import io.muster.cli.output.OutputFormat;
@@ -11,9 +12,12 @@ import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.security.Security;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.ParameterException;
@@ -42,6 +46,33 @@ public final class Main {
 
     /** Runs one command line and returns its exit code. */
     static int run(PrintWriter out, PrintWriter err, String... args) {
+        Optional<Path> nodeConfig = plainNodeConfig(args);
+        return nodeConfig.isPresent() ? runNode(nodeConfig.get(), err) : parseAndRun(out, err, args);
+    }
+
+    /** The file of {@code node -c FILE}, as services start a node. Building picocli's model would take longer than reading it. */
+    static Optional<Path> plainNodeConfig(String... args) {
+        boolean isPlain = args.length == 3
+                && args[0].equals("node")
+                && (args[1].equals("-c") || args[1].equals("--config"))
+                && !args[2].startsWith("-") // may be an option
+                && !args[2].startsWith("@"); // may be a file of arguments
+        try {
+            return isPlain ? Optional.of(Path.of(args[2])) : Optional.empty();
+        } catch (InvalidPathException e) {
+            return Optional.empty(); // the parser reports it
+        }
+    }
+
+    private static int runNode(Path config, PrintWriter err) {
+        try {
+            return new NodeRunner(err).run(config);
+        } catch (InterruptedException | RuntimeException e) {
+            return new ErrorReporter(new MusterCommand(), List.of()).report(e, err);
+        }
+    }
+
+    private static int parseAndRun(PrintWriter out, PrintWriter err, String... args) {
         String[] line = helpLast(args);
         MusterCommand root = new MusterCommand();
         ErrorReporter reporter = new ErrorReporter(root, List.of(line));

@@ -2,13 +2,17 @@ package io.muster.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
@@ -36,6 +40,26 @@ class MusterCommandTest {
     void otherwiseAllAreBuilt(String first) {
         assertThat(new MusterCommand().commandLine(first, "list").getSubcommands())
                 .containsOnlyKeys(ALL.keySet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-c", "--config"})
+    void aPlainNodeCommandSkipsTheParserAndReportsTheSameErrors(String option, @TempDir Path dir) throws IOException {
+        Path invalid = Files.writeString(dir.resolve("invalid.properties"), "node.id=one\n");
+        for (Path file : List.of(invalid, dir.resolve("missing.properties"))) {
+            assertThat(Main.plainNodeConfig("node", option, file.toString())).contains(file);
+
+            Outcome plain = Outcome.muster("node", option, file.toString());
+
+            assertThat(plain.code()).isEqualTo(2);
+            assertThat(plain).isEqualTo(Outcome.muster("node", option, file.toString(), "--workload", "none"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node -c --help", "node -c @arguments", "node -c a --verbose", "node -c a\0b", "config -c a"})
+    void anyOtherCommandIsParsed(String line) {
+        assertThat(Main.plainNodeConfig(line.split(" ", -1))).isEmpty();
     }
 
     @Test
