@@ -3,6 +3,7 @@ package io.muster.config;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ public record ConfigKey<T>(
         Set<Role> roles,
         String meaning) {
     private static final String ENVIRONMENT_PREFIX = "MUSTER_";
+    private static final Pattern SEPARATOR = Pattern.compile("[^A-Za-z0-9]");
 
     /** Whether a key must be set. */
     public enum Presence {
@@ -92,6 +94,17 @@ public record ConfigKey<T>(
      * program that embeds it, and are not read.
      */
     public String unprefixedName() {
-        return name.replaceAll("[^A-Za-z0-9]", "_").toUpperCase(java.util.Locale.ROOT);
+        return SEPARATOR.matcher(name).replaceAll("_").toUpperCase(java.util.Locale.ROOT);
+    }
+
+    /** A key is identified by its name. The JVM would generate the comparison of all components at every start. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ConfigKey<?> key && name.equals(key.name);
+    }
+
+    @Override
+    public int hashCode() {
+        return name.hashCode();
     }
 }
