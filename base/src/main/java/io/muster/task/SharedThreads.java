@@ -18,7 +18,8 @@ public final class SharedThreads {
     /** The pause before a task is started again after the system has refused a thread. */
     private static final long RETRY_MS = 100;
 
-    private static final ScheduledThreadPoolExecutor TIMER = Threads.timer(task -> shared(Threads.daemon("muster-timer", task)));
+    private static final ScheduledThreadPoolExecutor TIMER =
+            Threads.timer(task -> shared(Threads.daemon("muster-timer", task)));
 
     /** For tasks that block. */
     public static final Executor BLOCKING = Threads.elastic(task -> shared(Threads.daemon("muster-task", task)));

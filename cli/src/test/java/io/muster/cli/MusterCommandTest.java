@@ -57,7 +57,8 @@ class MusterCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"node -c --help", "node -c @arguments", "node -c a --verbose", "node -c a\0b", "config -c a"})
+    @ValueSource(
+            strings = {"node -c --help", "node -c @arguments", "node -c a --verbose", "node -c a\0b", "config -c a"})
     void anyOtherCommandIsParsed(String line) {
         assertThat(Main.plainNodeConfig(line.split(" ", -1))).isEmpty();
     }

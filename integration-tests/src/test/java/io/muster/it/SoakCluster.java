@@ -137,15 +137,18 @@ final class SoakCluster {
                         .as(() -> "node " + node.id() + " is running\n" + node.tail())
                         .isTrue());
         cluster.awaitUnfenced(ALL.stream().mapToInt(Integer::intValue).toArray());
-        cluster.awaitThat("all replicas are ready", () -> cluster.partitions().stream()
-                .allMatch(partition -> partition.getPhase() == PartitionPhase.STEADY
-                        && partition.getReadyCount() == partition.getReplicasCount()));
+        cluster.awaitThat(
+                "all replicas are ready",
+                () -> cluster.partitions().stream()
+                        .allMatch(partition -> partition.getPhase() == PartitionPhase.STEADY
+                                && partition.getReadyCount() == partition.getReplicasCount()));
     }
 
     void awaitDroppedExcept(String topic) {
         for (Host host : hosts) {
             cluster.awaitThat(
-                    "the replicas of deleted topics are dropped from " + host.files().dataDir(),
+                    "the replicas of deleted topics are dropped from "
+                            + host.files().dataDir(),
                     () -> host.files().replicasExcept(topic).isEmpty());
         }
     }

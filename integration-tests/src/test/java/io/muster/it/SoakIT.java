@@ -62,7 +62,11 @@ class SoakIT {
                 Identity anna = certificates.identity(Certificates.ANNA);
                 Credentials operator = Credentials.read(Path.of(certificates.config(Certificates.ANNA)));
                 ProcessCluster cluster = ProcessCluster.prepare(
-                        dir, SoakCluster.VOTERS, nodes - SoakCluster.VOTERS, List.of(), certificates.required(SETTINGS))) {
+                        dir,
+                        SoakCluster.VOTERS,
+                        nodes - SoakCluster.VOTERS,
+                        List.of(),
+                        certificates.required(SETTINGS))) {
             cluster.connectWith(Channels.tls(anna));
             SoakCluster soaked = new SoakCluster(cluster, example.classes(), report);
             soaked.startAll();

@@ -99,7 +99,8 @@ final class BrokerCluster implements AutoCloseable {
         command.add("-Dlogback.configurationFile=" + distribution.resolve("conf/logback.xml"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Members.class.getName()));
         for (int i = 0; i < count; i++) {
-            command.add(format(nextBrokerId++, "broker", newAddress(host), setting).toString());
+            command.add(
+                    format(nextBrokerId++, "broker", newAddress(host), setting).toString());
         }
         BrokerJvm jvm = new BrokerJvm(new LineProcess(command, log));
         brokers.add(jvm);

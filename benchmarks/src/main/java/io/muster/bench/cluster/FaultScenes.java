@@ -138,8 +138,9 @@ public final class FaultScenes {
         List<BitSet> owned = List.of();
         List<BitSet> before;
         do {
-            cluster.await("work for every broker", () -> cluster.brokers().stream()
-                    .allMatch(jvm -> jvm.valid().cardinality() >= PARTITIONS / 4));
+            cluster.await(
+                    "work for every broker",
+                    () -> cluster.brokers().stream().allMatch(jvm -> jvm.valid().cardinality() >= PARTITIONS / 4));
             cluster.awaitServed(PARTITIONS);
             before = owned;
             owned = cluster.brokers().stream().map(BrokerJvm::valid).toList();

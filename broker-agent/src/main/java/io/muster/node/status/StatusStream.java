@@ -37,8 +37,7 @@ final class StatusStream implements AutoCloseable {
     private final MusterAdmin admin;
     private final String head;
     private final BooleanSupplier knowsController;
-    private final ScheduledExecutorService thread =
-            Threads.timer(Threads.daemons("muster-status"));
+    private final ScheduledExecutorService thread = Threads.timer(Threads.daemons("muster-status"));
     private final Semaphore places = new Semaphore(VIEWERS_MAX);
     private CompletableFuture<String> query = CompletableFuture.completedFuture(IndexPage.NO_STATUS);
     private long nextQueryNs = System.nanoTime();

@@ -103,7 +103,9 @@ public final class DecisionLoop implements Submitter, DutyQueue {
 
     /** The image that the next decision would be made against; empty when this is not the controller. */
     public MetadataImage speculative() {
-        return leadership == null ? MetadataImage.EMPTY : leadership.speculation().image();
+        return leadership == null
+                ? MetadataImage.EMPTY
+                : leadership.speculation().image();
     }
 
     /** Commands that wait for a decision, those on their way here included. An estimate when read from another thread. */

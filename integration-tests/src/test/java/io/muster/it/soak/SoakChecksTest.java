@@ -75,7 +75,8 @@ class SoakChecksTest {
             Files.createFile(files.dataDir().resolve(name));
         }
 
-        assertThat(files.replicasExcept("orders")).containsExactly(files.dataDir().resolve("orders-2.7.1.log"));
+        assertThat(files.replicasExcept("orders"))
+                .containsExactly(files.dataDir().resolve("orders-2.7.1.log"));
     }
 
     @Test

@@ -51,7 +51,8 @@ public final class SoakReport {
     /** Keeps a node's threads and class histogram. The difference between two of these files shows what leaks. */
     public void usage(int node, String usage) throws IOException {
         Path files = Files.createDirectories(dir.resolve("usage"));
-        Files.writeString(files.resolve("node-%d-%05ds.txt".formatted(node, elapsed().toSeconds())), usage);
+        Files.writeString(
+                files.resolve("node-%d-%05ds.txt".formatted(node, elapsed().toSeconds())), usage);
     }
 
     /** Writes {@code result.txt}, and returns the violations. A gauge that grows is one only if {@code isJudged}. */

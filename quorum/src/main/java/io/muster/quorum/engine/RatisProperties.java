@@ -97,7 +97,8 @@ final class RatisProperties {
         RaftServerConfigKeys.Log.setPreallocatedSize(p, PREALLOCATED_BYTES);
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 3);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, APPEND_BYTES);
-        // The default backs off to 5 s, which delays a returning voter. Only the first retries are immediate, because those to a dead
+        // The default backs off to 5 s, which delays a returning voter. Only the first retries are immediate, because
+        // those to a dead
         // leader compete with its successor's first decisions.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(p, "1ms,4, 50ms,2, 200ms,1000000");
         // the default keeps two appends 1 ms apart, and spins meanwhile; the controller batches its entries itself

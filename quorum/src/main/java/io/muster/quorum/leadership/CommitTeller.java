@@ -1,9 +1,9 @@
 package io.muster.quorum.leadership;
 
-import io.muster.quorum.wire.RatisReflection;
-import java.lang.reflect.Field;
 import io.muster.logging.SafeLogger;
+import io.muster.quorum.wire.RatisReflection;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

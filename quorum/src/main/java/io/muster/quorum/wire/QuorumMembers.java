@@ -1,17 +1,16 @@
 package io.muster.quorum.wire;
 
-import java.util.function.Supplier;
-import org.apache.ratis.util.MemoizedSupplier;
-import java.util.HashMap;
 import io.muster.config.Voter;
 import io.muster.net.HostPort;
 import io.muster.quorum.NewestVoters;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -19,6 +18,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -140,9 +140,13 @@ public final class QuorumMembers {
                         .map(peer -> addresses.getOrDefault(peer.getId(), peer))
                         .sorted(Comparator.comparingInt(peer -> RatisIds.nodeId(peer.getId())))
                         .toList();
-        var next = new Listing(configuration, addresses, peers, MemoizedSupplier.valueOf(() -> peers.stream()
-                .map(peer -> new Voter(RatisIds.nodeId(peer.getId()), HostPort.parse(peer.getAddress())))
-                .toList()));
+        var next = new Listing(
+                configuration,
+                addresses,
+                peers,
+                MemoizedSupplier.valueOf(() -> peers.stream()
+                        .map(peer -> new Voter(RatisIds.nodeId(peer.getId()), HostPort.parse(peer.getAddress())))
+                        .toList()));
         listing = next;
         return next;
     }

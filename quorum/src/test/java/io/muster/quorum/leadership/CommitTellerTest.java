@@ -49,8 +49,12 @@ class CommitTellerTest {
 
             assertTimeoutPreemptively(PATIENCE, () -> {
                 for (int offset = 2; offset < 2 + 2 * series; offset += 2) {
-                    append(leader, offset, creation(offset)).toCompletableFuture().join();
-                    append(leader, offset + 1, creation(offset + 1)).toCompletableFuture().join();
+                    append(leader, offset, creation(offset))
+                            .toCompletableFuture()
+                            .join();
+                    append(leader, offset + 1, creation(offset + 1))
+                            .toCompletableFuture()
+                            .join();
                     quorum.awaitOffset(offset + 2L);
                 }
             });

@@ -1,6 +1,5 @@
 package io.muster.voter.peers;
 
-import java.util.Map;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
@@ -18,6 +17,7 @@ import io.muster.rpc.v1.PromiseReport;
 import io.muster.rpc.v1.PromiseReportRequest;
 import io.muster.rpc.v1.SessionServiceGrpc;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,5 @@
 package io.muster.voter.peers;
 
-import io.muster.net.HostLookup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +9,7 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
 import io.muster.client.transport.Channels;
+import io.muster.net.HostLookup;
 import io.muster.net.HostPort;
 import io.muster.node.rpc.NodeService;
 import io.muster.node.rpc.RpcServer;

@@ -1,6 +1,5 @@
 package io.muster.controller.rpc.feed;
 
-import java.util.concurrent.ThreadPoolExecutor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.muster.controller.decide.request.CheckedFields;
@@ -19,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -48,7 +48,8 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
     private final AtomicBoolean pumping = new AtomicBoolean();
     private final ScheduledExecutorService pump =
             Executors.newSingleThreadScheduledExecutor(Threads.daemons("muster-feed"));
-    private final ExecutorService renderer = Threads.serial("muster-feed-snapshot", new ThreadPoolExecutor.AbortPolicy());
+    private final ExecutorService renderer =
+            Threads.serial("muster-feed-snapshot", new ThreadPoolExecutor.AbortPolicy());
     private final Backlog backlog = new Backlog(MAX_BACKLOG_BYTES);
     private final SnapshotCache snapshots;
     /** The watchers are looked at again soon. On the feed's thread. */
