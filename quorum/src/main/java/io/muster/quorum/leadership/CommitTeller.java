@@ -249,6 +249,10 @@ public final class CommitTeller {
         public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
             rewindToUnacknowledgedEntry();
+            // With too many unacknowledged entries, Ratis would answer every reply of the follower with the next heartbeat.
+            if (heartbeat && hasPendingDataRequests() && getHeartbeatWaitTimeMs() > 0) {
+                return null;
+            }
             AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || needsNewStream);
             needsNewStream = false;
             // While entries are unacknowledged, an empty append would not carry the index.
