@@ -1,0 +1,48 @@
+package io.muster.voter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
+import io.muster.client.locate.NodeQuestions;
+import io.muster.client.transport.Channels;
+import io.muster.net.HostPort;
+import io.muster.node.rpc.RpcServer;
+import io.muster.rpc.v1.DescribeNodeReply;
+import io.muster.rpc.v1.DescribeNodeRequest;
+import io.muster.rpc.v1.NodeServiceGrpc;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class PeerLogsTest {
+    @Test
+    void closeEndsTheQuestionsToASilentVoter() throws Exception {
+        var asked = new CompletableFuture<Context>();
+        var silent = new NodeServiceGrpc.NodeServiceImplBase() {
+            @Override
+            public void describeNode(DescribeNodeRequest request, StreamObserver<DescribeNodeReply> reply) {
+                asked.complete(Context.current());
+            }
+        };
+        try (RpcServer server = RpcServer.open(new InetSocketAddress("127.0.0.1", 0), List.of(silent), builder -> {})) {
+            var address = new HostPort("127.0.0.1", server.port());
+            var logs = new PeerLogs(
+                    new NodeQuestions(Channels.plain()),
+                    address,
+                    List.of(address),
+                    () -> 0,
+                    reply -> false,
+                    (from, reply) -> {});
+            var answers = CompletableFuture.supplyAsync(logs::everybodyEvenIfSlow);
+            Context question = asked.get(30, TimeUnit.SECONDS);
+
+            logs.close();
+
+            assertThat(answers.get(30, TimeUnit.SECONDS)).isEmpty();
+            assertThat(question.getDeadline().timeRemaining(TimeUnit.SECONDS)).isPositive();
+        }
+    }
+}
