@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,7 +38,7 @@ public final class OtherVotersClient implements SecondVoter, ReportSource, AutoC
     private static final long REPORT_TIMEOUT_MS = 2_000;
 
     /** The interval of the requests that test an open connection. */
-    private static final long PING_NS = TimeUnit.SECONDS.toNanos(4);
+    static final long PING_NS = TimeUnit.SECONDS.toNanos(4);
 
     private static final ConfirmDeathRequest PING =
             ConfirmDeathRequest.newBuilder().setBrokerId(-1).build();
@@ -48,6 +49,7 @@ public final class OtherVotersClient implements SecondVoter, ReportSource, AutoC
     private final Supplier<Set<Integer>> reporters;
     private final IntFunction<Optional<HostPort>> listeners;
     private final List<HostPort> bootstrap;
+    private final LongSupplier nanoClock;
 
     /** The voters whose report is outstanding. */
     private final Set<HostPort> awaited = ConcurrentHashMap.newKeySet();
@@ -68,7 +70,8 @@ public final class OtherVotersClient implements SecondVoter, ReportSource, AutoC
             Supplier<Set<Integer>> otherVoters,
             Supplier<Set<Integer>> reporters,
             IntFunction<Optional<HostPort>> listeners,
-            List<HostPort> bootstrap) {
+            List<HostPort> bootstrap,
+            LongSupplier nanoClock) {
         this.channels = new OpenChannels(channels);
         this.reportRequest =
                 PromiseReportRequest.newBuilder().setClusterId(clusterId).build();
@@ -76,6 +79,7 @@ public final class OtherVotersClient implements SecondVoter, ReportSource, AutoC
         this.reporters = reporters;
         this.listeners = listeners;
         this.bootstrap = List.copyOf(bootstrap);
+        this.nanoClock = nanoClock;
     }
 
     @Override
@@ -90,7 +94,7 @@ public final class OtherVotersClient implements SecondVoter, ReportSource, AutoC
     public void keepConnected() {
         Set<HostPort> servers = servers(otherVoters().stream());
         pingedNs.keySet().retainAll(servers);
-        long nowNs = System.nanoTime();
+        long nowNs = nanoClock.getAsLong();
         for (HostPort server : servers) {
             if (!channels.isReady(server) || nowNs - pingedNs.getOrDefault(server, nowNs - PING_NS) >= PING_NS) {
                 ask(
