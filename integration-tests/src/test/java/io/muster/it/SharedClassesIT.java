@@ -77,11 +77,11 @@ class SharedClassesIT {
             cluster.awaitUnfenced(1, 2, 3);
             // a proof of death, and a failover
             int victim = cluster.controllerId() % 3 + 1;
-            cluster.awaitThat(
-                    "its address is verified",
-                    () -> cluster.broker(victim).getAddress() == AddressState.ADDRESS_VERIFIED);
-            cluster.node(victim).kill();
-            cluster.awaitState(BrokerState.FENCED, victim);
+            kill(cluster, victim);
+            cluster.node(victim).startWith(recorded("rejoined"));
+            cluster.awaitUnfenced(1, 2, 3);
+            // an election after the leader's death
+            kill(cluster, cluster.controllerId());
             cluster.nodes().stream().filter(NodeProcess::isAlive).forEach(NodeProcess::stop);
         }
         try (var files = Files.newDirectoryStream(dir, "*.classes")) {
@@ -104,6 +104,13 @@ class SharedClassesIT {
         assertThat(missing)
                 .as("classes that %s lacks; write it anew by running this test with -Drewrite=true", LIST)
                 .hasSizeLessThan(ours.size() / 5);
+    }
+
+    private static void kill(ProcessCluster cluster, int node) {
+        cluster.awaitThat(
+                "its address is verified", () -> cluster.broker(node).getAddress() == AddressState.ADDRESS_VERIFIED);
+        cluster.node(node).kill();
+        cluster.awaitState(BrokerState.FENCED, node);
     }
 
     private static void openStatusPage(NodeProcess node) throws IOException {
