@@ -249,7 +249,8 @@ public final class CommitTeller {
         public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
             rewindToUnacknowledgedEntry();
-            // With too many unacknowledged entries, Ratis would answer every reply of the follower with the next heartbeat.
+            // With too many unacknowledged entries, Ratis would answer every reply of the follower with the next
+            // heartbeat.
             if (heartbeat && hasPendingDataRequests() && getHeartbeatWaitTimeMs() > 0) {
                 return null;
             }
