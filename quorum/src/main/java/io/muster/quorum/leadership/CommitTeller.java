@@ -246,7 +246,7 @@ public final class CommitTeller {
         }
 
         @Override
-        public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+        public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
             rewindToUnacknowledgedEntry();
             // With too many unacknowledged entries, Ratis would answer every reply of the follower with the next
