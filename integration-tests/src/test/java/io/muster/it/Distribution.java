@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,14 +45,9 @@ final class Distribution {
         return HOME;
     }
 
-    /** Its jars, in the order of the launcher: those of Bouncy Castle come last. */
+    /** Its jars, in the order of the launcher. */
     static String classPath() {
-        return libraryFiles(".jar").stream()
-                .sorted(Comparator.comparing(
-                                (Path jar) -> jar.getFileName().toString().startsWith("bc"))
-                        .thenComparing(Path::toString))
-                .map(Path::toString)
-                .collect(Collectors.joining(":"));
+        return libraryFiles(".jar").stream().map(Path::toString).sorted().collect(Collectors.joining(":"));
     }
 
     /** An archive of loaded classes that the launcher has made since the jars were built. It shortens the start of a JVM. */
