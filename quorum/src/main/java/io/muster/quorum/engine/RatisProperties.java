@@ -98,8 +98,7 @@ final class RatisProperties {
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 3);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, APPEND_BYTES);
         // The default backs off to 5 s, which delays a returning voter. Only the first retries are immediate, because
-        // those to a dead
-        // leader compete with its successor's first decisions.
+        // those to a dead leader compete with its successor's first decisions.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(p, "1ms,4, 50ms,2, 200ms,1000000");
         // the default keeps two appends 1 ms apart, and spins meanwhile; the controller batches its entries itself
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(p, TimeDuration.ZERO);

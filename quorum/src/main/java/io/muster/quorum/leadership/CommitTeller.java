@@ -249,8 +249,7 @@ public final class CommitTeller {
         public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
             rewindToUnacknowledgedEntry();
-            // With too many unacknowledged entries, Ratis would answer every reply of the follower with the next
-            // heartbeat.
+            // With too many unacknowledged entries, Ratis would answer every reply with another heartbeat.
             if (heartbeat && hasPendingDataRequests() && getHeartbeatWaitTimeMs() > 0) {
                 return null;
             }
