@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -20,6 +22,7 @@ import org.apache.ratis.server.RaftServer;
  */
 public final class Handover {
     private static final long TIMEOUT_MS = 2000;
+    private static final Executor BACKOFF = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
     private Handover() {}
 
@@ -56,16 +59,45 @@ public final class Handover {
                 .filter(id -> RatisIds.nodeId(id) == target.nodeId())
                 .findFirst()
                 .orElse(null);
-        if (successor == null) {
-            return CompletableFuture.completedFuture(false);
+        return successor == null
+                ? CompletableFuture.completedFuture(false)
+                : transfer(server, division, successor, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs));
+    }
+
+    /** Ratis never cancels the timeout of a finished transfer, and it fails whichever is pending. So this retries until the deadline. */
+    private static CompletableFuture<Boolean> transfer(
+            RaftServer server, RaftServer.Division division, RaftPeerId successor, long deadlineNs) {
+        long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
+        RaftPeerId leader = division.getInfo().getLeaderId();
+        if (leftMs <= 0 || (leader != null && !leader.equals(server.getId()))) {
+            return CompletableFuture.completedFuture(successor.equals(leader));
+        }
+        if (!division.getInfo().isLeader()) {
+            // A request could block: during an election, Ratis holds its lock while it writes the term to disk.
+            return retry(server, division, successor, deadlineNs);
         }
         var request = new TransferLeadershipRequest(
-                ClientId.randomId(), server.getId(), division.getMemberId().getGroupId(), 0, successor, timeoutMs);
+                ClientId.randomId(), server.getId(), division.getMemberId().getGroupId(), 0, successor, leftMs);
         try {
             return server.transferLeadershipAsync(request)
-                    .handle((RaftClientReply reply, Throwable error) -> error == null && reply.isSuccess());
+                    .thenCompose(reply -> isUndecided(reply)
+                            ? retry(server, division, successor, deadlineNs)
+                            : CompletableFuture.completedFuture(reply.isSuccess()))
+                    .exceptionally(error -> false);
         } catch (IOException e) {
             return CompletableFuture.completedFuture(false);
         }
+    }
+
+    private static CompletableFuture<Boolean> retry(
+            RaftServer server, RaftServer.Division division, RaftPeerId successor, long deadlineNs) {
+        return CompletableFuture.completedFuture(successor)
+                .thenComposeAsync(same -> transfer(server, division, same, deadlineNs), BACKOFF);
+    }
+
+    /** True if this division has just stepped down, or if the transfer timed out, which only the message shows. */
+    private static boolean isUndecided(RaftClientReply reply) {
+        return reply.getNotLeaderException() != null
+                || String.valueOf(reply.getTransferLeadershipException()).contains("TIMED_OUT");
     }
 }
