@@ -27,8 +27,8 @@ public interface AgentOutputs {
     /** False if the application leaves this method to its default for the partition. The core then skips the steps that only serve the call. */
     boolean isImplemented(CallbackKind kind, Partition partition);
 
-    /** True if a call of this kind would do nothing and succeed, whatever the partition. */
-    default boolean ignores(CallbackKind kind) {
+    /** Asked before the first {@code prepare} of a stateless replica. If true, the call would do nothing, and it counts as made. */
+    default boolean skipPrepare(Partition partition) {
         return false;
     }
 

@@ -52,7 +52,7 @@ final class ReplicaCalls {
 
     /** A new replica without durable data is prepared at once if the application has no {@code prepare}. Returns true if it was. */
     boolean skipPrepare(LocalReplica replica) {
-        boolean skips = replica.isNewAndStateless() && outputs.ignores(CallbackKind.PREPARE);
+        boolean skips = replica.isNewAndStateless() && outputs.skipPrepare(replica.partition());
         if (skips) {
             replica.skipPrepare();
         }

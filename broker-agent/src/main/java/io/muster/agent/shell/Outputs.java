@@ -50,13 +50,13 @@ record Outputs(
     }
 
     @Override
-    public boolean ignores(CallbackKind kind) {
-        return application.ignores(kind);
+    public boolean skipPrepare(Partition partition) {
+        return application.ignores(CallbackKind.PREPARE);
     }
 
     @Override
     public void run(Callback callback) {
-        if (ignores(callback.kind())) {
+        if (application.ignores(callback.kind())) {
             inbox.callbackReturned(callback, null);
         } else {
             runner.run(callback);

@@ -36,7 +36,7 @@ class AgentPreparationTest {
 
     @Test
     void withoutAPrepareMethodANewReplicaLeadsAtOnce() {
-        rig.ignored.add(CallbackKind.PREPARE);
+        rig.hasPrepare = false;
 
         rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
 
@@ -45,7 +45,7 @@ class AgentPreparationTest {
 
     @Test
     void withoutAPrepareMethodAnAddedReplicaIsReportedReadyAndLaterDropped() {
-        rig.ignored.add(CallbackKind.PREPARE);
+        rig.hasPrepare = false;
         rig.apply(rig.log.register(2, "other"));
         rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, NONE, 2));
 
@@ -60,7 +60,7 @@ class AgentPreparationTest {
 
     @Test
     void aDurableReplicaTakesEveryStepEvenWithoutAPrepareMethod() {
-        rig.ignored.add(CallbackKind.PREPARE);
+        rig.hasPrepare = false;
 
         rig.apply(rig.log.create("orders", StateKind.STATE_DURABLE, 1, ME, ME));
 

@@ -52,8 +52,8 @@ final class AgentRig implements AgentOutputs, AgentListener {
     final List<String> leaseEvents = new ArrayList<>();
     /** The optional callbacks of the application. */
     final Set<CallbackKind> implemented = EnumSet.noneOf(CallbackKind.class);
-    /** The calls that would do nothing. */
-    final Set<CallbackKind> ignored = EnumSet.noneOf(CallbackKind.class);
+
+    boolean hasPrepare = true;
     /** What the controller says of optional hand-overs; null for one of an earlier release. */
     @Nullable
     OptionalReleases optionalReleases;
@@ -110,8 +110,8 @@ final class AgentRig implements AgentOutputs, AgentListener {
     }
 
     @Override
-    public boolean ignores(CallbackKind kind) {
-        return ignored.contains(kind);
+    public boolean skipPrepare(Partition partition) {
+        return !hasPrepare;
     }
 
     @Override

@@ -349,6 +349,13 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     }
 
     @Override
+    public boolean skipPrepare(Partition partition) {
+        boolean skipped = shared.features().has(SimFeature.SKIPPED_PREPARE) && work.skipPrepare(partition);
+        shared.features().useIf(skipped, SimFeature.SKIPPED_PREPARE);
+        return skipped;
+    }
+
+    @Override
     public void run(Callback callback) {
         work.run(callback);
     }

@@ -81,10 +81,10 @@ record Mix(
 
     static Mix draw(long seed) {
         SplittableRandom random = new SplittableRandom(seed).split();
-        Set<SimFeature> features = subset(SimFeature.class, 0.55, random);
+        Set<SimFeature> features = subset(EnumSet.complementOf(EnumSet.of(SimFeature.SKIPPED_PREPARE)), 0.55, random);
         features.removeAll(INCIDENTAL);
-        Set<FaultKind> faults = subset(FaultKind.class, random.nextDouble(0.1, 0.9), random);
-        Set<OperatorCommand> commands = subset(OperatorCommand.class, random.nextDouble(0.2, 1), random);
+        Set<FaultKind> faults = subset(EnumSet.allOf(FaultKind.class), random.nextDouble(0.1, 0.9), random);
+        Set<OperatorCommand> commands = subset(EnumSet.allOf(OperatorCommand.class), random.nextDouble(0.2, 1), random);
         if (features.contains(SimFeature.AUTOMATIC_IDS)) {
             commands.add(OperatorCommand.ADD_BROKER);
         }
@@ -107,6 +107,10 @@ record Mix(
         }
         List<Incident> incidents = Arrays.asList(Incident.values());
         Collections.shuffle(incidents, new Random(random.nextLong()));
+        // Drawn last, so that it does not change the rest of a known seed's mix.
+        if (random.nextInt(3) == 0) {
+            features.add(SimFeature.SKIPPED_PREPARE);
+        }
         return of(features, faults, commands).endingWith(incidents);
     }
 
@@ -116,8 +120,8 @@ record Mix(
                 features, faults, commands.stream().sorted().map(List::of).toList());
     }
 
-    private static <E extends Enum<E>> Set<E> subset(Class<E> type, double share, SplittableRandom random) {
-        Set<E> subset = EnumSet.allOf(type);
+    private static <E extends Enum<E>> Set<E> subset(EnumSet<E> all, double share, SplittableRandom random) {
+        Set<E> subset = EnumSet.copyOf(all);
         subset.removeIf(each -> random.nextDouble() >= share);
         return subset;
     }

@@ -80,6 +80,11 @@ public abstract class BrokerWork {
     /** See {@link io.muster.agent.core.AgentOutputs#isImplemented}. */
     public abstract boolean isImplemented(CallbackKind kind, Partition partition);
 
+    /** See {@link io.muster.agent.core.AgentOutputs#skipPrepare}. */
+    public boolean skipPrepare(Partition partition) {
+        return false;
+    }
+
     abstract void run(Callback callback, long takesNs);
 
     /** The broker has become the owner of a partition. */

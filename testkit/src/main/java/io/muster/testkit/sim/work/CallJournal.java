@@ -106,6 +106,13 @@ public final class CallJournal {
         }
     }
 
+    void skippedPrepare(Partition partition) {
+        Entry entry = of(partition);
+        entry.failed = null;
+        entry.prepared = true;
+        entry.changes++;
+    }
+
     /** The application has reported that the replica failed. */
     void replicaFailed(Partition partition) {
         of(partition).prepared = false;

@@ -72,10 +72,14 @@ final class LocalCopies {
     /** A callback begins. */
     void began(Callback callback) {
         if (callback.kind() == CallbackKind.PREPARE) {
-            prepared.put(callback.partition().toString(), callback.partition());
+            beganPrepare(callback.partition());
         } else if (callback.kind() == CallbackKind.RELEASE) {
             leading.remove(callback.partition());
         }
+    }
+
+    void beganPrepare(Partition partition) {
+        prepared.put(partition.toString(), partition);
     }
 
     /**

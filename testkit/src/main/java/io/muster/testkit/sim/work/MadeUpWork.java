@@ -63,6 +63,16 @@ final class MadeUpWork extends BrokerWork {
     }
 
     @Override
+    public boolean skipPrepare(Partition partition) {
+        boolean skips = !isDurable(partition);
+        if (skips) {
+            copies.beganPrepare(partition);
+            journal().skippedPrepare(partition);
+        }
+        return skips;
+    }
+
+    @Override
     void run(Callback callback, long takesNs) {
         Ownership led = callback.kind() == CallbackKind.LEAD ? callback.ownership() : null;
         UnfinishedLead mark = led == null

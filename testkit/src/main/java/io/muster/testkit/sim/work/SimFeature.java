@@ -45,5 +45,7 @@ public enum SimFeature {
     /** A partition was granted while the controller renewed the leases. If enabled, the log starts at the last such format level. */
     CONTROLLER_LEASES,
     /** A partition was granted while the voters renewed the leases. */
-    MAJORITY_LEASES
+    MAJORITY_LEASES,
+    /** A new stateless replica became ready without a call of {@code prepare}. */
+    SKIPPED_PREPARE
 }
