@@ -45,7 +45,7 @@ final class FragileVoter implements LogListener, PeerLogProbe, AutoCloseable {
         storage.countStart();
         VoterAdmission.enterNewestQuorum(storage, this);
         log = new RatisMetadataLog(settings, storage);
-        admission = new VoterAdmission(storage, log.voters(), this);
+        admission = new VoterAdmission(storage, log.raftId(), log.voters(), this);
     }
 
     /** Returns once it takes part. */

@@ -44,6 +44,7 @@ public final class VoterAdmission {
 
     private final StorageDirectory storage;
     private final VoterMilestones milestones;
+    private final String raftId;
     /** The voters as this one knew them when it started. */
     private final List<Voter> voters;
 
@@ -67,10 +68,12 @@ public final class VoterAdmission {
     private volatile String waits = "it has not contacted the other voters yet";
 
     /**
-     * @param voters the voters, as the log on this disk names them, or else the initial ones; empty for a voter that waits to be added
+     * @param raftId the id with which its log starts; the node id only for an initial voter
+     * @param voters the voters, as the log on this disk names them, or else the initial ones; empty if there are neither
      * @throws MusterException CORRUPT if the records of other voters cannot be read
      */
-    public VoterAdmission(StorageDirectory storage, List<Voter> voters, PeerLogProbe probe) {
+    public VoterAdmission(StorageDirectory storage, String raftId, List<Voter> voters, PeerLogProbe probe) {
+        this.raftId = raftId;
         this.storage = storage;
         this.milestones = new VoterMilestones(storage);
         this.voters = List.copyOf(voters);
@@ -201,9 +204,13 @@ public final class VoterAdmission {
         }
     }
 
-    /** True for a voter that waits to be added, or was added and never answered anybody. */
+    /** True for a voter that waits to be added, or was added and never answered anybody. It may have a part of the log. */
     public boolean isNewcomer() {
-        return voters.isEmpty() && !milestones.wasAdmitted();
+        return !hasInitialId() && !milestones.wasAdmitted();
+    }
+
+    private boolean hasInitialId() {
+        return raftId.equals(Integer.toString(nodeId));
     }
 
     /** This voter takes part now, and the voters may change from now on. */
@@ -225,15 +232,15 @@ public final class VoterAdmission {
             return recovered;
         }
         LogEntryProto stored = StartChecks.lastConfiguration(storage);
-        boolean isInitial = milestones.addedAs().isEmpty() && milestones.hasJoined();
-        if (stored.hasConfigurationEntry() && (isInitial || RatisIds.isNamed(raftId(), stored))) {
+        boolean isInitial = hasInitialId() && milestones.hasJoined();
+        if (stored.hasConfigurationEntry() && (isInitial || RatisIds.isNamed(raftId, stored))) {
             voterSince.accumulateAndGet(stored.getIndex(), Math::max);
         }
         long since = voterSince.get();
         return since < 0
                 ? Optional.empty()
                 : knowing(answers, since)
-                        .filter(answer -> !answer.names(raftId()))
+                        .filter(answer -> !answer.names(raftId))
                         .map(answer -> "Voter " + nodeId + " was removed from the quorum, according to voter "
                                 + answer.nodeId() + ". " + WayBack.toTheQuorum(nodeId));
     }
@@ -298,7 +305,7 @@ public final class VoterAdmission {
 
         if (removed.isEmpty() && isBlankInitial) {
             // A sole initial voter founded the log that another voter has, whether or not that one has a record of it.
-            removed = newer.filter(answer -> voters.size() == 1 || !answer.names(raftId()))
+            removed = newer.filter(answer -> voters.size() == 1 || !answer.names(raftId))
                     .map(answer -> "The log of voter " + nodeId
                             + " is blank. It is configured as an initial voter, but the voters have since changed, according to voter "
                             + answer.nodeId() + ". " + WayBack.toTheQuorum(nodeId));
@@ -393,11 +400,7 @@ public final class VoterAdmission {
                 storage.startNumber(),
                 run,
                 reached,
-                raftId());
-    }
-
-    private String raftId() {
-        return milestones.addedAs().orElse(Integer.toString(nodeId));
+                raftId);
     }
 
     /**

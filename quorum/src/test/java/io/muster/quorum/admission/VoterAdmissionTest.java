@@ -1,6 +1,7 @@
 package io.muster.quorum.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -13,8 +14,10 @@ import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.net.HostPort;
 import io.muster.quorum.VoterPosition;
+import io.muster.quorum.durability.StartChecks;
 import io.muster.quorum.files.DamagedFiles;
 import io.muster.quorum.files.VoterMilestones;
+import io.muster.quorum.wire.RatisIds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +34,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,7 +70,7 @@ class VoterAdmissionTest {
         open.put(node, storage);
         storage.countStart();
         VoterAdmission[] own = new VoterAdmission[1];
-        own[0] = new VoterAdmission(storage, VOTERS, this::ask);
+        own[0] = new VoterAdmission(storage, Integer.toString(node), VOTERS, this::ask);
         reachable.put(node, own[0]);
         return own[0];
     }
@@ -180,7 +185,7 @@ class VoterAdmissionTest {
         reachable.remove(3);
         reachable.put(2, two);
         await().until(() -> one.waits().contains("must register with 2 of the other voters"));
-        reachable.put(3, new VoterAdmission(storage(3), VOTERS, this::ask));
+        reachable.put(3, new VoterAdmission(storage(3), "3", VOTERS, this::ask));
         first.join();
 
         // 2 and 3 come when 1 has long been admitted, and has a log.
@@ -343,7 +348,7 @@ class VoterAdmissionTest {
         PeerLog four =
                 new PeerLog(4, CLUSTER, "d4", false, Map.of(), true, Optional.empty(), seats, 9, Generation.FIRST);
         AtomicInteger surveys = new AtomicInteger();
-        VoterAdmission stale = new VoterAdmission(storage(1), VOTERS, new PeerLogProbe() {
+        VoterAdmission stale = new VoterAdmission(storage(1), "1", VOTERS, new PeerLogProbe() {
             @Override
             public CompletableFuture<PeerLog> ask(Voter voter, VoterClaim own, boolean takesPart) {
                 return voter.id() == 4
@@ -362,9 +367,52 @@ class VoterAdmissionTest {
         assertThat(stale.waits()).isEmpty();
     }
 
+    /** The log that it catches up on begins with the initial voters, among them the one that had its node id. */
+    @Test
+    void aNewVoterIsNotTakenForTheRemovedInitialVoterOfItsNode() throws Exception {
+        start(3);
+        storeInitialConfiguration(storage(3));
+        List<VoterSeat> seats = List.of(new VoterSeat("1", 1, "a:1"), new VoterSeat("2", 2, "b:2"));
+        PeerLogProbe others = answering(
+                new PeerLog(1, CLUSTER, "d1", false, Map.of(), true, Optional.empty(), seats, 9, Generation.FIRST));
+
+        assertThatCode(new VoterAdmission(storage(3), "3-aa", List.of(), others)::checkCanBeAdded)
+                .doesNotThrowAnyException();
+        assertThatThrownBy(new VoterAdmission(storage(3), "3", VOTERS, others)::checkCanBeAdded)
+                .hasMessageContaining("Voter 3 was removed from the quorum");
+    }
+
+    @Test
+    void aNewVoterThatRestartsWithAPartOfTheLogStillWaitsToBeAdded() throws Exception {
+        start(4);
+        storeInitialConfiguration(storage(4));
+
+        assertThat(new VoterAdmission(storage(4), "4-aa", VOTERS, this::ask).isNewcomer())
+                .isTrue();
+        milestones(4).markAdded("4-aa");
+        assertThat(new VoterAdmission(storage(4), "4-aa", VOTERS, this::ask).isNewcomer())
+                .isFalse();
+        assertThat(start(1).isNewcomer()).as("an initial voter").isFalse();
+    }
+
+    private static void storeInitialConfiguration(StorageDirectory storage) throws IOException {
+        var configuration = RaftConfigurationProto.newBuilder();
+        RatisIds.peers(VOTERS).forEach(peer -> configuration.addPeers(peer.getRaftPeerProto()));
+        Files.write(
+                Files.createDirectories(StartChecks.current(storage)).resolve("raft-meta.conf"),
+                LogEntryProto.newBuilder()
+                        .setTerm(1)
+                        .setConfigurationEntry(configuration)
+                        .build()
+                        .toByteArray());
+    }
+
     private static PeerLogProbe peersOf(long generation) {
-        PeerLog peer =
-                new PeerLog(3, CLUSTER, "d3", false, Map.of(), true, Optional.empty(), List.of(), -1, generation);
+        return answering(
+                new PeerLog(3, CLUSTER, "d3", false, Map.of(), true, Optional.empty(), List.of(), -1, generation));
+    }
+
+    private static PeerLogProbe answering(PeerLog peer) {
         return new PeerLogProbe() {
             @Override
             public CompletableFuture<PeerLog> ask(Voter voter, VoterClaim own, boolean takesPart) {
@@ -394,7 +442,7 @@ class VoterAdmissionTest {
     void aVoterOfTheOldQuorumIsToldThatItWasRecovered() throws Exception {
         formAll();
         start(1);
-        VoterAdmission old = new VoterAdmission(storage(1), VOTERS, peersOf(7));
+        VoterAdmission old = new VoterAdmission(storage(1), "1", VOTERS, peersOf(7));
         assertThatThrownBy(() -> old.await(5)).hasMessageContaining("The quorum was recovered without voter 1");
         assertThat(storage(1).generation()).isEqualTo(Generation.FIRST);
         assertThat(storage(1).newestGeneration()).isEqualTo(7);
@@ -406,7 +454,7 @@ class VoterAdmissionTest {
     @Test
     void aBlankInitialVoterDoesNotBeginTheClusterAgainBesideTheRecoveredQuorum() {
         start(1);
-        VoterAdmission blank = new VoterAdmission(storage(1), VOTERS, peersOf(7));
+        VoterAdmission blank = new VoterAdmission(storage(1), "1", VOTERS, peersOf(7));
         assertThatThrownBy(() -> blank.await(5)).hasMessageContaining("The quorum was recovered without voter 1");
         assertThat(storage(1).newestGeneration()).isEqualTo(7);
     }
@@ -417,7 +465,7 @@ class VoterAdmissionTest {
         List<VoterSeat> seats = List.of(new VoterSeat("2-aa", 2, "host:9093"));
         PeerLog slow =
                 new PeerLog(2, CLUSTER, "d2", false, Map.of(), true, Optional.empty(), seats, 9, Generation.FIRST);
-        VoterAdmission blank = new VoterAdmission(storage(1), VOTERS.subList(0, 1), new PeerLogProbe() {
+        VoterAdmission blank = new VoterAdmission(storage(1), "1", VOTERS.subList(0, 1), new PeerLogProbe() {
             @Override
             public CompletableFuture<PeerLog> ask(Voter voter, VoterClaim own, boolean takesPart) {
                 return CompletableFuture.completedFuture(slow);

@@ -18,6 +18,7 @@ import io.muster.quorum.admission.VoterAdmission;
 import io.muster.quorum.admission.VoterClaim;
 import io.muster.quorum.engine.QuorumHarness.Node;
 import io.muster.quorum.files.VoterMilestones;
+import io.muster.quorum.wire.RatisIds;
 import io.muster.task.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -113,7 +114,10 @@ final class ChangingQuorum implements AutoCloseable {
             if (party < voters) {
                 new VoterMilestones(storage).markJoined();
             }
-            new VoterAdmission(storage, List.of(), new RunningParties()).checkCanBeAdded();
+            String raftId = party < voters
+                    ? Integer.toString(id(party))
+                    : new VoterMilestones(storage).addedAs().orElse(RatisIds.newcomer(id(party)));
+            new VoterAdmission(storage, raftId, List.of(), new RunningParties()).checkCanBeAdded();
         } catch (MusterException e) {
             refusedStarts.put(party, e.toString());
             return;
