@@ -24,7 +24,7 @@ final class NamedDirectory {
         config.clusterId()
                 .filter(id -> !StorageDirectory.isFormatted(dir) && !StorageDirectory.isHalfFormatted(dir))
                 .ifPresent(id -> {
-                    StorageDirectory.format(dir, id, config.nodeId(), false);
+                    StorageDirectory.formatByNode(dir, id, config.nodeId());
                     LOG.info(
                             "Formatted the blank directory {}{}",
                             dir.toAbsolutePath(),

@@ -41,6 +41,7 @@ final class NodeDescription {
         this.agent = agent;
         this.fixed = DescribeNodeReply.newBuilder()
                 .setClusterId(identity.clusterId())
+                .setClusterName(config.clusterName().orElse(""))
                 .setNodeId(identity.nodeId())
                 .setDirectoryId(identity.directoryId())
                 .setIncarnation(incarnation)

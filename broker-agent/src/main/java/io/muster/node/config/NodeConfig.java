@@ -67,9 +67,14 @@ public final class NodeConfig {
         return get(NodeKeys.NODE_ID);
     }
 
+    /** The value of {@code cluster.name}; empty if it is not set. */
+    public Optional<String> clusterName() {
+        return find(NodeKeys.CLUSTER_NAME);
+    }
+
     /** The id that {@code cluster.name} stands for; empty without a name. */
     public Optional<String> clusterId() {
-        return find(NodeKeys.CLUSTER_NAME).map(ClusterId::ofName);
+        return clusterName().map(ClusterId::ofName);
     }
 
     /**

@@ -95,6 +95,21 @@ final class DirectoryFormat {
     /** @param content fills the blank directory before it counts as formatted */
     static StorageIdentity format(
             Path path, StorageIdentity identity, boolean force, Progress progress, Consumer<StorageDirectory> content) {
+        return format(path, identity, force, progress, content, false);
+    }
+
+    /** Formats a blank directory and records that no operator asked for it. */
+    static StorageIdentity formatByNode(Path path, StorageIdentity identity) {
+        return format(path, identity, false, Progress.IGNORED, BLANK, true);
+    }
+
+    private static StorageIdentity format(
+            Path path,
+            StorageIdentity identity,
+            boolean force,
+            Progress progress,
+            Consumer<StorageDirectory> content,
+            boolean byNode) {
         boolean halfMade = isHalfMade(path);
         try {
             if (!force) {
@@ -123,7 +138,7 @@ final class DirectoryFormat {
                 progress.done("raft");
                 DirectoryAttributes.makeNamesDurable(raft);
                 content.accept(new StorageDirectory(path, identity, channel, held));
-                MetaProperties.write(path, identity);
+                MetaProperties.write(path, identity, byNode);
                 progress.done("identity");
                 Files.delete(path.resolve(UNDERWAY));
                 DurableFiles.syncDirectory(path);

@@ -19,10 +19,14 @@ final class MetaProperties {
     /** The version that this software writes, and the only one it reads. */
     private static final int VERSION = 1;
 
+    /** Outside the checksum, so that releases before 0.3.0 ignore it. */
+    private static final String FORMATTED_BY_NODE = "formatted.by.node";
+
     private MetaProperties() {}
 
-    static void write(Path directory, StorageIdentity identity) throws IOException {
-        DurableFiles.write(directory.resolve(FILE), format(identity).getBytes(StandardCharsets.UTF_8));
+    static void write(Path directory, StorageIdentity identity, boolean byNode) throws IOException {
+        String text = format(identity) + (byNode ? FORMATTED_BY_NODE + "=true\n" : "");
+        DurableFiles.write(directory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
     }
 
     static String format(StorageIdentity identity) {
@@ -35,8 +39,11 @@ final class MetaProperties {
                 + body + "checksum=" + checksum(body) + "\n";
     }
 
-    /** @throws MusterException CORRUPT if the file cannot be read, was edited, or has another version */
-    static StorageIdentity read(Path file) {
+    static boolean wasFormattedByNode(Path directory) {
+        return Boolean.parseBoolean(load(directory.resolve(FILE)).getProperty(FORMATTED_BY_NODE));
+    }
+
+    private static Properties load(Path file) {
         Properties properties = new Properties();
         try {
             properties.load(new StringReader(Files.readString(file)));
@@ -45,6 +52,12 @@ final class MetaProperties {
         } catch (IOException e) {
             throw Unreadable.of(file, "read", e);
         }
+        return properties;
+    }
+
+    /** @throws MusterException CORRUPT if the file cannot be read, was edited, or has another version */
+    static StorageIdentity read(Path file) {
+        Properties properties = load(file);
         String version = properties.getProperty("version", "");
         if (!version.equals(Integer.toString(VERSION))) {
             throw new MusterException(

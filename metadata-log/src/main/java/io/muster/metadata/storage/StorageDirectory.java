@@ -128,6 +128,16 @@ public final class StorageDirectory implements AutoCloseable {
                 dir.toAbsolutePath(), checked(identity), false, DirectoryFormat.Progress.IGNORED, content);
     }
 
+    /**
+     * Formats the blank directory of a starting node, see {@link #wasFormattedByNode}.
+     *
+     * @throws MusterException like {@link #format(Path, StorageIdentity, boolean)}
+     */
+    public static StorageIdentity formatByNode(Path dir, String clusterId, int nodeId) {
+        var identity = new StorageIdentity(clusterId, nodeId, StorageIdentity.randomUuid(), System.currentTimeMillis());
+        return DirectoryFormat.formatByNode(dir.toAbsolutePath(), checked(identity));
+    }
+
     /** True if {@code dir} holds an identity. */
     public static boolean isFormatted(Path dir) {
         return DirectoryFormat.isFormatted(dir.toAbsolutePath());
@@ -214,7 +224,7 @@ public final class StorageDirectory implements AutoCloseable {
                         assign.applyAsInt(identity.clusterId()),
                         StorageIdentity.randomUuid(),
                         identity.createdMs());
-                MetaProperties.write(storage.path, identity);
+                MetaProperties.write(storage.path, identity, storage.wasFormattedByNode());
             }
             return identity.nodeId();
         } catch (IOException e) {
@@ -228,6 +238,11 @@ public final class StorageDirectory implements AutoCloseable {
 
     public StorageIdentity identity() {
         return identity;
+    }
+
+    /** True if a starting node formatted this directory; false after an explicit format or one by a release before 0.3.0. */
+    public boolean wasFormattedByNode() {
+        return MetaProperties.wasFormattedByNode(path);
     }
 
     /** The newest generation of the quorum that this node knows of, see {@link io.muster.metadata.image.Generation}. */
