@@ -72,6 +72,14 @@ public final class Reconfiguration {
         if (image.request(request.getOptions().getRequestId()).isPresent()) {
             return enter(Step.RECORD); // a retry returns the original reply
         }
+        if (newcomer.filter(node ->
+                        node.getStoredLogId() != 0 && image.logId() != 0 && node.getStoredLogId() != image.logId())
+                .isPresent()) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "Node " + request.getAdd()
+                            + " has the metadata log of another cluster. Start it with an empty log.dir.");
+        }
         try {
             plan = VoterPlan.of(request, clusterId, current, statuses, elapsedMs, newcomer);
         } catch (MusterException e) {

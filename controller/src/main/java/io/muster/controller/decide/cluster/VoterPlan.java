@@ -67,6 +67,9 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
             if (now.contains(added)) {
                 return new VoterPlan(now, "Node " + added.nodeId() + " is already a voter");
             }
+            if (request.getOnlyToReplaceItself()) {
+                checkReplacesItself(added, now, statuses);
+            }
             boolean isReplaced = next.removeIf(seat -> seat.nodeId() == added.nodeId());
             next.add(added);
             parts.add("node " + added.nodeId()
@@ -78,6 +81,18 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
                 next,
                 Sentences.begin(String.join(", ", parts)) + "; a quorum of " + next.size() + " tolerates "
                         + Sentences.count(failures, "failure"));
+    }
+
+    /** No operator has asked for this change, so it must neither evict a voter nor bring a removed one back. */
+    private static void checkReplacesItself(VoterSeat added, List<VoterSeat> now, List<VoterStatus> statuses) {
+        int node = added.nodeId();
+        if (now.stream().noneMatch(added::succeeds)) {
+            throw refusal("The quorum has no voter " + node + " at " + added.endpoint()
+                    + ". To add this node, run 'muster quorum add-voter " + node + "'.");
+        }
+        if (statuses.stream().anyMatch(voter -> voter.nodeId() == node && voter.isRunning())) {
+            throw refusal("Voter " + node + " still responds, so it was not replaced. Give each node its own node.id.");
+        }
     }
 
     /** The old node is no voter. That is a retry if the new one votes already, and otherwise a mistake. */
@@ -109,6 +124,10 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
             throw refusal("Node " + node + " has no controller role. Add 'controller' to its process.roles, set its"
                     + " quorum.listener, and restart it.");
         }
+        if (answer.getAwaitsAddition() && VoterSeat.isInitial(answer.getRaftId())) {
+            throw refusal("Node " + node
+                    + " has not reached a voter that knows the controller yet. Check its log, and retry.");
+        }
         Optional<VoterSeat> same = now.stream()
                 .filter(seat -> seat.raftId().equals(answer.getRaftId()))
                 .findFirst();
@@ -120,10 +139,13 @@ public record VoterPlan(List<VoterSeat> next, String sentence) {
             }
             return same.get();
         }
-        if (answer.getRaftId().equals(Integer.toString(node))) {
-            throw refusal(
-                    "Node " + node + " is configured as an initial voter. Remove controller.quorum.voters from its"
-                            + " config, and start it with an empty log.dir.");
+        if (VoterSeat.isInitial(answer.getRaftId())) {
+            throw refusal("Node " + node
+                    + (answer.hasStoredLogId()
+                            ? " has not found this quorum, or still has the directory of a former voter. Its log says which. Check that it "
+                                    + "can reach the voters and that its log.dir was empty, and retry."
+                            : " is configured as an initial voter. Remove controller.quorum.voters from its"
+                                    + " config, and start it with an empty log.dir."));
         }
         return new VoterSeat(answer.getRaftId(), node, answer.getQuorumEndpoint());
     }

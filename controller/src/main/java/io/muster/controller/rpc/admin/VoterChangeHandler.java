@@ -12,13 +12,16 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.log.VoterSeat;
 import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.CancelVoterChangeRequest;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.ChangeVotersRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.TransferControllerRequest;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +36,8 @@ final class VoterChangeHandler {
     private final Replies replies;
 
     private final AtomicReference<@Nullable Reconfiguration> inProgress = new AtomicReference<>();
+
+    private @Nullable RaftChange last;
 
     VoterChangeHandler(
             ControllerRuntime controller,
@@ -118,9 +123,7 @@ final class VoterChangeHandler {
         Context caller = Context.current();
         inProgress.compareAndSet(null, change);
         Runnable endAnnouncement = announce(newcomer);
-        var unused = controller
-                .log()
-                .changeVoters(change.current(), change.next())
+        var unused = startOrJoin(change)
                 .whenComplete((nothing, error) -> caller.run(() -> {
                     inProgress.compareAndSet(change, null);
                     endAnnouncement.run();
@@ -131,6 +134,23 @@ final class VoterChangeHandler {
                     }
                 }));
     }
+
+    /** A voter that replaces itself and an operator may request the same change at once. Raft would reject the second. */
+    private synchronized CompletableFuture<?> startOrJoin(Reconfiguration change) {
+        List<List<VoterSeat>> voters = List.of(change.current(), change.next());
+        if (last == null || !last.voters().equals(voters) || last.result().isCompletedExceptionally()) {
+            last = new RaftChange(
+                    voters,
+                    controller
+                            .log()
+                            .changeVoters(change.current(), change.next())
+                            .toCompletableFuture());
+        }
+        return last.result();
+    }
+
+    /** @param voters those before and after it */
+    private record RaftChange(List<List<VoterSeat>> voters, CompletableFuture<?> result) {}
 
     private Optional<Newcomer> newcomer(ChangeVotersRequest request, MetadataImage image) {
         Optional<Newcomer> node = Optional.of(request.getListener())

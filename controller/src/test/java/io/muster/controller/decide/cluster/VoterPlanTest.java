@@ -104,6 +104,24 @@ class VoterPlanTest {
     }
 
     @Test
+    void aNodeReplacesOnlyASilentVoterWithItsIdAndAddress() {
+        ChangeVotersRequest.Builder itself = add(3).setOnlyToReplaceItself(true);
+        DescribeNodeReply blank = node(3, "3-a");
+
+        assertThat(plan(itself, initial(3), 3, blank).next())
+                .extracting(VoterSeat::raftId)
+                .containsExactly("1", "2", "3-a");
+        refused("Voter 3 still responds", itself, initial(3), 0, blank);
+        refused("has no voter 3 at host3", itself, initial(2), 0, blank);
+        refused(
+                "has no voter 3 at copy:1",
+                itself,
+                initial(3),
+                3,
+                blank.toBuilder().setQuorumEndpoint("copy:1").build());
+    }
+
+    @Test
     void onlyAVoterCanBeReplaced() {
         refused("Node 7 is not a voter, so it cannot be replaced", add(4).setRemove(7), initial(3), 0, node(4, "4-a"));
         refused("Node 7 is not a voter, so it cannot be replaced", add(2).setRemove(7), initial(3), 0, node(2, "2-a"));
