@@ -10,12 +10,18 @@ import io.muster.agent.Workload;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
+import io.muster.client.locate.NodeQuestions;
+import io.muster.client.transport.Channels;
 import io.muster.config.NodeKeys;
 import io.muster.config.ports.PortBlock;
 import io.muster.logging.RecentLog;
 import io.muster.metadata.storage.FileTree;
 import io.muster.metadata.storage.StorageDirectory;
+import io.muster.net.HostPort;
 import io.muster.rpc.v1.ChangeVotersRequest;
+import io.muster.rpc.v1.DescribeNodeReply;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,19 +66,51 @@ class NamedClusterTest implements Workload {
     }
 
     @Test
-    void aWipedVoterIsFormattedAgainButRefused() throws Exception {
+    void aWipedVoterIsReadyOnceItHasReplacedItself() throws Exception {
         List<Muster> voters =
                 IntStream.rangeClosed(1, 3).mapToObj(id -> join(node(id, 3))).toList();
         assertThat(voters.get(0).awaitBrokers(3, SOON)).isTrue();
         voters.get(2).kill();
         FileTree.delete(dir.resolve("3"));
 
-        assertThat(join(node(3, 3)).awaitExit(SOON).orElseThrow().reason())
-                .contains("The log of voter 3 is blank", "has recorded that it participated");
+        Muster wiped = join(node(3, 3));
+
+        await().atMost(SOON).until(() -> wiped.health().problems().isEmpty());
+        assertThat(describe(3).getRaftVotersList()).hasSize(3).anyMatch(seat -> seat.startsWith("3-"));
     }
 
     @Test
-    void twoWipedVotersWaitForTheThirdWhichRefusesThem() throws Exception {
+    void aForeignDiskStopsOnlyItsOwnNode() throws Exception {
+        Muster other = join(node(3, 1)
+                .set("controller.quorum.voters", "3@127.0.0.1:" + ports.port(NodeKeys.LISTENER_PORT_DISTANCE + 3)));
+        assertThat(other.awaitUnfenced(SOON)).isTrue();
+        other.kill();
+        Path foreign = Files.move(dir.resolve("3"), dir.resolve("foreign"));
+        Files.writeString(foreign.resolve("bootstrapped"), ""); // as before 0.3.0
+        List<Muster> voters =
+                IntStream.rangeClosed(1, 3).mapToObj(id -> join(node(id, 3))).toList();
+        assertThat(voters.get(0).awaitBrokers(3, SOON)).isTrue();
+        voters.get(2).kill();
+
+        Muster refused = join(node(3, 3).set("log.dir", foreign.toString()).set("process.roles", "controller"));
+
+        assertThat(refused.awaitExit(SOON).orElseThrow().reason()).contains("another cluster of that name");
+        assertThat(join(node(3, 3)).awaitUnfenced(SOON)).isTrue();
+        assertThat(voters.get(0).awaitBrokers(3, SOON)).isTrue();
+    }
+
+    @Test
+    void aSoleVoterWaitsForASilentServerAndFoundsWhenItRefuses() throws Exception {
+        Muster sole;
+        try (var silent = new ServerSocket(ports.port(2), 50, InetAddress.getLoopbackAddress())) {
+            sole = join(node(1, 1).set("controller.quorum.bootstrap.servers", "127.0.0.1:" + silent.getLocalPort()));
+            awaitProblem(sole, "cannot reach 127.0.0.1:" + silent.getLocalPort());
+        }
+        assertThat(sole.awaitUnfenced(SOON)).isTrue();
+    }
+
+    @Test
+    void twoWipedVotersWaitForTheThirdUntilItIsWipedToo() throws Exception {
         List<Muster> voters =
                 IntStream.rangeClosed(1, 3).mapToObj(id -> join(node(id, 3))).toList();
         assertThat(voters.get(0).awaitBrokers(3, SOON)).isTrue();
@@ -82,15 +120,15 @@ class NamedClusterTest implements Workload {
 
         List<Muster> wiped = List.of(join(node(1, 3)), join(node(2, 3)));
         for (Muster voter : wiped) {
-            await().atMost(SOON)
-                    .untilAsserted(() ->
-                            assertThat(voter.health().problems()).anyMatch(why -> why.contains("waiting for 3@")));
+            awaitProblem(voter, "waiting for 3@");
         }
-        join(node(3, 3));
+        Muster survivor = join(node(3, 3));
+        wiped.forEach(voter -> awaitProblem(voter, "nodes with a log: 3"));
+        awaitProblem(survivor, "lost-majority.md");
 
-        for (Muster voter : wiped) {
-            assertThat(voter.awaitExit(SOON).orElseThrow().reason()).contains("is blank", "but voter 3");
-        }
+        survivor.kill();
+        FileTree.delete(dir.resolve("3"));
+        assertThat(join(node(3, 3)).awaitBrokers(3, SOON)).isTrue();
     }
 
     @ParameterizedTest
@@ -139,9 +177,14 @@ class NamedClusterTest implements Workload {
         Muster sole = join(node(1, 1));
         assertThat(sole.awaitUnfenced(SOON)).isTrue();
 
-        for (Muster added : List.of(join(node(2, 3)), join(node(3, 3)))) {
-            assertThat(added.awaitExit(SOON).orElseThrow().reason()).contains("add-voter");
-        }
+        join(node(2, 3));
+        join(node(3, 3).set("controller.quorum.auto.join.enable", "true"));
+
+        assertThat(sole.awaitBrokers(3, SOON)).isTrue();
+        await().atMost(SOON).untilAsserted(() -> {
+            assertThat(describe(2).getVoterWaits()).contains("add-voter 2");
+            assertThat(describe(1).getRaftVotersList()).hasSize(2).anyMatch(seat -> seat.startsWith("3-"));
+        });
     }
 
     @Test
@@ -161,7 +204,9 @@ class NamedClusterTest implements Workload {
 
         Muster wiped = join(node(1, 1).set("controller.quorum.bootstrap.servers", second));
 
-        assertThat(wiped.awaitExit(SOON).orElseThrow().reason()).contains("the voters have since changed");
+        await().atMost(SOON).until(() -> describe(1).getAwaitsAddition());
+        assertThat(describe(1).getRaftLogBlank()).isTrue();
+        assertThat(wiped.health().problems()).isNotEmpty();
     }
 
     @Test
@@ -216,6 +261,17 @@ class NamedClusterTest implements Workload {
         Muster.Builder builder = Muster.builder().resource("orders", ResourceSpec.of(1, 1));
         assertThatThrownBy(() -> builder.resource("orders", ResourceSpec.of(2, 1)))
                 .hasMessageContaining("declared twice");
+    }
+
+    private static void awaitProblem(Muster member, String problem) {
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(member.health().problems()).anyMatch(why -> why.contains(problem)));
+    }
+
+    private DescribeNodeReply describe(int id) {
+        return new NodeQuestions(Channels.plain())
+                .ask(new HostPort(PortBlock.HOST, ports.port(id)), SOON.toMillis())
+                .orElseThrow();
     }
 
     private Muster.Builder node(int id, int voters) {

@@ -13,9 +13,9 @@ public final class QuorumKeys {
             "controller.quorum.voters",
             KeyTypes.voters(),
             Role.VOTERS,
-            "The initial voters as `id@host:port`, the same list on every voter. The port is that of the voter's Raft "
-                    + "listener (`quorum.listener`). Omit this key on a node that joins a running quorum; the node then waits "
-                    + "for `muster quorum add-voter`. Once a voter has a log, the log determines the voters.");
+            "The voters as `id@host:port`, the same list on every voter. The port is that of the voter's Raft listener "
+                    + "(`quorum.listener`). The listed nodes start a new cluster only if they find no existing log. After that, the log "
+                    + "determines the voters: a newly listed node, or one without this key, waits for `muster quorum add-voter`.");
 
     public static final ConfigKey<List<HostPort>> BOOTSTRAP_SERVERS = optional(
             "controller.quorum.bootstrap.servers",
@@ -42,7 +42,7 @@ public final class QuorumKeys {
             "false",
             Role.VOTERS,
             "Whether a node that is waiting to become a voter joins the quorum automatically, without `muster quorum "
-                    + "add-voter`. This lets a voter that lost its disk rejoin with an empty one. With TLS, a node that is not "
+                    + "add-voter`. A voter that lost its disk rejoins without this setting. With TLS, a node that is not "
                     + "yet a voter is accepted only if the voters have this setting too; any node certificate is then enough to "
                     + "become a voter.");
 

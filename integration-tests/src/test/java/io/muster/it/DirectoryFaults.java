@@ -27,7 +27,7 @@ final class DirectoryFaults {
 
     private static final long REFUSED_MS_MAX = 60_000;
     private static final long STEP_MS = 100;
-    private static final String JOINS = "controller.quorum.auto.join.enable=";
+
     static final String VOTERS = "controller.quorum.voters=";
 
     private final ProcessCluster cluster;
@@ -122,16 +122,21 @@ final class DirectoryFaults {
         nemesis.expectAlive(node);
         nemesis.note("the disk of voter " + node.id() + " is lost, and an empty one takes its place");
         node.kill();
-        startEmpty(node, true);
+        emptyDisk(node);
+        node.start();
     }
 
-    /** Starts a stopped node without its log and its partition data. */
-    void startEmpty(NodeProcess node, boolean joinsByItself) {
+    /** Starts a stopped node without its log and its partition data, to wait until it is added. */
+    void startAsStandby(NodeProcess node) {
+        emptyDisk(node);
+        configure(node, List.of(VOTERS), "");
+        node.start();
+    }
+
+    private void emptyDisk(NodeProcess node) {
         deleteTree(node.dir());
         store.loseDisk(node.id());
         cluster.format(node);
-        configure(node, List.of(VOTERS, JOINS), JOINS + joinsByItself + "\n");
-        node.start();
     }
 
     /** True if the voter says that it takes part after {@code start}, before it ends or the time is up. */

@@ -110,6 +110,15 @@ final class NodeProcess extends ManagedProcess {
 
     /** Starts the node inside a program of these tests, which is given the config file and the node's arguments. */
     void startInside(Class<?> program, String... extra) {
+        List<String> command = javaCommand(Distribution.classPath() + ":" + classesOf(program));
+        command.addAll(List.of(program.getName(), config.toString()));
+        command.addAll(nodeArgs);
+        command.addAll(List.of(extra));
+        run(command, Map.of());
+    }
+
+    /** The command for a program on the distribution's jars, without its main class. */
+    static List<String> javaCommand(String classPath) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
                 "-Xmx512m",
@@ -120,12 +129,9 @@ final class NodeProcess extends ManagedProcess {
                 "-Dlogback.configurationFile=" + Distribution.home().resolve("conf/logback.xml"),
                 "-Djava.util.logging.config.file=" + Distribution.home().resolve("conf/logging.properties"),
                 "-cp",
-                Distribution.classPath() + ":" + classesOf(program)));
+                classPath));
         Distribution.classArchive().ifPresent(archive -> command.add("-XX:SharedArchiveFile=" + archive));
-        command.addAll(List.of(program.getName(), config.toString()));
-        command.addAll(nodeArgs);
-        command.addAll(List.of(extra));
-        run(command, Map.of());
+        return command;
     }
 
     /** Starts the node inside a program of these tests that has {@code muster-embedded} instead of the distribution's jars. */

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("voters")
 class RecoveryIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final Pattern COMMAND = Pattern.compile("^\\s*muster (.*)$", Pattern.MULTILINE);
+    private static final Pattern COMMAND = Pattern.compile("^\\s*(?:until )?muster ([^;\n]*)", Pattern.MULTILINE);
 
     @TempDir
     Path dir;
@@ -82,7 +82,7 @@ class RecoveryIT {
     @Tag("trust-12")
     void oneDiskGoesOnAndTheOldOnesAreRefused() throws Exception {
         List<String> page = commands("lost-majority.md");
-        assertThat(page).hasSize(5);
+        assertThat(page).hasSize(4);
         try (ProcessCluster cluster = start()) {
             NodeProcess survivor = cluster.node(3);
             assertThat(run(survivor, page.get(1), Map.of()).err()).contains("in use by another process");
@@ -122,11 +122,11 @@ class RecoveryIT {
 
             // One returns with its old disk, the other one with an empty one.
             FileTree.delete(cluster.node(1).dir());
-            done(run(cluster.node(1), page.get(3), Map.of("CLUSTER_ID", clusterId)));
+            done(run(cluster.node(1), "storage format -c node.properties --cluster-id " + clusterId, Map.of()));
             for (int id = 1; id <= 2; id++) {
                 cluster.node(id).start();
                 cluster.awaitUnfenced(id);
-                assertThat(done(run(survivor, page.get(4), Map.of("NODE_ID", Integer.toString(id)))))
+                assertThat(done(run(survivor, page.get(3), Map.of("NODE_ID", Integer.toString(id)))))
                         .contains("Node " + id + " joined the quorum");
             }
             survivor.kill();

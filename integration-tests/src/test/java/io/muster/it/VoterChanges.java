@@ -108,7 +108,7 @@ final class VoterChanges {
             nemesis.note("node " + removed.id() + " is killed, and returns as a standby after its removal");
             removed.destroy(); // it exits by itself once it knows of its removal
             finish.run();
-            directories.startEmpty(removed, false);
+            directories.startAsStandby(removed);
             nemesis.awaitListening(removed);
         });
     }

@@ -117,12 +117,10 @@ class VotersIT {
             FileTree.delete(cluster.node(1).dir());
             cluster.format(cluster.node(1));
             cluster.node(1).start(); // by its config it is the only voter, and could decide alone
-            assertThat(cluster.node(1).awaitExit(40)).isNotZero();
-            assertThat(cluster.node(1).output()).contains("The log of voter 1 is blank", "muster quorum add-voter 1");
-            configure(cluster.node(1), Map.of("controller.quorum.voters", ""));
-            cluster.node(1).start();
+            cluster.awaitThat(
+                    "voter 1 replaces itself",
+                    () -> cluster.node(1).output().contains("Node 1 rejoined the quorum with a new directory"));
             cluster.awaitUnfenced(1, 2, 3);
-            done("Node 1 rejoined the quorum with a new directory", "add-voter", "1");
 
             done("Node 2 was removed from the quorum", "remove-voter", "2");
             assertThat(cluster.node(2).awaitExit(40)).as(cluster.node(2).tail()).isNotZero();

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Lets a node that waits to vote ask for it by itself, as an operator would: at once, or when a voter has been dead for long. The controller decides, and
- * refuses what would cost the quorum its majority. Not thread-safe.
+ * Lets a node that waits to vote ask for it by itself, as an operator would: in place of its own lost directory, at once, or when
+ * a voter has been dead for long. The controller decides, and refuses what would cost the quorum its majority. Not thread-safe.
  */
 final class AutoJoin implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(AutoJoin.class);
@@ -39,11 +39,23 @@ final class AutoJoin implements AutoCloseable {
         this.cluster = new KnownCluster(config.controllerServers(), channels);
     }
 
-    /** Asks once if the config wants it. Blocks until the change is made or refused. */
-    void ask() {
+    /**
+     * Asks once, if there is a reason. Blocks until the change is made or refused.
+     *
+     * @param isReplacing true if a voter has this node's id and address
+     */
+    void ask(boolean isReplacing) {
         try {
-            if (config.get(QuorumKeys.AUTO_JOIN)) {
-                join(ChangeVotersRequest.newBuilder().setReason("controller.quorum.auto.join.enable is set"));
+            if (isReplacing || config.get(QuorumKeys.AUTO_JOIN)) {
+                // Controllers before 0.3.0 would evict a running voter for a copy of its config.
+                if (voters().stream().noneMatch(voter -> voter.getNodeId() == config.nodeId() && !isSilent(voter))) {
+                    join(ChangeVotersRequest.newBuilder()
+                            .setOnlyToReplaceItself(isReplacing)
+                            .setReason(
+                                    isReplacing
+                                            ? "its earlier directory is lost"
+                                            : "controller.quorum.auto.join.enable is set"));
+                }
             } else if (config.get(QuorumKeys.REPLACE_AFTER_MS) > 0) {
                 dead().ifPresent(voter -> join(ChangeVotersRequest.newBuilder()
                         .setRemove(voter)
@@ -75,13 +87,10 @@ final class AutoJoin implements AutoCloseable {
 
     /** A voter that was silent whenever this was asked, for as long as the config says. The time that a leader knows of begins with its leadership. */
     private Optional<Integer> dead() {
-        List<Integer> silent = new ControllerCall(cluster, ASK)
-                        .ask(admin -> admin.describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
-                        .getCurrentVotersList()
-                        .stream()
-                        .filter(voter -> voter.getLastCaughtUpMs() < 0 || voter.getLastCaughtUpMs() > SILENT_MS)
-                        .map(Voter::getNodeId)
-                        .toList();
+        List<Integer> silent = voters().stream()
+                .filter(AutoJoin::isSilent)
+                .map(Voter::getNodeId)
+                .toList();
         long nowNs = System.nanoTime();
         silentSinceNs.keySet().retainAll(silent);
         silent.forEach(voter -> silentSinceNs.putIfAbsent(voter, nowNs));
@@ -89,6 +98,16 @@ final class AutoJoin implements AutoCloseable {
         return silent.stream()
                 .filter(voter -> nowNs - silentSinceNs.getOrDefault(voter, nowNs) >= longNs)
                 .findFirst();
+    }
+
+    private List<Voter> voters() {
+        return new ControllerCall(cluster, ASK)
+                .ask(admin -> admin.describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
+                .getCurrentVotersList();
+    }
+
+    private static boolean isSilent(Voter voter) {
+        return voter.getLastCaughtUpMs() < 0 || voter.getLastCaughtUpMs() > SILENT_MS;
     }
 
     @Override

@@ -4,11 +4,16 @@ import io.muster.metadata.log.VoterSeat;
 import io.muster.quorum.NewestVoters;
 import io.muster.quorum.VoterPosition;
 import io.muster.quorum.admission.PeerLog;
+import io.muster.quorum.admission.PeerLog.Flag;
 import io.muster.quorum.wire.RatisIds;
 import io.muster.rpc.v1.DescribeNodeReply;
+import io.muster.rpc.v1.DescribeNodeReplyOrBuilder;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.VoterClaim;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Converts what voters tell each other about their logs to and from wire messages. Stateless. */
 final class VoterClaims {
@@ -22,19 +27,63 @@ final class VoterClaims {
                 .build();
     }
 
-    static PeerLog answer(DescribeNodeReply reply) {
+    static PeerLog answer(DescribeNodeReplyOrBuilder reply) {
+        boolean isLoaded = reply.getRaftVotersCount() > 0;
+        var log = new PeerLog.Log(
+                reply.getRaftLogBlank(),
+                reply.getAppliedOffset() > 0 ? reply.getLogId() : reply.getStoredLogId(),
+                reply.getGeneration(),
+                (isLoaded ? reply.getRaftVotersList() : reply.getStoredRaftVotersList())
+                        .stream().map(VoterClaims::seat).toList(),
+                isLoaded ? reply.getRaftVotersSince() : reply.getStoredRaftVotersSince(),
+                new NewestVoters(reply.getNewestRaftIdsSince(), reply.getNewestRaftIdsList()));
+        var state = new PeerLog.State(
+                reply.getClusterName(),
+                reply.getRaftId(),
+                reply.getQuorumVotersList().stream()
+                        .map(voter -> seat(voter).nodeId())
+                        .collect(Collectors.toSet()),
+                Stream.of(Flag.values()).filter(flag -> isSet(flag, reply)).collect(Collectors.toSet()));
         return new PeerLog(
                 reply.getNodeId(),
                 reply.getClusterId(),
                 reply.getDirectoryId(),
-                reply.getRaftLogBlank(),
-                reply.getKnownDirectoriesMap(),
-                reply.getNotesVoters(),
-                reply.hasSeen() ? Optional.of(fromWire(reply.getSeen())) : Optional.empty(),
-                reply.getRaftVotersList().stream().map(VoterClaims::seat).toList(),
-                reply.getRaftVotersSince(),
-                reply.getGeneration(),
-                new NewestVoters(reply.getNewestRaftIdsSince(), reply.getNewestRaftIdsList()));
+                log,
+                state,
+                reply.hasSeen() ? Optional.of(fromWire(reply.getSeen())) : Optional.empty());
+    }
+
+    private static boolean isSet(Flag flag, DescribeNodeReplyOrBuilder reply) {
+        return switch (flag) {
+            case OLDER_RELEASE -> !reply.hasStoredLogId();
+            case NOTES_VOTERS -> reply.getNotesVoters();
+            case DIRECTORY_ADMITTED -> reply.getKnownDirectoriesCount() > 0 || reply.getAdmitted();
+            case ADMITTED -> reply.hasStoredLogId() ? reply.getAdmitted() : reply.getRaftVotersCount() > 0;
+            case HAS_LEADER -> reply.getControllerId() >= 0;
+            case AWAITS_ADDITION -> reply.getAwaitsAddition();
+            case KNOWS_LOG -> reply.getKnowsLog();
+        };
+    }
+
+    /** The fields of a reply that come from a voter's disk and its admission. */
+    static DescribeNodeReply.Builder toWire(PeerLog own) {
+        return DescribeNodeReply.newBuilder()
+                .setRaftLogBlank(own.log().isBlank())
+                .setStoredLogId(own.log().id())
+                .setGeneration(own.log().generation())
+                .addAllStoredRaftVoters(toWire(own.log().voters()))
+                .setStoredRaftVotersSince(own.log().votersSince())
+                .setRaftId(own.state().raftId())
+                .setNotesVoters(own.is(Flag.NOTES_VOTERS))
+                .setAdmitted(own.is(Flag.ADMITTED))
+                .setAwaitsAddition(own.is(Flag.AWAITS_ADDITION))
+                .setKnowsLog(own.is(Flag.KNOWS_LOG));
+    }
+
+    static List<String> toWire(List<VoterSeat> voters) {
+        return voters.stream()
+                .map(seat -> seat.raftId() + "@" + seat.endpoint())
+                .toList();
     }
 
     /** Reads {@code raftId@host:port}. */
@@ -55,6 +104,7 @@ final class VoterClaims {
                 .setLastTerm(claim.reached().lastTerm())
                 .setLastIndex(claim.reached().lastIndex())
                 .setRaftId(claim.raftId())
+                .setLogId(claim.logId())
                 .build();
     }
 
@@ -66,6 +116,7 @@ final class VoterClaims {
                 wire.getStart(),
                 wire.getRun(),
                 new VoterPosition(wire.getTerm(), wire.getLastTerm(), wire.getLastIndex()),
-                wire.getRaftId().isEmpty() ? Integer.toString(wire.getNodeId()) : wire.getRaftId());
+                wire.getRaftId().isEmpty() ? Integer.toString(wire.getNodeId()) : wire.getRaftId(),
+                wire.getLogId());
     }
 }

@@ -9,7 +9,6 @@ import io.grpc.StatusRuntimeException;
 import io.muster.client.locate.NodeQuestions;
 import io.muster.client.transport.Channels;
 import io.muster.error.MusterException;
-import io.muster.exit.NodeExit;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.net.HostPort;
 import io.muster.net.Loopback;
@@ -240,7 +239,7 @@ class MusterNodeTest {
 
     @Test
     @Tag("trust-8")
-    void aVoterWhoseDirectoryWasFormattedAnewMayNotVote() throws Exception {
+    void aVoterWhoseDirectoryWasFormattedAnewVotesOnlyUnderANewId() throws Exception {
         try (LocalCluster cluster = new LocalCluster(dir, 3, 0)) {
             cluster.start(1, 2, 3);
             for (MusterNode node : cluster.nodes.values()) {
@@ -250,11 +249,10 @@ class MusterNodeTest {
             cluster.kill(3);
             cluster.reformat(3);
             cluster.start(3);
-            assertThat(cluster.node(3).awaitExit().reason())
-                    .contains("log of voter 3 is blank", "committed", "Restore the directory");
-            assertThat(cluster.failures.get(3)).extracting(NodeExit::code).isEqualTo(1);
-            await().atMost(SOON).until(() -> cluster.led(1) + cluster.led(2) == 6);
-            assertThat(cluster.failures).containsOnlyKeys(3);
+            await().atMost(SOON).until(() -> cluster.describe(3).getRaftVotersCount() == 3);
+            assertThat(cluster.describe(3).getRaftId()).startsWith("3-");
+            await().atMost(SOON).until(() -> cluster.led() == 6);
+            assertThat(cluster.failures).isEmpty();
         }
     }
 

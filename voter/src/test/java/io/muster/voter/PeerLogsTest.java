@@ -13,6 +13,7 @@ import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -34,14 +35,14 @@ class PeerLogsTest {
                     address,
                     List.of(address),
                     () -> 0,
-                    reply -> false,
+                    voter -> Optional.empty(),
                     (from, reply) -> {});
             var answers = CompletableFuture.supplyAsync(logs::everybodyEvenIfSlow);
             Context question = asked.get(30, TimeUnit.SECONDS);
 
             logs.close();
 
-            assertThat(answers.get(30, TimeUnit.SECONDS)).isEmpty();
+            assertThat(answers.get(30, TimeUnit.SECONDS).answers()).isEmpty();
             assertThat(question.getDeadline().timeRemaining(TimeUnit.SECONDS)).isPositive();
         }
     }

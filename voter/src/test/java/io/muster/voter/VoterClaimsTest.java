@@ -12,6 +12,6 @@ class VoterClaimsTest {
     void aReplyCarriesTheNewestConfiguration() {
         var reply = DescribeNodeReply.newBuilder().addNewestRaftIds("4-aa").setNewestRaftIdsSince(25);
 
-        assertThat(VoterClaims.answer(reply.build()).newest()).isEqualTo(new NewestVoters(25, List.of("4-aa")));
+        assertThat(VoterClaims.answer(reply.build()).log().newest()).isEqualTo(new NewestVoters(25, List.of("4-aa")));
     }
 }

@@ -22,7 +22,7 @@ final class DerivedTopology {
     /** The keys that a node needs unless they are derived. */
     static final List<ConfigKey<?>> REQUIRED_OTHERWISE = List.of(NodeKeys.PROCESS_ROLES, NodeKeys.LISTENER);
 
-    private static final String SOURCE = "derived from " + QuorumKeys.VOTERS.name();
+    static final String SOURCE = "derived from " + QuorumKeys.VOTERS.name();
 
     private final ConfigDraft draft;
     private final List<Voter> voters;
@@ -74,7 +74,7 @@ final class DerivedTopology {
                 voters.stream().map(this::serverOf).map(HostPort::toString).collect(Collectors.joining(",")));
     }
 
-    private static HostPort listenerOf(Voter voter) {
+    static HostPort listenerOf(Voter voter) {
         return new HostPort(voter.endpoint().host(), voter.endpoint().port() - NodeKeys.LISTENER_PORT_DISTANCE);
     }
 

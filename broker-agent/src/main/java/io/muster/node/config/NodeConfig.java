@@ -131,6 +131,16 @@ public final class NodeConfig {
                 .toList();
     }
 
+    /** Where the gRPC listener of a voter is, if this config derives the bootstrap servers from Raft addresses. */
+    public Optional<HostPort> derivedListenerOf(Voter voter) {
+        return effective().stream()
+                .filter(value -> value.name().equals(QuorumKeys.BOOTSTRAP_SERVERS.name())
+                        && value.source().equals(DerivedTopology.SOURCE))
+                .findFirst()
+                .flatMap(derived ->
+                        HostPort.tryParse(DerivedTopology.listenerOf(voter).toString()));
+    }
+
     /** Where gRPC listens. */
     public HostPort listener() {
         return get(NodeKeys.LISTENER);

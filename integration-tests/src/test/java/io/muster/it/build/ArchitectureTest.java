@@ -60,7 +60,7 @@ class ArchitectureTest {
                             "what judges voters and disks",
                             c -> c.getName()
                                     .matches(
-                                            "io\\.muster\\.quorum\\.(admission\\.(BlankVoteGuard|ReturnGuard|VoterClaim)|leadership\\.DiskWatch)(\\$.*)?")));
+                                            "io\\.muster\\.quorum\\.(admission\\.(StartDecision|StartMessages|StartingVoter|Peers|PeerLog|VoterClaim)|leadership\\.DiskWatch)(\\$.*)?")));
 
     private static final DescribedPredicate<JavaClass> THE_OUTSIDE = resideInAnyPackage(
             "org.apache.ratis..",

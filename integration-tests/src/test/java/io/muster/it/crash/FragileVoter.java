@@ -14,8 +14,6 @@ import io.muster.quorum.admission.PeerLogProbe;
 import io.muster.quorum.admission.VoterAdmission;
 import io.muster.quorum.admission.VoterClaim;
 import io.muster.quorum.engine.RatisMetadataLog;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -35,7 +33,6 @@ final class FragileVoter implements LogListener, PeerLogProbe, AutoCloseable {
     private final VoterAdmission admission;
     private final IntFunction<@Nullable FragileVoter> others;
     private volatile long epoch;
-    private volatile boolean started;
 
     /** @param others finds those that run */
     FragileVoter(QuorumSettings settings, Path directory, int id, IntFunction<@Nullable FragileVoter> others) {
@@ -43,20 +40,19 @@ final class FragileVoter implements LogListener, PeerLogProbe, AutoCloseable {
         this.others = others;
         storage = StorageDirectory.open(directory, id);
         storage.countStart();
-        VoterAdmission.enterNewestQuorum(storage, this);
+
         log = new RatisMetadataLog(settings, storage);
-        admission = new VoterAdmission(storage, log.raftId(), log.voters(), this);
+        admission = new VoterAdmission(storage, log.raftId(), "", settings.voters(), this);
     }
 
     /** Returns once it takes part. */
     void start() {
         try {
             admission.await(ROUND_MS);
+            log.useRaftId(admission.raftId());
             log.start(this);
             admission.follow(log::voters);
-            started = true;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -92,17 +88,7 @@ final class FragileVoter implements LogListener, PeerLogProbe, AutoCloseable {
 
     private PeerLog answer(VoterClaim other, boolean takesPart) {
         PeerLog known = admission.answer();
-        return new PeerLog(
-                id,
-                known.clusterId(),
-                known.directoryId(),
-                known.blank(),
-                known.knownDirectories(),
-                known.notesVoters(),
-                admission.answer(other, takesPart, log::acknowledgedBy),
-                started ? log.settledSeats() : List.of(),
-                started ? log.settledSince() : -1,
-                storage.generation());
+        return known.withSeen(admission.answer(known, other, takesPart, log::acknowledgedBy));
     }
 
     @Override

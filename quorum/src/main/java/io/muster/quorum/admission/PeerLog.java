@@ -1,102 +1,101 @@
 package io.muster.quorum.admission;
 
-import io.muster.metadata.image.Generation;
 import io.muster.metadata.log.VoterSeat;
 import io.muster.quorum.NewestVoters;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * A voter's description of its own storage, and what it knows about the voter that asks. A voter also answers this
- * before it takes part in the quorum.
+ * A voter's answer to another one. A voter also answers before it takes part in the quorum.
  *
- * @param nodeId its node id
- * @param clusterId the cluster its storage was formatted for
  * @param directoryId the id of its storage directory
- * @param blank true if its Raft log is empty: no entry, no snapshot
- * @param knownDirectories directory ids of the other voters, recorded when it was admitted itself; empty before
- * @param notesVoters true if it has recorded every voter that announced itself since its own admission; only then does
- *     a missing record prove that a voter never took part
  * @param seen the latest that it knows about the node that asks; empty if that node never announced itself
- * @param voters the voters that are certain, as its log names them; empty if it has not read that yet
- * @param votersSince index of the log entry that names them
- * @param generation the {@link io.muster.metadata.image.Generation} of the quorum that it belongs to
- * @param newest the newest configuration in its log
  */
 public record PeerLog(
-        int nodeId,
-        String clusterId,
-        String directoryId,
-        boolean blank,
-        Map<Integer, String> knownDirectories,
-        boolean notesVoters,
-        Optional<VoterClaim> seen,
-        List<VoterSeat> voters,
-        long votersSince,
-        long generation,
-        NewestVoters newest) {
-    public PeerLog {
-        knownDirectories = Map.copyOf(knownDirectories);
-        voters = List.copyOf(voters);
+        int nodeId, String clusterId, String directoryId, Log log, State state, Optional<VoterClaim> seen) {
+    /**
+     * The Raft log on a voter's disk.
+     *
+     * @param isBlank true if it has no entry and no snapshot
+     * @param id the id of the metadata log; 0 if no batch is committed here, or the log is older than log ids
+     * @param generation the {@link io.muster.metadata.image.Generation} of the quorum that it belongs to
+     * @param voters the last committed voters; empty if they are not known
+     * @param votersSince index of the log entry that names them
+     * @param newest the newest configuration, which may not be committed
+     */
+    public record Log(
+            boolean isBlank, long id, long generation, List<VoterSeat> voters, long votersSince, NewestVoters newest) {
+        public Log {
+            voters = List.copyOf(voters);
+        }
+
+        public static Log blank(long generation) {
+            return new Log(true, 0, generation, List.of(), -1, NewestVoters.UNKNOWN);
+        }
+
+        boolean names(String raftId) {
+            return voters.stream().anyMatch(seat -> seat.raftId().equals(raftId));
+        }
+
+        /** An unknown id proves nothing. */
+        public boolean differsFrom(long logId) {
+            return id != 0 && logId != 0 && id != logId;
+        }
     }
 
-    /** Whether it names that voter. */
-    boolean names(String raftId) {
-        return voters.stream().anyMatch(seat -> seat.raftId().equals(raftId));
+    /**
+     * A voter's config, and how far its start has come.
+     *
+     * @param clusterName empty if its config has none
+     * @param listed the node ids in its {@code controller.quorum.voters}
+     */
+    public record State(String clusterName, String raftId, Set<Integer> listed, Set<Flag> flags) {
+        public State {
+            listed = Set.copyOf(listed);
+            flags = Set.copyOf(flags);
+        }
     }
 
-    /** The reply of a voter that reports only committed voters. */
-    public PeerLog(
-            int nodeId,
-            String clusterId,
-            String directoryId,
-            boolean blank,
-            Map<Integer, String> knownDirectories,
-            boolean notesVoters,
-            Optional<VoterClaim> seen,
-            List<VoterSeat> voters,
-            long votersSince,
-            long generation) {
-        this(
-                nodeId,
-                clusterId,
-                directoryId,
-                blank,
-                knownDirectories,
-                notesVoters,
-                seen,
-                voters,
-                votersSince,
-                generation,
-                NewestVoters.UNKNOWN);
+    /** What a voter says about itself. */
+    public enum Flag {
+        /** It runs a release before 0.3.0, which describes its log only after loading it. */
+        OLDER_RELEASE,
+        /** It has recorded every voter that announced itself. Only then does a missing record prove anything. */
+        NOTES_VOTERS,
+        /** Its directory was admitted, at this start or an earlier one. */
+        DIRECTORY_ADMITTED,
+        /** Its present process was admitted. */
+        ADMITTED,
+        HAS_LEADER,
+        /** It cannot vote until a voter change adds it. */
+        AWAITS_ADDITION,
+        /** It is blank, but has seen a log of this cluster on another node. */
+        KNOWS_LOG
     }
 
-    /** The reply of a voter that does not say who votes. */
-    public PeerLog(
-            int nodeId,
-            String clusterId,
-            String directoryId,
-            boolean blank,
-            Map<Integer, String> knownDirectories,
-            boolean notesVoters,
-            Optional<VoterClaim> seen) {
-        this(
-                nodeId,
-                clusterId,
-                directoryId,
-                blank,
-                knownDirectories,
-                notesVoters,
-                seen,
-                List.of(),
-                -1,
-                Generation.FIRST);
+    public boolean is(Flag flag) {
+        return state.flags().contains(flag);
     }
 
-    /** The reply of a voter that keeps no records of others. */
-    public PeerLog(
-            int nodeId, String clusterId, String directoryId, boolean blank, Map<Integer, String> knownDirectories) {
-        this(nodeId, clusterId, directoryId, blank, knownDirectories, false, Optional.empty());
+    public PeerLog withSeen(Optional<VoterClaim> known) {
+        return new PeerLog(nodeId, clusterId, directoryId, log, state, known);
+    }
+
+    /** Whether the claim comes from another cluster or another log. */
+    public boolean isForeign(VoterClaim claim) {
+        return !claim.clusterId().equals(clusterId) || log.differsFrom(claim.logId());
+    }
+
+    /** Whether this voter keeps a record of the claim, if that is from one of its voters. */
+    public boolean records(VoterClaim claim) {
+        return claim.nodeId() != nodeId
+                && !isForeign(claim)
+                && !(isNew() && claim.reached().lastIndex() >= 0);
+    }
+
+    /** A new directory may replace a lost one, so it cannot vouch for a voter with a log. */
+    boolean isNew() {
+        return log.isBlank() && !is(Flag.DIRECTORY_ADMITTED);
     }
 }

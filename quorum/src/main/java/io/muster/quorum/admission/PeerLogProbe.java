@@ -23,7 +23,7 @@ public interface PeerLogProbe {
     }
 
     /** Like {@link #everybody}, but waits as long as {@link #ask} does. */
-    default List<PeerLog> everybodyEvenIfSlow() {
-        return everybody();
+    default Survey everybodyEvenIfSlow() {
+        return new Survey(everybody(), List.of());
     }
 }

@@ -42,10 +42,15 @@ public final class PresentVoters {
 
     /** Keeps the voters of a reply, unless newer ones are known. */
     synchronized void note(PeerLog reply) {
-        reply.voters().forEach(seat -> namedAt.merge(seat.raftId(), reply.votersSince(), Math::max));
-        reply.newest().raftIds().forEach(id -> namedAt.merge(id, reply.newest().since(), Math::max));
-        if (!reply.voters().isEmpty()) {
-            committedSince = Math.max(committedSince, reply.votersSince());
+        reply.log()
+                .voters()
+                .forEach(seat -> namedAt.merge(seat.raftId(), reply.log().votersSince(), Math::max));
+        reply.log()
+                .newest()
+                .raftIds()
+                .forEach(id -> namedAt.merge(id, reply.log().newest().since(), Math::max));
+        if (!reply.log().voters().isEmpty()) {
+            committedSince = Math.max(committedSince, reply.log().votersSince());
         }
         namedAt.values().removeIf(index -> index < committedSince);
     }

@@ -4,6 +4,7 @@ import io.muster.config.Voter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,9 @@ final class Questions {
     private final PeerLogProbe probe;
     private final Map<Integer, CompletableFuture<PeerLog>> open = new TreeMap<>();
     private final Map<Integer, PeerLog> answers = new TreeMap<>();
+
+    /** Voters that are asked again, and whether their last reply stays valid if they do not answer. */
+    private final Map<Integer, Boolean> repeated = new TreeMap<>();
 
     /** @param others the other voters as of now */
     Questions(Supplier<List<Voter>> others, PeerLogProbe probe) {
@@ -38,6 +42,13 @@ final class Questions {
     synchronized void forget() {
         open.clear();
         answers.clear();
+        repeated.clear();
+    }
+
+    /** Repeats the question, because a node may have changed. Only the replies of {@code witnesses} outlast a failed attempt. */
+    synchronized void askAgain(Set<Integer> witnesses) {
+        answers.keySet().retainAll(others.get().stream().map(Voter::id).toList());
+        answers.keySet().forEach(node -> repeated.put(node, witnesses.contains(node)));
     }
 
     /**
@@ -45,9 +56,6 @@ final class Questions {
      * roundMs}. A voter that could not be reached is asked again after {@code roundMs} at the earliest.
      */
     void ask(VoterClaim own, boolean takesPart, long roundMs) throws InterruptedException {
-        if (haveAllAnswered()) {
-            return;
-        }
         CompletableFuture<?>[] waiting = openMissing(own, takesPart);
         CompletableFuture<Void> answered = new CompletableFuture<>();
         for (CompletableFuture<?> question : waiting) {
@@ -78,7 +86,7 @@ final class Questions {
     private synchronized CompletableFuture<?>[] openMissing(VoterClaim own, boolean takesPart) {
         List<CompletableFuture<PeerLog>> waiting = new ArrayList<>();
         for (Voter other : others.get()) {
-            if (!answers.containsKey(other.id())) {
+            if (!answers.containsKey(other.id()) || repeated.containsKey(other.id())) {
                 waiting.add(open.computeIfAbsent(
                         other.id(), node -> probe.ask(other, own, takesPart).toCompletableFuture()));
             }
@@ -91,8 +99,11 @@ final class Questions {
             CompletableFuture<PeerLog> question = open.get(other.id());
             if (question != null && question.isDone()) {
                 open.remove(other.id());
+                Boolean staysValid = repeated.remove(other.id());
                 if (!question.isCompletedExceptionally()) {
                     answers.put(other.id(), question.join());
+                } else if (Boolean.FALSE.equals(staysValid)) {
+                    answers.remove(other.id());
                 }
             }
         }

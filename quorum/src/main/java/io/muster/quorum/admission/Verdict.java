@@ -1,19 +1,42 @@
 package io.muster.quorum.admission;
 
-import java.util.Map;
-
-/** The decision about a voter that wants to take part. */
+/** The outcome of a {@link StartDecision}. */
 public sealed interface Verdict {
+    /** The voter may vote under its Raft id, once enough of the others have recorded this start. */
+    sealed interface Admit extends Verdict {}
+
+    /** No known node has a log: the voter starts one, together with the other listed voters. */
+    record Found() implements Admit {}
+
+    /** The voter takes its place in an existing quorum. That includes an initial voter that starts late. */
+    record Resume() implements Admit {}
+
     /**
-     * The voter may vote from now on.
+     * The voter needs a Raft id that has never voted, and waits to be added.
      *
-     * @param directories directory ids of the other voters, to be recorded on disk first
+     * @param generation that of the quorum
      */
-    record Admit(Map<Integer, String> directories) implements Verdict {}
+    record Join(long generation) implements Verdict {}
 
     /** The voter must ask again later; the sentence says what is missing. */
     record Wait(String sentence) implements Verdict {}
 
     /** The voter must not take part; the sentence tells the operator how to recover. */
-    record Refuse(String sentence) implements Verdict {}
+    sealed interface Refuse extends Verdict {
+        String sentence();
+    }
+
+    /** Its directory is stale, or belongs to another cluster. */
+    record Unusable(String sentence) implements Refuse {}
+
+    /** A committed voter change has removed it. */
+    record Removed(String sentence) implements Refuse {}
+
+    /** The quorum was recovered without it, which the caller must record. */
+    record Superseded(NewerGeneration by) implements Refuse {
+        @Override
+        public String sentence() {
+            return by.source() + " reports generation " + by.generation();
+        }
+    }
 }

@@ -4,81 +4,76 @@ import io.muster.config.Voter;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
+import io.muster.metadata.image.broker.NodeRemovedException;
+import io.muster.metadata.log.VoterSeat;
 import io.muster.metadata.storage.StorageDirectory;
-import io.muster.net.HostPort;
 import io.muster.quorum.VoterPosition;
+import io.muster.quorum.admission.PeerLog.Flag;
 import io.muster.quorum.durability.StartChecks;
 import io.muster.quorum.files.DiskFailure;
-import io.muster.quorum.files.RaftFiles;
 import io.muster.quorum.files.VoterMilestones;
-import io.muster.quorum.files.WayBack;
 import io.muster.quorum.wire.RatisIds;
 import java.io.IOException;
-import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.util.function.CheckedRunnable;
 
 /**
- * Admits a voter to the quorum only after the others have confirmed that its directory has lost nothing, and answers
- * the same question for them. A node that hosts a voter counts its start, serves {@link #answer} on its listener, calls
- * {@link #await}, then starts the log, and from then on reports its position with {@link #show}. A voter that is added later needs no
- * admission: its Raft id has never voted. Thread-safe.
+ * Collects the inputs of a {@link StartDecision}, records its outcome, and answers the questions of other voters. A node that hosts a voter
+ * counts its start, serves {@link #answer} on its listener, calls {@link #await}, starts the log under {@link #raftId}, and from then on
+ * reports its position with {@link #show}. Thread-safe.
  */
 public final class VoterAdmission {
     private static final SafeLogger LOG = SafeLogger.of(VoterAdmission.class);
-    /** How long to wait for late replies although there are enough: a late voter may know more. */
-    private static final long GRACE_MS = 1_000;
 
-    /** Pause between surveys of the voters while this one waits: a voter that knows newer ones may start later. */
-    private static final long LEARN_EVERY_MS = 500;
+    /** How long to wait for late replies although there are enough: a late voter may know more. */
+    private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Pause between surveys while this voter waits. */
+    private static final long SURVEY_EVERY_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** How often an unchanged reason to wait is logged again. */
-    private static final long SAY_EVERY_MS = 60_000;
+    private static final long SAY_EVERY_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final StorageDirectory storage;
     private final VoterMilestones milestones;
-    private final String raftId;
-    /** The voters as this one knew them when it started. */
-    private final List<Voter> voters;
-
+    private final OwnDirectory directory;
     private final Questions questions;
     private final PeerLogProbe probe;
-    private final VoterNotes notes;
     private final PresentVoters presentVoters;
     private final int nodeId;
-    private final String run = UUID.randomUUID().toString();
+    private volatile VoterNotes notes;
+    private volatile String raftId;
     private volatile VoterPosition reached = VoterPosition.NONE;
-    private volatile boolean takesPart;
-    private volatile boolean wasRemoved;
-
-    /** The highest index of a stored configuration after which this voter can have been removed; -1 for none. */
-    private final AtomicLong voterSince = new AtomicLong(-1);
-
     private volatile Supplier<List<Voter>> present;
-    /** Index of the newest configuration that other voters have reported; -1 for none. */
-    private long learnedSince = -1;
-
+    private volatile boolean takesPart;
+    private volatile boolean awaitsAddition;
     private volatile String waits = "it has not contacted the other voters yet";
 
+    /** Used only by {@link #await}. */
+    private Survey survey = Survey.NONE;
+
     /**
-     * @param raftId the id with which its log starts; the node id only for an initial voter
-     * @param voters the voters, as the log on this disk names them, or else the initial ones; empty if there are neither
+     * @param raftId the id that its disk and its config give it; the node id only for an initial voter
+     * @param clusterName empty if its config has none
+     * @param listed its {@code controller.quorum.voters}
      * @throws MusterException CORRUPT if the records of other voters cannot be read
      */
-    public VoterAdmission(StorageDirectory storage, String raftId, List<Voter> voters, PeerLogProbe probe) {
+    public VoterAdmission(
+            StorageDirectory storage, String raftId, String clusterName, List<Voter> listed, PeerLogProbe probe) {
         this.raftId = raftId;
         this.storage = storage;
         this.milestones = new VoterMilestones(storage);
-        this.voters = List.copyOf(voters);
+        this.directory = new OwnDirectory(storage, milestones, clusterName, listed);
         this.nodeId = storage.identity().nodeId();
-        this.present = () -> this.voters;
+        List<Voter> voters = directory.voters();
+        this.present = () -> voters;
         this.probe = probe;
         this.presentVoters = new PresentVoters(
                 () -> ofThisQuorum(probe.everybody()), () -> StartChecks.votersSince(storage), System::nanoTime);
@@ -87,55 +82,43 @@ public final class VoterAdmission {
                         .filter(voter -> voter.id() != nodeId)
                         .toList(),
                 probe);
-        this.notes = new VoterNotes(
+        this.notes = readNotes(storage);
+    }
+
+    private static VoterNotes readNotes(StorageDirectory storage) {
+        return new VoterNotes(
                 storage.votersSeen(), storage.votersMarks(), storage.identity().clusterId());
     }
 
-    /**
-     * Lets a voter without a log enter the quorum that there is now: its majority may have been lost and the quorum begun anew, which no
-     * config file tells. Called before anything else of a voter uses the directory. Blocks for a second or two at most.
-     */
-    public static void enterNewestQuorum(StorageDirectory storage, PeerLogProbe probe) {
-        if (RaftFiles.isBlank(storage.raftDirectory())) {
-            newest(storage, probe.everybody()).ifPresent(answer -> storage.noteGeneration(answer.generation()));
-            storage.enterNewestGeneration();
-        }
+    private StartingVoter self() {
+        return directory.read(raftId, reached, present.get());
     }
 
-    /** Who belongs to a newer generation than this voter, the newest of all. */
-    private static Optional<PeerLog> newest(StorageDirectory storage, List<PeerLog> answers) {
-        return answers.stream()
-                .filter(answer -> answer.clusterId().equals(storage.identity().clusterId()))
-                .filter(answer -> answer.generation() > storage.generation())
-                .max(Comparator.comparingLong(PeerLog::generation));
-    }
-
-    /** This voter's description of its own storage. */
+    /** This voter's description of itself. Reads the disk. */
     public PeerLog answer() {
-        boolean blank = !milestones.wasBootstrapped() && RaftFiles.isBlank(storage.raftDirectory());
-        return new PeerLog(
-                storage.identity().nodeId(),
-                storage.identity().clusterId(),
-                storage.identity().directoryId(),
-                blank,
-                milestones.knownDirectories(),
-                milestones.notesVoters(),
-                Optional.empty());
+        Set<Flag> flags = EnumSet.noneOf(Flag.class);
+        if (milestones.notesVoters()) {
+            flags.add(Flag.NOTES_VOTERS);
+        }
+        if (awaitsAddition) {
+            flags.add(Flag.AWAITS_ADDITION);
+        } else if (takesPart) {
+            flags.add(Flag.ADMITTED);
+        }
+        return self().describe(flags);
     }
 
     /**
      * Tells another voter what this one knows about it. If that voter takes part, this is recorded on disk before the
      * reply is sent.
      *
+     * @param own the description of this voter in the same reply
      * @param acknowledged the position that a voter has acknowledged to the leader, if the leader runs in this process
      * @throws MusterException FAILED_PRECONDITION if it cannot be written to disk
      */
     public Optional<VoterClaim> answer(
-            VoterClaim other, boolean joins, IntFunction<Optional<VoterPosition>> acknowledged) {
-        boolean stranger = other.nodeId() == nodeId
-                || !other.clusterId().equals(storage.identity().clusterId())
-                || present.get().stream().noneMatch(voter -> voter.id() == other.nodeId());
-        if (stranger) {
+            PeerLog own, VoterClaim other, boolean joins, IntFunction<Optional<VoterPosition>> acknowledged) {
+        if (!own.records(other) || present.get().stream().noneMatch(voter -> voter.id() == other.nodeId())) {
             return Optional.empty();
         }
         Optional<VoterClaim> known = notes.of(other.nodeId())
@@ -143,18 +126,11 @@ public final class VoterAdmission {
                         .apply(other.nodeId())
                         .map(at -> claim.withReached(claim.reached().furthest(at)))
                         .orElse(claim));
-        boolean welcome = known.map(other::forgets).orElse("").isEmpty();
-        if (!welcome) {
-            LOG.warn(
-                    "Refused voter {}, because its directory has lost data: {}",
-                    other.nodeId(),
-                    known.map(other::forgets).orElse(""));
-        } else if (joins) {
-            try {
-                notes.note(other);
-            } catch (IOException e) {
-                throw new MusterException(ErrorCode.FAILED_PRECONDITION, DiskFailure.sentence(storage.path(), e), e);
-            }
+        String forgotten = known.map(other::forgets).orElse("");
+        if (forgotten.isEmpty() && joins) {
+            write(() -> notes.note(other));
+        } else if (!forgotten.isEmpty() && other.reached().lastIndex() >= 0) {
+            LOG.warn("Refused voter {}, because its directory has lost data: {}", other.nodeId(), forgotten);
         }
         return known;
     }
@@ -164,276 +140,171 @@ public final class VoterAdmission {
         return presentVoters;
     }
 
-    /** Why this voter does not take part yet; empty once it is admitted. */
+    /** Why this voter does not take part yet; empty once its log may start. */
     public String waits() {
         return waits;
     }
 
+    /** The id under which its log must start. {@link #await} may change it. */
+    public String raftId() {
+        return raftId;
+    }
+
     /**
-     * Returns once this voter may take part in the quorum.
+     * Returns once the log may start: as that of an admitted voter, or to wait until it is added. In that case the storage may have entered
+     * a newer generation.
      *
      * @param roundMs pause before a failed question is repeated; milliseconds
      * @throws MusterException FAILED_PRECONDITION or CORRUPT if it must not take part with its present directory
      */
     public void await(long roundMs) throws InterruptedException {
-        try {
-            reached = StartChecks.check(storage);
-            learnVoters();
-            Optional<VoterClaim> earlier = milestones.wasAdmitted() ? Optional.of(claim()) : Optional.empty();
-            boolean returns = milestones.hasJoined() || !answer().blank();
-            Map<Integer, String> directories = returns
-                    ? until(this::judgeReturn, false, roundMs)
-                    : until(() -> judgeBlank(earlier), false, roundMs);
+        reached = StartChecks.check(storage);
+        survey = new Survey(probe.everybody(), List.of());
+        // The first pass only asks, so that a voter that is not admitted leaves no record. The second announces this
+        // start.
+        StartDecision decision = decide(false, roundMs);
+        if (decision.verdict() instanceof Verdict.Admit) {
+            Map<Integer, String> witnesses = decision.witnesses();
             if (!milestones.wasAdmitted()) {
-                milestones.markAdmitted(directories);
+                write(() -> milestones.markAdmitted(witnesses));
             }
             questions.forget();
-            until(this::judgeShown, true, roundMs);
+            decision = decide(true, roundMs);
+        }
+        if (decision.verdict() instanceof Verdict.Join join) {
+            prepareToJoin(join.generation(), decision.logHolders());
+        } else {
             if (!milestones.hasJoined()) {
-                milestones.markJoined();
-                LOG.debug(
-                        "Voter {} was admitted to the quorum; directories of the other voters: {}",
-                        nodeId,
-                        directories);
+                write(milestones::markJoined);
             }
-            storage.confirmPlace();
-            takesPart = true;
-            waits = "";
-        } catch (IOException e) {
-            throw new MusterException(ErrorCode.FAILED_PRECONDITION, DiskFailure.sentence(storage.path(), e), e);
-        }
-    }
-
-    /** True for a voter that waits to be added, or was added and never answered anybody. It may have a part of the log. */
-    public boolean isNewcomer() {
-        return !hasInitialId() && !milestones.wasAdmitted();
-    }
-
-    private boolean hasInitialId() {
-        return raftId.equals(Integer.toString(nodeId));
-    }
-
-    /** This voter takes part now, and the voters may change from now on. */
-    public void follow(Supplier<List<Voter>> voters) throws IOException {
-        present = voters;
-        if (!takesPart) {
-            storage.confirmPlace();
+            write(storage::confirmPlace);
             takesPart = true;
         }
+        waits = "";
     }
 
-    /**
-     * Why this voter does not count any more; empty if nobody says so. Only a committed configuration that is at least as new as the one on
-     * this disk proves a removal, and only of a voter whose addition was committed: another one is still to be added.
-     */
-    private Optional<String> removal(List<PeerLog> answers) {
-        Optional<String> recovered = recovery(answers);
-        if (recovered.isPresent()) {
-            return recovered;
+    private void prepareToJoin(long generation, Map<Integer, String> logHolders) {
+        if (self().log().isBlank()) {
+            storage.noteGeneration(generation);
+            storage.enterNewestGeneration();
+            notes = readNotes(storage);
         }
-        LogEntryProto stored = StartChecks.lastConfiguration(storage);
-        boolean isInitial = hasInitialId() && milestones.hasJoined();
-        if (stored.hasConfigurationEntry() && (isInitial || RatisIds.isNamed(raftId, stored))) {
-            voterSince.accumulateAndGet(stored.getIndex(), Math::max);
+        questions.forget();
+        write(() -> milestones.markLogHolders(logHolders));
+        if (VoterSeat.isInitial(raftId)) {
+            raftId = RatisIds.newcomer(nodeId);
         }
-        long since = voterSince.get();
-        return since < 0
-                ? Optional.empty()
-                : knowing(answers, since)
-                        .filter(answer -> !answer.names(raftId))
-                        .map(answer -> "Voter " + nodeId + " was removed from the quorum, according to voter "
-                                + answer.nodeId() + ". " + WayBack.toTheQuorum(nodeId));
     }
 
-    private Optional<String> recovery(List<PeerLog> answers) {
-        return newest(storage, answers)
-                .map(answer -> new NewerGeneration(answer.generation(), "voter " + answer.nodeId()).recordIn(storage));
-    }
-
-    /**
-     * For a voter that waits to be added: nobody can add it to a quorum that was recovered since it started, nor under an id that
-     * was removed. Blocks for a second or two at most.
-     *
-     * @throws MusterException FAILED_PRECONDITION if that is so
-     */
-    public void checkCanBeAdded() {
-        List<PeerLog> everybody = probe.everybody();
-        ofThisQuorum(everybody).forEach(presentVoters::note);
-        removal(everybody).ifPresent(sentence -> {
-            throw new MusterException(ErrorCode.FAILED_PRECONDITION, sentence);
-        });
-    }
-
-    private boolean isOfThisQuorum(PeerLog answer) {
-        return answer.clusterId().equals(storage.identity().clusterId()) && answer.generation() == storage.generation();
-    }
-
-    /** The replies that count; a node of another cluster is among them, because that is a mistake to be told. */
-    private List<PeerLog> answers() {
-        return questions.answers().stream()
-                .filter(answer -> answer.generation() >= storage.generation())
-                .toList();
-    }
-
-    private List<PeerLog> ofThisQuorum(List<PeerLog> answers) {
-        return answers.stream().filter(this::isOfThisQuorum).toList();
-    }
-
-    /** Who knows a newer configuration than this disk, the newest of all. */
-    private Optional<PeerLog> newer(List<PeerLog> answers) {
-        return knowing(answers, StartChecks.votersSince(storage) + 1);
-    }
-
-    /** Who knows the configuration at this index of the log or a later one, the newest of all. */
-    private Optional<PeerLog> knowing(List<PeerLog> answers, long since) {
-        return ofThisQuorum(answers).stream()
-                .filter(answer -> !answer.voters().isEmpty() && answer.votersSince() >= since)
-                .max(Comparator.comparingLong(PeerLog::votersSince));
-    }
-
-    /**
-     * The voters may have changed while this one was away, or before its disk was lost: those that this disk or its config names may not
-     * vote any more, or may be fewer than there are.
-     */
-    private void learnVoters() {
-        boolean isBlankInitial = !milestones.wasAdmitted() && answer().blank();
-        // Nobody else has to admit a sole voter, so a reply that it misses here would let it begin a second quorum.
-        List<PeerLog> everybody =
-                isBlankInitial && voters.size() == 1 ? probe.everybodyEvenIfSlow() : probe.everybody();
-        Optional<PeerLog> newer = newer(everybody);
-        Optional<String> removed = removal(everybody);
-
-        if (removed.isEmpty() && isBlankInitial) {
-            // A sole initial voter founded the log that another voter has, whether or not that one has a record of it.
-            removed = newer.filter(answer -> voters.size() == 1 || !answer.names(raftId))
-                    .map(answer -> "The log of voter " + nodeId
-                            + " is blank. It is configured as an initial voter, but the voters have since changed, according to voter "
-                            + answer.nodeId() + ". " + WayBack.toTheQuorum(nodeId));
-        }
-        if (removed.isPresent()) {
-            waits = removed.get();
-            throw new MusterException(ErrorCode.FAILED_PRECONDITION, removed.get());
-        }
-        newer.filter(answer -> answer.votersSince() > learnedSince).ifPresent(answer -> {
-            learnedSince = answer.votersSince();
-            questions.forget(); // replies of former voters must not count
-            List<Voter> voters = answer.voters().stream()
-                    .map(seat -> new Voter(seat.nodeId(), HostPort.parse(seat.endpoint())))
-                    .toList();
-            present = () -> voters;
-        });
-    }
-
-    private Verdict judgeReturn() {
-        Optional<String> removed = removal(answers());
-        if (removed.isPresent()) {
-            return new Verdict.Refuse(removed.get());
-        }
-        return ReturnGuard.judge(
-                claim(), storage.wasMoved(), storage.placeFile().toString(), present.get(), answers());
-    }
-
-    private Verdict judgeBlank(Optional<VoterClaim> earlier) {
-        return BlankVoteGuard.judge(answer(), earlier, present.get(), answers());
-    }
-
-    private Verdict judgeShown() {
-        // If the others may not have recorded this voter yet, it informs as many of them as a new voter does.
-        int needed = milestones.hasJoined()
-                ? ReturnGuard.others(present.get(), storage.wasMoved())
-                : BlankVoteGuard.others(present.get());
-        List<PeerLog> answers = answers();
-        Verdict verdict = ReturnGuard.judge(claim(), false, storage.placeFile().toString(), present.get(), answers);
-        return verdict instanceof Verdict.Refuse || answers.size() >= needed
-                ? verdict
-                : new Verdict.Wait("Voter " + nodeId + " must register with " + needed
-                        + " of the other voters before it may vote; " + answers.size()
-                        + " have recorded it. Start all voters.");
-    }
-
-    /** Asks until there are enough replies for a decision. Open questions and replies are kept between rounds. */
-    private Map<Integer, String> until(Supplier<Verdict> judge, boolean takePart, long roundMs)
-            throws InterruptedException {
+    /** Asks until this voter need not wait any more. Open questions and replies are kept between rounds. */
+    private StartDecision decide(boolean announces, long roundMs) throws InterruptedException {
         long beganNs = System.nanoTime();
-        long learnedNs = beganNs;
+        long surveyedNs = beganNs;
         long saidNs = beganNs;
-        Verdict said = null;
+        String said = "";
         while (true) {
-            questions.ask(claim(), takePart, roundMs);
-            // First, because a voter of the recovered quorum keeps no record of this one: its answer proves nothing.
-            Verdict verdict =
-                    recovery(answers()).<Verdict>map(Verdict.Refuse::new).orElseGet(judge);
-            long now = System.nanoTime();
-            if (verdict instanceof Verdict.Refuse refuse) {
-                waits = refuse.sentence();
-                throw new MusterException(ErrorCode.FAILED_PRECONDITION, refuse.sentence());
+            StartDecision decision = decideNow();
+            long nowNs = System.nanoTime();
+            boolean isPastGrace = nowNs - beganNs >= GRACE_NS;
+            boolean hasHeardEnough = announces || isPastGrace || questions.haveAllAnswered();
+            if (hasHeardEnough && !announces && decision.reliesOnSilence()) {
+                survey = probe.everybodyEvenIfSlow();
+                decision = decideNow();
             }
-            if (verdict instanceof Verdict.Admit admit
-                    && (takePart
-                            || questions.haveAllAnswered()
-                            || now - beganNs >= TimeUnit.MILLISECONDS.toNanos(GRACE_MS))) {
-                return admit.directories();
+            Verdict verdict = decision.verdict();
+            if (verdict instanceof Verdict.Refuse refuse) {
+                throw failure(refuse);
+            }
+            if (verdict instanceof Verdict.Join || (verdict instanceof Verdict.Admit && hasHeardEnough)) {
+                return decision;
             }
             if (verdict instanceof Verdict.Wait wait) {
                 waits = wait.sentence();
+                rememberLogHolders(decision);
                 // Not at once: voters that start together are not all reachable immediately.
-                boolean due = now - beganNs >= TimeUnit.MILLISECONDS.toNanos(GRACE_MS)
-                        && (!wait.equals(said) || now - saidNs >= TimeUnit.MILLISECONDS.toNanos(SAY_EVERY_MS));
-                if (due) {
-                    said = wait;
-                    saidNs = now;
-                    LOG.warn("{}", wait.sentence());
+                if (System.nanoTime() - beganNs >= GRACE_NS
+                        && (!waits.equals(said) || nowNs - saidNs >= SAY_EVERY_NS)) {
+                    said = waits;
+                    saidNs = nowNs;
+                    LOG.warn("{}", waits);
                 }
-                if (now - learnedNs >= TimeUnit.MILLISECONDS.toNanos(LEARN_EVERY_MS)) {
-                    learnVoters();
-                    learnedNs = System.nanoTime();
+                if (nowNs - surveyedNs >= SURVEY_EVERY_NS) {
+                    survey = new Survey(probe.everybody(), List.of());
+                    questions.askAgain(decision.witnesses().keySet());
+                    surveyedNs = System.nanoTime();
                 }
             }
+            questions.ask(self().claim(), announces, roundMs);
         }
     }
 
-    private VoterClaim claim() {
-        return new VoterClaim(
-                nodeId,
-                storage.identity().clusterId(),
-                storage.identity().directoryId(),
-                storage.startNumber(),
-                run,
-                reached,
-                raftId);
+    private StartDecision decideNow() {
+        var decision = new StartDecision(self(), questions.answers(), survey);
+        List<Voter> voters = decision.voters();
+        present = () -> voters;
+        awaitsAddition = decision.mustBeAdded();
+        return decision;
+    }
+
+    private void rememberLogHolders(StartDecision decision) {
+        Map<Integer, String> holders = decision.logHolders();
+        if (!milestones.wasAdmitted() && !holders.equals(milestones.logHolders())) {
+            write(() -> milestones.markLogHolders(holders));
+        }
+    }
+
+    /**
+     * For a voter whose log has started and waits to be added. Blocks for a second or two at most.
+     *
+     * @return the committed voters; empty if no node that answered knows them
+     * @throws MusterException FAILED_PRECONDITION if nobody can add this voter any more
+     */
+    public Optional<List<VoterSeat>> checkCanBeAdded() {
+        awaitsAddition = true;
+        List<PeerLog> everybody = probe.everybody();
+        ofThisQuorum(everybody).forEach(presentVoters::note);
+        var decision = new StartDecision(self(), List.of(), new Survey(everybody, List.of()));
+        decision.whileJoining().ifPresent(refusal -> {
+            throw failure(refusal);
+        });
+        return decision.committedVoters();
+    }
+
+    private List<PeerLog> ofThisQuorum(List<PeerLog> answers) {
+        return new Peers(self(), List.of(), answers).ofThisQuorum().toList();
+    }
+
+    /** This voter takes part now, and the voters may change from now on. */
+    public void follow(Supplier<List<Voter>> voters) {
+        present = voters;
+        write(storage::confirmPlace);
+        awaitsAddition = false;
+        takesPart = true;
     }
 
     /**
      * Reports this voter's position to every other voter, including those that were unreachable at its start. Returns
      * at once.
      *
-     * @param now its position
-     * @return a sentence about data that another voter knows of and this one has lost; empty if there is none so far
+     * @return why this voter must stop, according to the replies so far
      */
-    public Optional<String> show(VoterPosition now) {
+    public Optional<MusterException> show(VoterPosition now) {
         if (!takesPart) {
             return Optional.empty();
         }
         reached = now;
-        List<PeerLog> answers = questions.renew(claim());
-        Optional<String> removed = removal(answers);
-        wasRemoved = removed.isPresent() && newest(storage, answers).isEmpty();
-        if (removed.isPresent()) {
-            return removed;
-        }
-        for (PeerLog answer : answers) {
-            String forgotten = answer.seen().map(claim()::forgets).orElse("");
-            if (!forgotten.isEmpty()) {
-                return Optional.of(
-                        ReturnGuard.refusal(nodeId, storage.identity().directoryId(), answer.nodeId(), forgotten));
-            }
-        }
-        return Optional.empty();
+        StartingVoter self = self();
+        return StartDecision.whileRunning(self, questions.renew(self.claim()))
+                .map(refusal -> refusal instanceof Verdict.Removed
+                        ? NodeRemovedException.of(ErrorCode.FAILED_PRECONDITION, refusal.sentence())
+                        : failure(refusal));
     }
 
-    /** True if the last {@link #show} found this voter removed from a quorum that was not recovered. */
-    public boolean wasRemoved() {
-        return wasRemoved;
+    private MusterException failure(Verdict.Refuse refusal) {
+        waits = refusal instanceof Verdict.Superseded superseded
+                ? superseded.by().recordIn(storage)
+                : refusal.sentence();
+        return new MusterException(ErrorCode.FAILED_PRECONDITION, waits);
     }
 
     /** Lets the next {@link #show} reach every voter, including those that have not replied to the last one. */
@@ -449,7 +320,15 @@ public final class VoterAdmission {
             takesPart = false;
             reached = last;
             questions.forget();
-            questions.askOnce(claim(), patienceMs);
+            questions.askOnce(self().claim(), patienceMs);
+        }
+    }
+
+    private void write(CheckedRunnable<IOException> write) {
+        try {
+            write.run();
+        } catch (IOException e) {
+            throw new MusterException(ErrorCode.FAILED_PRECONDITION, DiskFailure.sentence(storage.path(), e), e);
         }
     }
 }

@@ -13,6 +13,7 @@ import io.muster.quorum.VoterPosition;
  *     copy
  * @param reached the position of its term and log
  * @param raftId its Raft id; another one is another voter, whose past is not its own
+ * @param logId the id of the metadata log on its disk; 0 if unknown
  */
 public record VoterClaim(
         int nodeId,
@@ -21,15 +22,16 @@ public record VoterClaim(
         long start,
         String run,
         VoterPosition reached,
-        String raftId) {
+        String raftId,
+        long logId) {
     /** Of an initial voter. */
     public VoterClaim(int nodeId, String clusterId, String directoryId, long start, String run, VoterPosition reached) {
-        this(nodeId, clusterId, directoryId, start, run, reached, Integer.toString(nodeId));
+        this(nodeId, clusterId, directoryId, start, run, reached, Integer.toString(nodeId), 0);
     }
 
     /** The same claim with another position. */
     public VoterClaim withReached(VoterPosition further) {
-        return new VoterClaim(nodeId, clusterId, directoryId, start, run, further, raftId);
+        return new VoterClaim(nodeId, clusterId, directoryId, start, run, further, raftId, logId);
     }
 
     private boolean isSameProcess(VoterClaim other) {

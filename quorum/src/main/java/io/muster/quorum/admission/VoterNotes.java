@@ -43,7 +43,8 @@ final class VoterNotes {
                                     Long.parseLong(part[2]),
                                     part[3],
                                     VoterPosition.NONE,
-                                    part.length > 4 ? part[4] : part[0]));
+                                    part.length > 4 ? part[4] : part[0],
+                                    0));
                 }
             }
         } catch (IOException | RuntimeException e) {

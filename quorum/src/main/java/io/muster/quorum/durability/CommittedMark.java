@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The mark follows the entries that were fsynced to the log, because this voter may have acknowledged those; it is
  * never ahead of them. It is written before an acknowledgement is sent. It is not fsynced, so it survives the process
  * but may be older after a power cut. A term or vote is rare and is fsynced. If the mark cannot be read, only the other
- * voters can detect a loss ({@code ReturnGuard}).
+ * voters can detect a loss ({@code StartDecision}).
  *
  * <p>Term and index are compared as Raft compares logs: a later leader may truncate uncommitted entries, but its own
  * entries have a higher term. The mark is moved back before such a truncation, because the process may crash before the

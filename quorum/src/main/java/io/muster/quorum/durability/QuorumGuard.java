@@ -159,8 +159,7 @@ public final class QuorumGuard implements ServerInterceptor {
         if (!self.equals(sender.getReplyId())) {
             if (RatisIds.areOfOneNode(self.toStringUtf8(), sender.getReplyId().toStringUtf8())) {
                 return "it is for voter " + sender.getReplyId().toStringUtf8()
-                        + ", an earlier directory of this node; 'muster quorum add-voter "
-                        + RatisIds.nodeId(self.toStringUtf8()) + "' replaces it with the current directory";
+                        + ", an earlier directory of this node, which the quorum has not replaced yet";
             }
             return "voter " + sender.getRequestorId().toStringUtf8() + " sent it to voter "
                     + sender.getReplyId().toStringUtf8() + " but this is voter " + self.toStringUtf8()

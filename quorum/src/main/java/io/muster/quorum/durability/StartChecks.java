@@ -22,7 +22,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
  * Checks the Raft files before Ratis opens them: they must still hold everything that this disk is known to have held.
  * Ratis itself would format an empty directory (and delete the snapshots beside it), read the term from a file without
  * a checksum, ignore an unreadable configuration, and truncate a log that ends early. A directory that is consistent
- * but old is detected by the other voters ({@code ReturnGuard}). Read-only. Stateless.
+ * but old is detected by the other voters ({@code StartDecision}). Read-only. Stateless.
  */
 public final class StartChecks {
     /** Names the voters. */

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -76,16 +77,17 @@ final class MetadataStateMachine extends BaseStateMachine {
     /** False while this voter waits to be added. */
     private volatile boolean wasMember;
 
-    private final Runnable onFirstCommit;
+    private final LongConsumer onCommitted;
     private final Runnable onApplied;
     private final Replica replica;
     private boolean ignored;
-    private boolean committed;
+    private long markedLogId = -1;
 
     /**
      * @param members told of each new configuration
      * @param snapshotThread runs one task at a time
-     * @param onFirstCommit run on the updater thread before the first committed entry of this process is applied
+     * @param onCommitted gets the log id on the updater thread: before the first committed entry of this process is applied, and when the
+     *     first batch has set it
      * @param onApplied run on the updater thread after each entry
      */
     MetadataStateMachine(
@@ -97,7 +99,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             Executor snapshotThread,
             Truncations truncations,
             VoterViews views,
-            Runnable onFirstCommit,
+            LongConsumer onCommitted,
             Runnable onApplied) {
         this.store = store;
         this.listener = listener;
@@ -110,7 +112,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         this.truncations = truncations;
         this.views = views;
         this.snapshotConfiguration = members.committed().orElse(null);
-        this.onFirstCommit = onFirstCommit;
+        this.onCommitted = onCommitted;
         this.onApplied = onApplied;
         this.replica = new Replica(MetadataImage.EMPTY, new NotingIgnored());
     }
@@ -224,11 +226,12 @@ final class MetadataStateMachine extends BaseStateMachine {
         TermIndex at = TermIndex.valueOf(raftEntry);
         ignored = false;
         try {
-            beforeCommitted();
+            markCommitted();
             LogEntry entry = context.getStateMachineContext() instanceof LogEntry known
                     ? known
                     : ProtobufBridge.fromRatis(raftEntry);
             replica.apply(at.getTerm(), entry);
+            markCommitted();
         } catch (MusterException | InvariantViolation e) {
             failure.report("The entry at Raft index " + at.getIndex() + " cannot be applied: " + e.getMessage(), e);
             throw e;
@@ -242,19 +245,20 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        beforeCommitted();
+        markCommitted();
         moveTo(TermIndex.valueOf(term, index));
     }
 
-    private void beforeCommitted() {
-        if (!committed) {
+    private void markCommitted() {
+        long logId = replica.image().logId();
+        if (logId != markedLogId) {
             try {
-                onFirstCommit.run();
+                onCommitted.accept(logId);
             } catch (MusterException e) {
                 failure.report("Cannot record that this directory contains committed entries: " + e.getMessage(), e);
                 throw e;
             }
-            committed = true;
+            markedLogId = logId;
         }
     }
 

@@ -7,39 +7,61 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Permanent facts about a voter in its storage directory: that the others admitted it, and that its log holds committed
- * entries. Each is written once. Thread-safe.
+ * entries. Thread-safe.
  */
 public final class VoterMilestones {
     private final StorageDirectory storage;
-    private volatile boolean bootstrapped;
 
     public VoterMilestones(StorageDirectory storage) {
         this.storage = storage;
-        this.bootstrapped = Files.exists(storage.bootstrappedMark());
     }
 
     /** True once an entry was committed on this directory, in this process or an earlier one. */
     public boolean wasBootstrapped() {
-        if (!bootstrapped) {
-            bootstrapped = Files.exists(storage.bootstrappedMark());
-        }
-        return bootstrapped;
+        return Files.exists(storage.bootstrappedMark());
     }
 
-    /** Records permanently that an entry was committed here. Cheap when repeated. */
-    public void markBootstrapped() throws IOException {
-        if (!wasBootstrapped()) {
-            DurableFiles.write(storage.bootstrappedMark(), new byte[0]);
-            bootstrapped = true;
+    /**
+     * Records permanently that an entry was committed here.
+     *
+     * @param logId the id of the metadata log; 0 until its first batch is applied
+     */
+    public void markBootstrapped(long logId) throws IOException {
+        if (!wasBootstrapped() || (logId != 0 && logId != logId().orElse(0))) {
+            DurableFiles.write(storage.bootstrappedMark(), (logId + "\n").getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /** The log id in that record. Empty if it has none, as before 0.3.0, or cannot be read: the log itself has the id too. */
+    public OptionalLong logId() {
+        try {
+            return OptionalLong.of(
+                    Long.parseLong(Files.readString(storage.bootstrappedMark()).strip()));
+        } catch (IOException | NumberFormatException e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** For a voter that was never admitted: the directories on which it has seen a log of its cluster, by node id. */
+    public Map<Integer, String> logHolders() {
+        VoterProperties properties = properties();
+        return properties.stage() == VoterProperties.Stage.NEW ? properties.directories() : Map.of();
+    }
+
+    /** Records those directories, and that this voter has not voted. */
+    public void markLogHolders(Map<Integer, String> directories) throws IOException {
+        if (!directories.isEmpty() || Files.exists(storage.voterProperties())) {
+            write(new VoterProperties(VoterProperties.Stage.NEW, directories, ""));
         }
     }
 
     /** Directory ids of the other initial voters, by node id, recorded when this voter was admitted; empty before. */
     public Map<Integer, String> knownDirectories() {
-        return properties().directories();
+        return wasAdmitted() ? properties().directories() : Map.of();
     }
 
     /** True once this voter was admitted to the quorum. */

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * time.
  *
  * @param stage how far its admission went
- * @param directories the directory ids of the other initial voters, by node id
+ * @param directories the directory ids of the other initial voters, by node id; in stage NEW, those that have a log
  * @param raftId its Raft id if it was added later; empty for an initial voter
  */
 record VoterProperties(Stage stage, Map<Integer, String> directories, String raftId) {
@@ -41,7 +41,8 @@ record VoterProperties(Stage stage, Map<Integer, String> directories, String raf
     }
 
     String format() {
-        var text = new StringBuilder("# Directories of the other voters when this one was admitted. Do not edit.\n");
+        var text =
+                new StringBuilder("# The admission of this voter, and the directories of other voters. Do not edit.\n");
         text.append(STAGE)
                 .append('=')
                 .append(stage.name().toLowerCase(Locale.ROOT))

@@ -5,23 +5,22 @@ package io.muster.quorum.files;
  * Stateless.
  */
 public final class WayBack {
+    private static final String ANEW =
+            "move log.dir aside, start it with an empty one (after 'muster storage format', unless cluster.name is set)";
+
     private WayBack() {}
 
     /** For a voter whose Raft log is of no use any more. */
     public static String toTheQuorum(int nodeId) {
-        return "To continue as a broker, set process.roles=broker. To make it a voter, " + anew(nodeId) + ".";
+        return "To continue as a broker, remove it from controller.quorum.voters and drop the controller role from process.roles, "
+                + "if that is set. To make it a voter, " + ANEW + ", and run 'muster quorum add-voter " + nodeId + "'.";
     }
 
     /** @param nodeId the voter that is refused */
     public static String of(int nodeId) {
         return "Restore the directory of voter " + nodeId
                 + " to its state when the node last stopped (an older copy is also refused). If that state is lost, "
-                + anew(nodeId)
-                + ". The other voters keep working while they form a majority. See docs/voter-refused.md.";
-    }
-
-    private static String anew(int nodeId) {
-        return "format an empty log.dir with 'muster storage format', remove controller.quorum.voters from its config, start"
-                + " it, and run 'muster quorum add-voter " + nodeId + "'";
+                + ANEW
+                + "; it then rejoins by itself. The other voters keep working while they form a majority. See docs/voter-refused.md.";
     }
 }

@@ -55,7 +55,7 @@ public final class NewQuorum {
             writeCurrent(current, RatisIds.peer(raftId, endpoint), Math.max(at.term(), at.lastTerm()), index);
             VoterMilestones milestones = new VoterMilestones(storage);
             milestones.markAdded(raftId);
-            milestones.markBootstrapped();
+            milestones.markBootstrapped(first.logId());
             storage.noteGeneration(generation);
         } catch (IOException e) {
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, DiskFailure.sentence(storage.path(), e), e);

@@ -57,10 +57,7 @@ public record SurvivingLog(
         return new SurvivingLog(
                 storage.generation(),
                 reader.reached(storage),
-                StartChecks.votersOnDisk(storage).stream()
-                        .map(peer -> new VoterSeat(
-                                peer.getId().toString(), RatisIds.nodeId(peer.getId()), peer.getAddress()))
-                        .toList(),
+                StartChecks.votersOnDisk(storage).stream().map(RatisIds::seat).toList(),
                 reader.replica.image(),
                 damage(storage));
     }

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * added knows none. Thread-safe.
  */
 public final class QuorumMembers {
-    private final RaftPeerId self;
-    private final List<RaftPeer> known;
+    private volatile RaftPeerId self;
+    private volatile List<RaftPeer> known;
     /** Voters at the addresses that they have reported themselves. Ratis cannot change the address in its log. */
     private volatile Map<RaftPeerId, RaftPeer> moved = Map.of();
 
@@ -50,6 +50,7 @@ public final class QuorumMembers {
     private record Listing(
             @Nullable RaftConfiguration configuration,
             Map<RaftPeerId, RaftPeer> moved,
+            List<RaftPeer> known,
             List<RaftPeer> peers,
             Supplier<List<Voter>> voters) {}
 
@@ -65,6 +66,12 @@ public final class QuorumMembers {
         if (!onDisk.isEmpty()) {
             applied(stored.getTerm(), stored.getIndex(), stored.getConfigurationEntry());
         }
+    }
+
+    /** Makes this a voter that waits to be added under that id. Only before its log starts. */
+    public void joinAs(RaftPeerId id) {
+        self = id;
+        known = List.of();
     }
 
     /** The last applied configuration, which may be a joint one. */
@@ -125,17 +132,21 @@ public final class QuorumMembers {
         return listing().peers();
     }
 
-    @SuppressWarnings("ReferenceEquality") // both are immutable, and peers are equal whatever their addresses are
+    @SuppressWarnings("ReferenceEquality") // all are immutable, and peers are equal whatever their addresses are
     private Listing listing() {
         RaftServer.Division running = division;
         RaftConfiguration configuration = running == null ? null : running.getRaftConf();
         Map<RaftPeerId, RaftPeer> addresses = moved;
+        List<RaftPeer> initial = known;
         Listing last = listing;
-        if (last != null && last.configuration() == configuration && last.moved() == addresses) {
+        if (last != null
+                && last.configuration() == configuration
+                && last.moved() == addresses
+                && last.known() == initial) {
             return last;
         }
         Collection<RaftPeer> now = configuration == null ? List.of() : configuration.getCurrentPeers();
-        List<RaftPeer> peers = (now.isEmpty() ? known : now)
+        List<RaftPeer> peers = (now.isEmpty() ? initial : now)
                 .stream()
                         .map(peer -> addresses.getOrDefault(peer.getId(), peer))
                         .sorted(Comparator.comparingInt(peer -> RatisIds.nodeId(peer.getId())))
@@ -143,6 +154,7 @@ public final class QuorumMembers {
         var next = new Listing(
                 configuration,
                 addresses,
+                initial,
                 peers,
                 MemoizedSupplier.valueOf(() -> peers.stream()
                         .map(peer -> new Voter(RatisIds.nodeId(peer.getId()), HostPort.parse(peer.getAddress())))

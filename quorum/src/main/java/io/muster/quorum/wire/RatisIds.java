@@ -2,6 +2,7 @@ package io.muster.quorum.wire;
 
 import io.muster.config.Voter;
 import io.muster.metadata.image.Generation;
+import io.muster.metadata.log.VoterSeat;
 import io.muster.metadata.storage.ClusterId;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts Muster's ids to Ratis's ids. The Raft id of an initial voter is its node id, because the directory ids of
- * the others are unknown when the cluster first starts. {@code BlankVoteGuard} and {@code ReturnGuard} bind the id to
+ * the others are unknown when the cluster first starts. {@code StartDecision} binds the id to
  * the directory instead. A voter that is added later has an id that was never used, "4-9f86d081884c": a new disk is a new voter to Raft,
  * which forgets neither a vote nor an address. Stateless.
  */
@@ -85,6 +86,10 @@ public final class RatisIds {
                 .map(voter ->
                         peer(Integer.toString(voter.id()), voter.endpoint().toString()))
                 .toList();
+    }
+
+    public static VoterSeat seat(RaftPeer peer) {
+        return new VoterSeat(peer.getId().toString(), nodeId(peer.getId()), peer.getAddress());
     }
 
     public static RaftPeer peer(String raftId, String address) {

@@ -6,8 +6,6 @@ import io.muster.metadata.image.Generation;
 import io.muster.metadata.log.VoterSeat;
 import io.muster.quorum.NewestVoters;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -22,8 +20,7 @@ class PresentVotersTest {
     private List<PeerLog> answer() {
         questions++;
         List<VoterSeat> seats = List.of(new VoterSeat(voter, 4, "host:9093"));
-        return List.of(new PeerLog(
-                1, "cluster", "disk", false, Map.of(), true, Optional.empty(), seats, questions, Generation.FIRST));
+        return List.of(TestPeers.running(1, "cluster", seats, questions));
     }
 
     @Test
@@ -70,17 +67,12 @@ class PresentVotersTest {
 
     private static PeerLog reply(long committedSince, long newestSince, String newest) {
         List<VoterSeat> seats = committedSince < 0 ? List.of() : List.of(new VoterSeat("1", 1, "host:9093"));
-        return new PeerLog(
+        return TestPeers.running(
                 1,
                 "cluster",
-                "disk",
-                false,
-                Map.of(),
-                true,
-                Optional.empty(),
+                Generation.FIRST,
                 seats,
                 committedSince,
-                Generation.FIRST,
                 new NewestVoters(newestSince, List.of("1", newest)));
     }
 

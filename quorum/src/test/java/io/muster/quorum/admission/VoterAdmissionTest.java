@@ -13,8 +13,11 @@ import io.muster.metadata.log.VoterSeat;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.net.HostPort;
+import io.muster.quorum.NewestVoters;
+import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.VoterPosition;
 import io.muster.quorum.durability.StartChecks;
+import io.muster.quorum.engine.RatisMetadataLog;
 import io.muster.quorum.files.DamagedFiles;
 import io.muster.quorum.files.VoterMilestones;
 import io.muster.quorum.wire.RatisIds;
@@ -31,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -70,7 +74,7 @@ class VoterAdmissionTest {
         open.put(node, storage);
         storage.countStart();
         VoterAdmission[] own = new VoterAdmission[1];
-        own[0] = new VoterAdmission(storage, Integer.toString(node), VOTERS, this::ask);
+        own[0] = new VoterAdmission(storage, Integer.toString(node), "", VOTERS, this::ask);
         reachable.put(node, own[0]);
         return own[0];
     }
@@ -102,16 +106,8 @@ class VoterAdmissionTest {
         }
         CompletableFuture<PeerLog> answer = new CompletableFuture<>();
         CompletableFuture.delayedExecutor(answerAfterMs, TimeUnit.MILLISECONDS).execute(() -> {
-            Optional<VoterClaim> seen = peer.answer(own, takesPart, node -> Optional.empty());
             PeerLog log = peer.answer();
-            answer.complete(new PeerLog(
-                    log.nodeId(),
-                    log.clusterId(),
-                    log.directoryId(),
-                    log.blank(),
-                    log.knownDirectories(),
-                    log.notesVoters(),
-                    seen));
+            answer.complete(log.withSeen(peer.answer(log, own, takesPart, node -> Optional.empty())));
         });
         return answer;
     }
@@ -140,6 +136,21 @@ class VoterAdmissionTest {
                 .hasMessageContaining(why)
                 .hasMessageContaining("Restore the directory of voter");
         assertThat(voter.waits()).contains(why);
+    }
+
+    private static void assertWaits(VoterAdmission voter, String why) throws InterruptedException {
+        var start = new FutureTask<>(() -> {
+            voter.await(5);
+            return true;
+        });
+        Thread thread = new Thread(start);
+        thread.start();
+        try {
+            await().during(Duration.ofMillis(100)).until(() -> voter.waits().contains(why) && !start.isDone());
+        } finally {
+            thread.interrupt();
+            thread.join();
+        }
     }
 
     private Path copy(String name, int node) throws IOException {
@@ -184,14 +195,14 @@ class VoterAdmissionTest {
         await().until(() -> one.waits().contains("waiting for 2@"));
         reachable.remove(3);
         reachable.put(2, two);
-        await().until(() -> one.waits().contains("must register with 2 of the other voters"));
-        reachable.put(3, new VoterAdmission(storage(3), "3", VOTERS, this::ask));
+        await().until(() -> milestones(1).wasAdmitted() && one.waits().contains("waiting for 3@"));
+        reachable.put(3, new VoterAdmission(storage(3), "3", "", VOTERS, this::ask));
         first.join();
 
         // 2 and 3 come when 1 has long been admitted, and has a log.
-        milestones(1).markBootstrapped();
+        milestones(1).markBootstrapped(0);
         two.await(5);
-        milestones(2).markBootstrapped();
+        milestones(2).markBootstrapped(0);
         voter(3).await(5);
         assertThat(milestones(3).hasJoined()).isTrue();
     }
@@ -204,11 +215,16 @@ class VoterAdmissionTest {
     }
 
     @Test
-    void voterWhoseDirectoryWasFormattedAnewIsRefused() throws Exception {
+    void voterWhoseDirectoryWasFormattedAnewWaitsForAMajority() throws Exception {
         formAll();
         stop(1);
         DamagedFiles.deleteTree(root.resolve("data1"));
-        assertRefused(start(1), "participated with directory");
+        milestones(2).markBootstrapped(0);
+        assertWaits(start(1), "joins when a majority of its voters is running");
+        assertThat(milestones(1).wasAdmitted()).isFalse();
+
+        stop(2);
+        assertWaits(start(1), "nodes with a log: 2");
     }
 
     @Test
@@ -282,10 +298,10 @@ class VoterAdmissionTest {
         formAll();
         VoterAdmission witness = voter(2);
         VoterClaim later = new VoterClaim(1, CLUSTER, storage(1).identity().directoryId(), 9, "a later process", FAR);
-        witness.answer(later, true, node -> Optional.empty());
+        witness.answer(witness.answer(), later, true, node -> Optional.empty());
         VoterAdmission running = voter(1);
         await().until(() -> running.show(FAR)
-                .filter(said -> said.contains("process start 9"))
+                .filter(said -> String.valueOf(said.getMessage()).contains("process start 9"))
                 .isPresent());
     }
 
@@ -302,7 +318,8 @@ class VoterAdmissionTest {
 
         VoterClaim probe = new VoterClaim(1, CLUSTER, storage(1).identity().directoryId(), 9, "probe", FAR);
         await().untilAsserted(() -> assertThat(
-                        voter(2).answer(probe, false, node -> Optional.empty()).map(VoterClaim::reached))
+                        voter(2).answer(voter(2).answer(), probe, false, node -> Optional.empty())
+                                .map(VoterClaim::reached))
                 .contains(FAR));
     }
 
@@ -345,10 +362,9 @@ class VoterAdmissionTest {
         start(1);
         List<VoterSeat> seats =
                 List.of(new VoterSeat("1", 1, "a:1"), new VoterSeat("3", 3, "c:3"), new VoterSeat("4-aa", 4, "d:4"));
-        PeerLog four =
-                new PeerLog(4, CLUSTER, "d4", false, Map.of(), true, Optional.empty(), seats, 9, Generation.FIRST);
+        PeerLog four = TestPeers.running(4, CLUSTER, seats, 9);
         AtomicInteger surveys = new AtomicInteger();
-        VoterAdmission stale = new VoterAdmission(storage(1), "1", VOTERS, new PeerLogProbe() {
+        VoterAdmission stale = new VoterAdmission(storage(1), "1", "", VOTERS, new PeerLogProbe() {
             @Override
             public CompletableFuture<PeerLog> ask(Voter voter, VoterClaim own, boolean takesPart) {
                 return voter.id() == 4
@@ -373,26 +389,28 @@ class VoterAdmissionTest {
         start(3);
         storeInitialConfiguration(storage(3));
         List<VoterSeat> seats = List.of(new VoterSeat("1", 1, "a:1"), new VoterSeat("2", 2, "b:2"));
-        PeerLogProbe others = answering(
-                new PeerLog(1, CLUSTER, "d1", false, Map.of(), true, Optional.empty(), seats, 9, Generation.FIRST));
+        PeerLogProbe others = answering(TestPeers.running(1, CLUSTER, seats, 9));
 
-        assertThatCode(new VoterAdmission(storage(3), "3-aa", List.of(), others)::checkCanBeAdded)
+        assertThatCode(new VoterAdmission(storage(3), "3-aa", "", List.of(), others)::checkCanBeAdded)
                 .doesNotThrowAnyException();
-        assertThatThrownBy(new VoterAdmission(storage(3), "3", VOTERS, others)::checkCanBeAdded)
+        assertThatThrownBy(new VoterAdmission(storage(3), "3", "", VOTERS, others)::checkCanBeAdded)
                 .hasMessageContaining("Voter 3 was removed from the quorum");
     }
 
     @Test
-    void aNewVoterThatRestartsWithAPartOfTheLogStillWaitsToBeAdded() throws Exception {
-        start(4);
-        storeInitialConfiguration(storage(4));
+    void aListedVoterThatRestartsWithAPartOfTheLogStillWaitsToBeAdded() throws Exception {
+        start(2);
+        var first = new VoterAdmission(
+                storage(2), "2", "", VOTERS, answering(TestPeers.running(1, CLUSTER, TestPeers.seats(Set.of(1)), 0)));
+        first.await(5);
+        Path snapshots = Files.createDirectories(StartChecks.current(storage(2)).resolveSibling("sm"));
+        Files.createFile(snapshots.resolve("snapshot.1_5"));
+        Files.createFile(snapshots.resolve("snapshot.1_5.md5"));
 
-        assertThat(new VoterAdmission(storage(4), "4-aa", VOTERS, this::ask).isNewcomer())
-                .isTrue();
-        milestones(4).markAdded("4-aa");
-        assertThat(new VoterAdmission(storage(4), "4-aa", VOTERS, this::ask).isNewcomer())
-                .isFalse();
-        assertThat(start(1).isNewcomer()).as("an initial voter").isFalse();
+        try (var log = new RatisMetadataLog(QuorumSettings.of(VOTERS, "", 2), storage(2))) {
+            assertThat(log.raftId()).startsWith("2-").isNotEqualTo(first.raftId());
+            assertThat(log.isMember()).isFalse();
+        }
     }
 
     private static void storeInitialConfiguration(StorageDirectory storage) throws IOException {
@@ -408,8 +426,7 @@ class VoterAdmissionTest {
     }
 
     private static PeerLogProbe peersOf(long generation) {
-        return answering(
-                new PeerLog(3, CLUSTER, "d3", false, Map.of(), true, Optional.empty(), List.of(), -1, generation));
+        return answering(TestPeers.running(3, CLUSTER, generation, List.of(), -1, NewestVoters.UNKNOWN));
     }
 
     private static PeerLogProbe answering(PeerLog peer) {
@@ -427,14 +444,16 @@ class VoterAdmissionTest {
     }
 
     @Test
-    void aVoterWithoutALogEntersTheRecoveredQuorum() {
+    void aVoterWithoutALogEntersTheRecoveredQuorum() throws Exception {
         start(1);
-        VoterAdmission.enterNewestQuorum(storage(1), peersOf(7));
+        VoterAdmission blank = new VoterAdmission(storage(1), "1", "", VOTERS, peersOf(7));
+        blank.await(5);
+        assertThat(blank.raftId()).startsWith("1-");
         assertThat(storage(1).generation()).isEqualTo(7);
         assertThat(storage(1).raftDirectory()).isEmptyDirectory();
         start(1);
         assertThat(storage(1).generation()).as("after a restart").isEqualTo(7);
-        VoterAdmission.enterNewestQuorum(storage(1), peersOf(2));
+        new VoterAdmission(storage(1), "1-aa", "", VOTERS, peersOf(2)).await(5);
         assertThat(storage(1).generation()).isEqualTo(7);
     }
 
@@ -442,7 +461,7 @@ class VoterAdmissionTest {
     void aVoterOfTheOldQuorumIsToldThatItWasRecovered() throws Exception {
         formAll();
         start(1);
-        VoterAdmission old = new VoterAdmission(storage(1), "1", VOTERS, peersOf(7));
+        VoterAdmission old = new VoterAdmission(storage(1), "1", "", VOTERS, peersOf(7));
         assertThatThrownBy(() -> old.await(5)).hasMessageContaining("The quorum was recovered without voter 1");
         assertThat(storage(1).generation()).isEqualTo(Generation.FIRST);
         assertThat(storage(1).newestGeneration()).isEqualTo(7);
@@ -450,32 +469,23 @@ class VoterAdmissionTest {
         assertThat(milestones(1).wasAdmitted()).as("in the new quorum").isFalse();
     }
 
-    /** A voter of the recovered quorum keeps no record of this one, so its answer must not count as "never participated". */
     @Test
-    void aBlankInitialVoterDoesNotBeginTheClusterAgainBesideTheRecoveredQuorum() {
-        start(1);
-        VoterAdmission blank = new VoterAdmission(storage(1), "1", VOTERS, peersOf(7));
-        assertThatThrownBy(() -> blank.await(5)).hasMessageContaining("The quorum was recovered without voter 1");
-        assertThat(storage(1).newestGeneration()).isEqualTo(7);
-    }
-
-    @Test
-    void aBlankSoleVoterWaitsForSlowNodesThatKnowOtherVoters() {
+    void aBlankSoleVoterWaitsForSlowNodesThatKnowOtherVoters() throws Exception {
         start(1);
         List<VoterSeat> seats = List.of(new VoterSeat("2-aa", 2, "host:9093"));
-        PeerLog slow =
-                new PeerLog(2, CLUSTER, "d2", false, Map.of(), true, Optional.empty(), seats, 9, Generation.FIRST);
-        VoterAdmission blank = new VoterAdmission(storage(1), "1", VOTERS.subList(0, 1), new PeerLogProbe() {
+        PeerLog slow = TestPeers.running(2, CLUSTER, seats, 9);
+        VoterAdmission blank = new VoterAdmission(storage(1), "1", "", VOTERS.subList(0, 1), new PeerLogProbe() {
             @Override
             public CompletableFuture<PeerLog> ask(Voter voter, VoterClaim own, boolean takesPart) {
                 return CompletableFuture.completedFuture(slow);
             }
 
             @Override
-            public List<PeerLog> everybodyEvenIfSlow() {
-                return List.of(slow);
+            public Survey everybodyEvenIfSlow() {
+                return new Survey(List.of(slow), List.of());
             }
         });
-        assertThatThrownBy(() -> blank.await(5)).hasMessageContaining("the voters have since changed");
+        blank.await(5);
+        assertThat(blank.raftId()).startsWith("1-");
     }
 }

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.muster.config.Voter;
 import io.muster.error.MusterException;
 import io.muster.log.v1.Batch;
-import io.muster.metadata.image.Generation;
 import io.muster.metadata.log.AppendOutcome;
 import io.muster.metadata.log.VoterSeat;
 import io.muster.metadata.record.LogCodec;
@@ -14,6 +13,7 @@ import io.muster.metadata.storage.StorageDirectory;
 import io.muster.quorum.QuorumSettings;
 import io.muster.quorum.admission.PeerLog;
 import io.muster.quorum.admission.PeerLogProbe;
+import io.muster.quorum.admission.TestPeers;
 import io.muster.quorum.admission.VoterAdmission;
 import io.muster.quorum.admission.VoterClaim;
 import io.muster.quorum.engine.QuorumHarness.Node;
@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -117,7 +116,7 @@ final class ChangingQuorum implements AutoCloseable {
             String raftId = party < voters
                     ? Integer.toString(id(party))
                     : new VoterMilestones(storage).addedAs().orElse(RatisIds.newcomer(id(party)));
-            new VoterAdmission(storage, raftId, List.of(), new RunningParties()).checkCanBeAdded();
+            new VoterAdmission(storage, raftId, "", List.of(), new RunningParties()).checkCanBeAdded();
         } catch (MusterException e) {
             refusedStarts.put(party, e.toString());
             return;
@@ -238,17 +237,8 @@ final class ChangingQuorum implements AutoCloseable {
 
         private PeerLog describe(Node node) {
             long since = node.log.settledSince();
-            return new PeerLog(
-                    node.storage.identity().nodeId(),
-                    QuorumHarness.CLUSTER,
-                    node.storage.identity().directoryId(),
-                    false,
-                    Map.of(),
-                    true,
-                    Optional.empty(),
-                    node.log.settledSeats(),
-                    since,
-                    Generation.FIRST);
+            return TestPeers.running(
+                    node.storage.identity().nodeId(), QuorumHarness.CLUSTER, node.log.settledSeats(), since);
         }
     }
 }

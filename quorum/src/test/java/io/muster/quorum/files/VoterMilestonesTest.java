@@ -25,8 +25,10 @@ class VoterMilestonesTest {
             milestones.markAdmitted(Map.of(2, "d2", 3, "d3"));
             assertThat(milestones.hasJoined()).isFalse();
             milestones.markJoined();
-            milestones.markBootstrapped();
-            milestones.markBootstrapped();
+            milestones.markBootstrapped(0);
+            milestones.markBootstrapped(17);
+            milestones.markBootstrapped(0);
+            assertThat(milestones.logId()).hasValue(17);
             assertThat(seenFromElsewhere.wasBootstrapped()).isTrue();
         }
         try (StorageDirectory storage = StorageDirectory.open(dir, 1)) {

@@ -66,7 +66,7 @@ public final class GenerationEvidence {
     }
 
     /** True if the node's higher generation is that of another log, because the cluster was re-created with the same id. */
-    public boolean isOfOtherLog(DescribeNodeReply node) {
+    boolean isOfOtherLog(DescribeNodeReply node) {
         return claimsNewer(node) && node.getAppliedOffset() > 0 && isOtherLog(node.getLogId());
     }
 

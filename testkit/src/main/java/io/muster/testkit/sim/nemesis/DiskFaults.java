@@ -130,13 +130,17 @@ final class DiskFaults {
         }
     }
 
-    /** Kills a voter and removes the end of its log, so that it refuses to start until its directory is replaced. */
+    /** Kills a voter and truncates its log or gives it a foreign one, so that it is refused until its directory is replaced. */
     boolean cutLog() {
         int id = victims.anyVoter();
         boolean cut = mayDamage(id);
         if (cut) {
             cluster.kill(id);
-            disk(id).cut();
+            if (cluster.queue().nowNs() % 2 == 0) {
+                disk(id).cut();
+            } else {
+                disk(id).mountForeign();
+            }
             cluster.start(id);
         }
         round.within(8000, () -> replaceCut(id));
@@ -144,7 +148,8 @@ final class DiskFaults {
     }
 
     private void replaceCut(int id) {
-        if (disk(id).state() == DiskState.CUT) {
+        if (disk(id).state() == DiskState.CUT || disk(id).state() == DiskState.FOREIGN) {
+            cluster.kill(id);
             cluster.quorum().blankDisk(id);
             cluster.start(id);
         }

@@ -42,7 +42,7 @@ public enum FaultKind {
     WIPED_DISK,
     /** A voter is removed, and added again with an empty disk. */
     VOTER_CHANGE,
-    /** A voter restarts with a truncated log and refuses to start until its directory is replaced. */
+    /** A voter restarts with a truncated log and refuses to start until its directory is replaced, or has the log of another cluster. */
     STALE_DISK,
     /**
      * A voter's directory is restored to the state before an earlier start, while the only running voters are ones that

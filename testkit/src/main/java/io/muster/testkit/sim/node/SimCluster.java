@@ -298,7 +298,7 @@ public final class SimCluster {
         } else if (verdict instanceof Verdict.Wait) {
             process.after(ADMISSION_ROUND_NS, () -> admit(node, process));
         } else {
-            quorum.admission().show(machine);
+
             machine.disk().believe();
             Settings own = node.settings == null ? settings.common() : node.settings;
             // Only the first log of a run is that of an earlier release.

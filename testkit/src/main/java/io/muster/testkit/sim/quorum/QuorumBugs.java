@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.quorum;
 
 import io.muster.metadata.log.memory.InMemoryQuorum;
+import io.muster.quorum.admission.PeerLog;
 
 /** Hooks with which a test adds a bug to the quorum. By default there are no bugs. */
 public interface QuorumBugs {
@@ -15,6 +16,11 @@ public interface QuorumBugs {
      */
     default boolean believesAnyDirectory() {
         return false;
+    }
+
+    /** Changes what a voter tells another one about itself. */
+    default PeerLog answer(PeerLog answer) {
+        return answer;
     }
 
     /** A voter that starts takes part only when all other voters answer. */

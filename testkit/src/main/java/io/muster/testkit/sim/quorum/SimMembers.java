@@ -9,11 +9,13 @@ import io.muster.rpc.v1.ChangeVotersRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.testkit.sim.world.AddressBook;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who votes. Voters come and go one at a time, if the real controller lets them ({@link VoterRules}). A node that was removed comes back under
+ * Who votes. Voters come and go one at a time, if the real controller lets them ({@link VoterRules}). A node that was removed or lost its disk comes back under
  * another Raft id. Not thread-safe.
  */
 final class SimMembers {
@@ -26,6 +28,9 @@ final class SimMembers {
     private List<Voter> voters;
 
     private int changes;
+
+    /** The last Raft id of each voter that was added later. */
+    private final Map<Integer, String> addedAs = new HashMap<>();
 
     SimMembers(String clusterId, List<Integer> ids, VoterRules rules) {
         this.rules = rules;
@@ -51,6 +56,10 @@ final class SimMembers {
 
     List<VoterSeat> seats() {
         return seats;
+    }
+
+    String raftId(int id) {
+        return addedAs.getOrDefault(id, Integer.toString(id));
     }
 
     int size() {
@@ -80,7 +89,13 @@ final class SimMembers {
                 .setRaftId(id + "-" + changes)
                 .setQuorumEndpoint(endpoint(id))
                 .build();
-        return change(ChangeVotersRequest.newBuilder().setAdd(id).build(), answering, Optional.of(newcomer));
+        return change(
+                ChangeVotersRequest.newBuilder()
+                        .setAdd(id)
+                        .setOnlyToReplaceItself(has(id))
+                        .build(),
+                answering,
+                Optional.of(newcomer));
     }
 
     private boolean change(
@@ -97,6 +112,7 @@ final class SimMembers {
             seats = rules.next(request, seats, statuses, newcomer);
             voters = votersOf(seats);
             changes++;
+            newcomer.ifPresent(node -> addedAs.put(node.getNodeId(), node.getRaftId()));
             return true;
         } catch (MusterException refused) {
             return false;

@@ -85,7 +85,8 @@ public final class SimQuorum implements QuorumDriver {
         this.members = new SimMembers(clusterId, ids, rules);
         this.bugs = bugs;
         this.reach = new VoterReach(world, quorum, ids, members);
-        this.admission = new SimAdmission(world, clusterId, ids, members, bugs);
+        this.admission = new SimAdmission(
+                world, clusterId, members, id -> leader() >= 0 && network.connected(leader(), id), bugs);
         this.diskWatch = new DiskWatch(QuorumSettings.slowDiskMs(leaseMs) * MS, 2 * LOOK_EVERY_NS);
         queue.after(0, this::look);
     }
@@ -217,13 +218,11 @@ public final class SimQuorum implements QuorumDriver {
     /** A replaced voter that has all acknowledged entries again counts towards a majority. */
     private void rejoin(int id, int leader) {
         List<Integer> reached = reach.reached(leader);
-        if (!members.has(id)) {
-            if (!canCommit(leader) || !members.add(id, reached)) {
-                return;
-            }
-            world.trace(() -> "voter " + id + " is added");
-            commitVoters(reached);
+        if (!canCommit(leader) || !members.add(id, reached)) {
+            return;
         }
+        world.trace(() -> "voter " + id + " is added");
+        commitVoters(reached);
         quorum.store(id);
         disk(id).caughtUp(quorum.committed().size());
     }
@@ -231,7 +230,7 @@ public final class SimQuorum implements QuorumDriver {
     /** Empties the directory of a stopped voter, which does not take part until it has caught up. */
     public void blankDisk(int voter) {
         quorum.wipe(voter);
-        admission.forget(voter);
+        admission.format(voter);
         disk(voter).blank();
     }
 
@@ -239,10 +238,8 @@ public final class SimQuorum implements QuorumDriver {
     public void beginGeneration(MetadataImage first) {
         quorum.beginWith(first);
         read = 0;
-        for (int id : ids) {
-            admission.forget(id);
-            disk(id).beginGeneration();
-        }
+        admission.found();
+        ids.forEach(id -> disk(id).beginGeneration());
     }
 
     /**

@@ -13,6 +13,8 @@ public enum DiskState {
      * The end of the log is lost, and the mark shows this. The node refuses to start until the directory is replaced.
      */
     CUT,
+    /** It belongs to another cluster of the same name. The voter answers the others, but must not be admitted. */
+    FOREIGN,
     /**
      * An older copy of the whole directory was restored, including the mark. The other voters detect this; they refuse
      * the voter until the newest directory is restored.

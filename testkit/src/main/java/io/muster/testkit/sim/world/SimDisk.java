@@ -132,6 +132,11 @@ public final class SimDisk {
         state = DiskState.CUT;
     }
 
+    /** Replaces the log with that of another cluster. */
+    public void mountForeign() {
+        state = DiskState.FOREIGN;
+    }
+
     /** Replaces it with an empty directory. */
     public void blank() {
         state = DiskState.BLANK;

@@ -16,6 +16,7 @@ import io.muster.log.v1.SnapshotChunk;
 import io.muster.metadata.log.memory.InMemoryQuorum;
 import io.muster.metadata.log.memory.Slot;
 import io.muster.metadata.record.LogCodec;
+import io.muster.quorum.admission.PeerLog;
 import io.muster.rpc.v1.ConnectionPath;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
@@ -33,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
@@ -404,6 +406,35 @@ class MutantSimulationTest {
                                 return true;
                             }
                         }),
+                mutant(
+                        "a blank voter is told nothing of the log",
+                        from(1).only(FaultKind.WIPED_DISK),
+                        new PlantedBugs() {
+                            @Override
+                            public PeerLog answer(PeerLog peer) {
+                                return new PeerLog(
+                                        peer.nodeId(),
+                                        peer.clusterId(),
+                                        peer.directoryId(),
+                                        PeerLog.Log.blank(0),
+                                        peer.state(),
+                                        Optional.empty());
+                            }
+                        }),
+                mutant("voters do not compare their log ids", from(1).only(FaultKind.STALE_DISK), new PlantedBugs() {
+                    @Override
+                    public PeerLog answer(PeerLog peer) {
+                        var log = new PeerLog.Log(
+                                peer.log().isBlank(),
+                                0,
+                                0,
+                                peer.log().voters(),
+                                0,
+                                peer.log().newest());
+                        return new PeerLog(
+                                peer.nodeId(), peer.clusterId(), peer.directoryId(), log, peer.state(), peer.seen());
+                    }
+                }),
                 mutant(
                         "a voter is removed although the others do not answer",
                         from(2).only(FaultKind.VOTER_CHANGE, FaultKind.CUT),

@@ -1,0 +1,96 @@
+package io.muster.quorum.admission;
+
+import io.muster.config.Voter;
+import io.muster.error.MusterException;
+import io.muster.metadata.log.VoterSeat;
+import io.muster.metadata.storage.StorageDirectory;
+import io.muster.metadata.storage.StorageIdentity;
+import io.muster.quorum.NewestVoters;
+import io.muster.quorum.VoterPosition;
+import io.muster.quorum.admission.StartingVoter.Stage;
+import io.muster.quorum.durability.StartChecks;
+import io.muster.quorum.files.RaftFiles;
+import io.muster.quorum.files.VoterMilestones;
+import io.muster.quorum.recovery.SurvivingLog;
+import io.muster.quorum.wire.RatisIds;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.util.ProtoUtils;
+
+/** Reads a {@link StartingVoter} from a storage directory. Thread-safe. */
+final class OwnDirectory {
+    private final StorageDirectory storage;
+    private final VoterMilestones milestones;
+    private final String clusterName;
+    private final List<Voter> listed;
+    private final String run = UUID.randomUUID().toString();
+    private final AtomicLong memberSince = new AtomicLong(-1);
+
+    /** Releases before 0.3.0 store the id only in the log itself. */
+    private final long idInLog;
+
+    OwnDirectory(StorageDirectory storage, VoterMilestones milestones, String clusterName, List<Voter> listed) {
+        this.storage = storage;
+        this.milestones = milestones;
+        this.clusterName = clusterName;
+        this.listed = List.copyOf(listed);
+        this.idInLog = milestones.wasBootstrapped() && milestones.logId().isEmpty() ? readLogId(storage) : 0;
+    }
+
+    private static long readLogId(StorageDirectory storage) {
+        try {
+            return SurvivingLog.logId(storage).orElse(0);
+        } catch (MusterException damaged) {
+            return 0; // the start of the log reports it
+        }
+    }
+
+    /** The voters on this disk, or else the listed ones. */
+    List<Voter> voters() {
+        List<VoterSeat> stored = seats(StartChecks.lastConfiguration(storage));
+        return stored.isEmpty() ? listed : StartDecision.addresses(stored);
+    }
+
+    StartingVoter read(String raftId, VoterPosition reached, List<Voter> voters) {
+        LogEntryProto stored = StartChecks.lastConfiguration(storage);
+        Stage stage = milestones.hasJoined() ? Stage.JOINED : milestones.wasAdmitted() ? Stage.ANNOUNCING : Stage.NEW;
+        // A new voter replays configurations from before its addition, which prove no removal.
+        if ((VoterSeat.isInitial(raftId) && stage == Stage.JOINED) || RatisIds.isNamed(raftId, stored)) {
+            memberSince.accumulateAndGet(stored.getIndex(), Math::max);
+        }
+        var log = new PeerLog.Log(
+                !milestones.wasBootstrapped() && RaftFiles.isBlank(storage.raftDirectory()),
+                idInLog != 0 ? idInLog : milestones.logId().orElse(0),
+                storage.generation(),
+                stored.getConfigurationEntry().getOldPeersCount() == 0 ? seats(stored) : List.of(),
+                stored.hasConfigurationEntry() ? stored.getIndex() : -1,
+                NewestVoters.UNKNOWN);
+        StorageIdentity identity = storage.identity();
+        var claim = new VoterClaim(
+                identity.nodeId(),
+                identity.clusterId(),
+                identity.directoryId(),
+                storage.startNumber(),
+                run,
+                reached,
+                raftId,
+                log.id());
+        var directory = new StartingVoter.Directory(
+                stage,
+                memberSince.get(),
+                milestones.logHolders(),
+                storage.wasMoved(),
+                storage.wasFormattedByNode(),
+                false,
+                storage.placeFile().toString());
+        return new StartingVoter(claim, clusterName, listed, voters, log, directory);
+    }
+
+    private static List<VoterSeat> seats(LogEntryProto entry) {
+        return ProtoUtils.toRaftPeers(entry.getConfigurationEntry().getPeersList()).stream()
+                .map(RatisIds::seat)
+                .toList();
+    }
+}
