@@ -17,6 +17,11 @@ public final class ClusterId {
                 .toString();
     }
 
+    /** A cluster in a message: its name in quotes, or its id if {@code name} is empty. */
+    public static String describe(String name, String id) {
+        return name.isEmpty() ? id : "'" + name + "'";
+    }
+
     /**
      * Reads a cluster id.
      *

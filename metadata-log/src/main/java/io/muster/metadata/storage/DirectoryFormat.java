@@ -219,7 +219,7 @@ final class DirectoryFormat {
                 && StorageDirectory.OWN_NAMES.contains(name.substring(0, name.length() - TEMPORARY.length()));
     }
 
-    private static List<String> names(Path directory) throws IOException {
+    static List<String> names(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName()))
                     .sorted()

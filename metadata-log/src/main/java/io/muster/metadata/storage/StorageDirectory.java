@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * this class only knows their names, because a forced format deletes them. The directory contains
  *
  * <pre>
- * meta.properties    the identity of the directory; rewritten only to store an assigned node id
+ * meta.properties    the identity of the directory; rewritten only before the node first joins
+ * joined.properties  the metadata log with which the broker last registered
  * voter.properties   whether this voter was admitted, and the directories of the others at that time
  * voters.seen        the latest start that each other voter has announced
  * voters.heaps       the heap size that each other voter has reported
@@ -45,8 +46,8 @@ public final class StorageDirectory implements AutoCloseable {
     static final String LOCK = "lock";
     static final String RAFT = "raft";
     private static final String RAFT_REMOVED = "raft-removed";
-    private static final String VOTER_PROPERTIES = "voter.properties";
-    private static final String BOOTSTRAPPED = "bootstrapped";
+    static final String VOTER_PROPERTIES = "voter.properties";
+    static final String BOOTSTRAPPED = "bootstrapped";
     private static final String COMMITTED = "committed";
     private static final String LEADS_UNDER_WAY = "leads.underway";
     private static final String VOTERS_SEEN = "voters.seen";
@@ -55,6 +56,7 @@ public final class StorageDirectory implements AutoCloseable {
     /** All files that Muster writes into the directory; a forced format deletes all of them. */
     static final Set<String> OWN_NAMES = Set.of(
             MetaProperties.FILE,
+            JoinedLog.FILE,
             VOTER_PROPERTIES,
             VOTERS_SEEN,
             VOTERS_HEAPS,

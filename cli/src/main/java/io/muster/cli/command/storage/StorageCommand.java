@@ -13,12 +13,14 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.storage.NodeId;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
+import io.muster.metadata.storage.UnusedDirectory;
 import io.muster.node.config.NodeConfig;
 import io.muster.quorum.VoterPosition;
 import io.muster.quorum.recovery.NewQuorum;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -133,7 +135,10 @@ public final class StorageCommand extends GroupCommand {
             }
             boolean halfFormatted = StorageDirectory.isHalfFormatted(config.logDir());
             String id = clusterId == null ? StorageIdentity.randomUuid() : clusterId;
-            StorageIdentity made = StorageDirectory.format(config.logDir(), id, config.nodeId(), force);
+            Optional<StorageIdentity> reused =
+                    force ? Optional.empty() : UnusedDirectory.reformat(config.logDir(), id, config.nodeId(), false);
+            StorageIdentity made =
+                    reused.orElseGet(() -> StorageDirectory.format(config.logDir(), id, config.nodeId(), force));
             if (halfFormatted) {
                 err().println("An earlier format of " + config.logDir()
                         + " was interrupted; the directory has now been formatted again.");
