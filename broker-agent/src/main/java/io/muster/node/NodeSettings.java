@@ -3,6 +3,7 @@ package io.muster.node;
 import io.muster.agent.core.AgentSettings;
 import io.muster.agent.core.LocalData;
 import io.muster.agent.core.UnfinishedLead;
+import io.muster.client.feed.FeedClient;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.net.HostPort;
@@ -21,17 +22,18 @@ final class NodeSettings {
             LocalData data) {
         StorageIdentity identity = storage.identity();
         HostPort advertised = config.advertisedListener();
+        List<String> servers =
+                config.controllerServers().stream().map(HostPort::toString).toList();
         return AgentSettings.builder(identity.clusterId(), identity.nodeId(), incarnation, identity.directoryId())
                 .startNumber(storage.startNumber())
                 .generation(storage.newestGeneration())
                 .advertised(advertised.host(), advertised.port())
-                .bootstrapServers(config.controllerServers().stream()
-                        .map(HostPort::toString)
-                        .toList())
+                .bootstrapServers(servers)
                 .replicaLimit(HeapRoom.replicas(Runtime.getRuntime().maxMemory(), config.isController()))
                 .configured(config.settings())
                 .diedLeading(diedLeading)
                 .data(data)
+                .logMemory(new StoredLogMemory(storage, FeedClient.othersThan(advertised.toString(), servers), data))
                 .version(NodeVersion.CURRENT)
                 .build();
     }

@@ -5,11 +5,13 @@ import io.muster.error.MusterException;
 import io.muster.net.HostPort;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * Everything an agent is told before it starts. Immutable. Build one with {@link #builder}.
  *
  * @param clusterId the cluster that the storage directory was formatted for
+ * @param clusterName its name, for messages; empty for none
  * @param nodeId this broker's id
  * @param incarnation random UUID of this process start
  * @param directoryId random UUID of the storage directory: the same directory may take over from its dead process at once
@@ -35,6 +37,7 @@ import java.util.Map;
  * @param refusalGraceMs how long a refusal that time may heal ("a live process has this node id") is retried; milliseconds
  * @param diedLeading what the last process on this storage was about to lead when it ended without having stopped
  * @param data the application's data, as found at the start
+ * @param logMemory remembers the metadata log across restarts
  * @param maxCallbackThreads most threads for each {@link io.muster.agent.Workload} method while calls are quick
  * @param interruptsPrepare whether the thread of a cancelled {@code prepare} is interrupted
  * @param minFormatLevel lowest log level this software reads
@@ -43,6 +46,7 @@ import java.util.Map;
  */
 public record AgentSettings(
         String clusterId,
+        String clusterName,
         int nodeId,
         String incarnation,
         String directoryId,
@@ -66,6 +70,7 @@ public record AgentSettings(
         long refusalGraceMs,
         List<UnfinishedLead> diedLeading,
         LocalData data,
+        LogMemory logMemory,
         int maxCallbackThreads,
         boolean interruptsPrepare,
         int minFormatLevel,
@@ -99,5 +104,10 @@ public record AgentSettings(
     /** "host:port" at which other nodes reach this broker. */
     public String endpoint() {
         return HostPort.format(host, port);
+    }
+
+    /** The only metadata log that this broker may join; empty for any. */
+    public OptionalLong requiredLogId() {
+        return data.logId().isPresent() ? data.logId() : logMemory.requiredLogId();
     }
 }

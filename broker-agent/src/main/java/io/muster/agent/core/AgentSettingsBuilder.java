@@ -1,6 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.config.BrokerKeys;
+import io.muster.config.NodeKeys;
 import io.muster.config.Settings;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.record.LogCodec;
@@ -23,6 +24,7 @@ public final class AgentSettingsBuilder {
     private List<String> bootstrapServers = List.of();
     private List<UnfinishedLead> diedLeading = List.of();
     private LocalData data = LocalData.UNKNOWN;
+    private LogMemory logMemory = LogMemory.NONE;
     private int replicaLimit;
     private String version = "";
     private Settings settings = Settings.DEFAULTS;
@@ -70,6 +72,12 @@ public final class AgentSettingsBuilder {
         return this;
     }
 
+    /** Remembers the metadata log across restarts; nothing does by default. */
+    public AgentSettingsBuilder logMemory(LogMemory value) {
+        logMemory = value;
+        return this;
+    }
+
     /** How many replicas this process has memory for, unless that is configured; 0, the default, for unknown. */
     public AgentSettingsBuilder replicaLimit(int value) {
         replicaLimit = value;
@@ -92,6 +100,7 @@ public final class AgentSettingsBuilder {
     public AgentSettings build() {
         return new AgentSettings(
                 clusterId,
+                settings.find(NodeKeys.CLUSTER_NAME).orElse(""),
                 nodeId,
                 incarnation,
                 directoryId,
@@ -115,6 +124,7 @@ public final class AgentSettingsBuilder {
                 REFUSAL_GRACE_MS,
                 diedLeading,
                 data,
+                logMemory,
                 CALLBACK_THREADS_MAX,
                 settings.get(BrokerKeys.PREPARE_INTERRUPT),
                 LogCodec.FIRST_LEVEL,

@@ -11,6 +11,7 @@ import io.muster.metadata.image.broker.NodeRemovedException;
 import io.muster.rpc.v1.AddressState;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
+import io.muster.rpc.v1.RefusalCode;
 import io.muster.rpc.v1.Registered;
 import io.muster.rpc.v1.SessionRefused;
 import io.muster.text.OneLine;
@@ -41,6 +42,7 @@ final class ControllerLink {
     private final Session session;
     private final DirectProbe probe;
     private final AgentOutputs outputs;
+    private final ForeignServers foreign = new ForeignServers();
     /** The endpoints at which the last attempt got no response, since the last direct session. */
     private final Set<String> unreachable = new TreeSet<>();
 
@@ -264,24 +266,26 @@ final class ControllerLink {
                     ErrorCode.ALREADY_EXISTS, "Broker " + me + " was permanently removed from this cluster."));
         }
         boolean firstJoin = isRegistering() && brokerEpoch < 0;
+        if (firstJoin) {
+            foreign.refused(session.endpoint(), refusal);
+        }
+        boolean allAreForeign = firstJoin && foreign.containsAll(settings.bootstrapServers());
         return switch (refusal.getCode()) {
             case NOT_CONTROLLER -> {
                 lost(message, refusal.getController(), nowNs);
-                yield Optional.empty();
+                yield mismatchIf(allAreForeign);
             }
             case STALE_EPOCH -> {
                 lost(message, session.endpoint(), nowNs);
                 yield Optional.empty();
             }
             case WRONG_CLUSTER, UNSUPPORTED_VERSION -> {
-                pause(message, nowNs);
                 if (!message.equals(lastMismatch)) {
-                    LOG.error("Broker {}: {}", me, message);
+                    LOG.error("Broker {}: refused by {}: {}", me, session.endpoint(), message);
                 }
+                pause(message, nowNs);
                 lastMismatch = message;
-                yield firstJoin
-                        ? Optional.of(new MusterException(ErrorCode.FAILED_PRECONDITION, message))
-                        : Optional.empty();
+                yield mismatchIf(refusal.getCode() == RefusalCode.WRONG_CLUSTER ? allAreForeign : firstJoin);
             }
             case OLD_GENERATION -> {
                 leave(message, nowNs);
@@ -294,6 +298,12 @@ final class ControllerLink {
                 yield Optional.empty();
             }
         };
+    }
+
+    private Optional<MusterException> mismatchIf(boolean isFinal) {
+        return isFinal
+                ? Optional.of(new MusterException(ErrorCode.FAILED_PRECONDITION, lastMismatch))
+                : Optional.empty();
     }
 
     /** The reason may pass: the process that has this node id may be dying. After a while it is final. */

@@ -27,6 +27,7 @@ final class CopyInventory {
 
     private final int me;
     private final LocalData data;
+    private final LogBinding logBinding;
     /** Data that is kept although the image has no replica here. */
     private final Map<Partition, LocalCopy> unlisted = new HashMap<>();
 
@@ -37,9 +38,10 @@ final class CopyInventory {
     private boolean isAdopted;
     private boolean isExhaustive;
 
-    CopyInventory(int me, LocalData data) {
+    CopyInventory(int me, LocalData data, LogBinding logBinding) {
         this.me = me;
         this.data = data;
+        this.logBinding = logBinding;
         this.isExhaustive = data.isDeclared();
     }
 
@@ -56,6 +58,7 @@ final class CopyInventory {
     LocalCopy attach(LocalReplica replica) {
         LocalCopy copy = replica.copy();
         if (copy == null) {
+            logBinding.durableReplicaAssigned();
             LocalCopy kept = unlisted.remove(replica.partition());
             copy = kept != null ? kept : new LocalCopy(isExhaustive ? Presence.ABSENT : Presence.UNDECLARED);
             replica.attach(copy);

@@ -137,6 +137,7 @@ final class Session {
         Register.Builder register = Register.newBuilder()
                 .addAllUnreachable(unreachable)
                 .setClusterId(settings.clusterId())
+                .setClusterName(settings.clusterName())
                 .setGeneration(generation)
                 .setEnforcesReleaseTimeout(true)
                 .setReportsStatus(true)
@@ -145,7 +146,7 @@ final class Session {
         if (image.nextOffset() > 0) {
             register.setLogId(image.logId());
         }
-        settings.data().logId().ifPresent(register::setLogId);
+        settings.requiredLogId().ifPresent(register::setLogId);
         outputs.send(stream, SessionUp.newBuilder().setRegister(register).build());
     }
 

@@ -162,7 +162,7 @@ public final class Agent implements AutoCloseable {
 
     /** Follows what concerns this broker, from the other voters. */
     private Feed follow(FeedListener listening) {
-        return new FeedClient(
+        FeedClient client = new FeedClient(
                 WatchRequest.newBuilder()
                         .setExcerptFor(settings.nodeId())
                         .setClusterId(settings.clusterId())
@@ -172,6 +172,14 @@ public final class Agent implements AutoCloseable {
                 FeedClient.othersThan(settings.endpoint(), settings.bootstrapServers()),
                 channels,
                 listening);
+        // Otherwise the feed keeps the log of the first server that responds, which may be foreign.
+        settings.requiredLogId().ifPresent(client::changeLog);
+        return client;
+    }
+
+    /** Follows another voter without waiting for the current feed to stall. */
+    public void reopenFeed(String because) {
+        feed.reopen(because);
     }
 
     /** Starts the agent's thread, the session and the feed; returns at once. This broker's gRPC listener must be open. */

@@ -111,8 +111,9 @@ class AgentLeavingTest {
     @Test
     void whoIsRefusedAtItsFirstJoinIsOverAtOnce() {
         rig.core.start(rig.nowNs);
-        rig.connect();
-        rig.refuse(RefusalCode.WRONG_CLUSTER, "another cluster", "");
+        rig.settings
+                .bootstrapServers()
+                .forEach(server -> rig.refuseNext(RefusalCode.WRONG_CLUSTER, "another cluster", ""));
         assertThat(rig.core.state()).isEqualTo(AgentState.FAILED);
         assertThat(isOver()).isTrue();
     }

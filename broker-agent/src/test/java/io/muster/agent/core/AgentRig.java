@@ -228,6 +228,13 @@ final class AgentRig implements AgentOutputs, AgentListener {
                 .build());
     }
 
+    /** Waits for the next attempt to register, and refuses it. */
+    void refuseNext(RefusalCode code, String message, String controller) {
+        pass(500);
+        connect();
+        refuse(code, message, controller);
+    }
+
     final List<Long> leaderlessResources = new ArrayList<>();
 
     long controllersLogId;

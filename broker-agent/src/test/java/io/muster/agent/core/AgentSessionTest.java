@@ -202,10 +202,24 @@ class AgentSessionTest {
         rig.core.start(rig.nowNs);
         rig.connect();
         rig.refuse(RefusalCode.WRONG_CLUSTER, "this is cluster x", "");
+        for (int follower = 0; follower < 2; follower++) {
+            assertThat(rig.core.state()).isEqualTo(AgentState.JOINING);
+            rig.refuseNext(RefusalCode.NOT_CONTROLLER, "a follower", rig.connects.get(0));
+        }
         assertThat(rig.core.state()).isEqualTo(AgentState.FAILED);
         MusterException failure = rig.core.failure();
         assertThat(failure).isNotNull().hasMessage("this is cluster x");
         assertThat(rig.core.nextTickNs()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aForeignServerDoesNotEndTheAgentWhileOthersAreSilentOrLeaderless() {
+        rig.core.start(rig.nowNs);
+        rig.refuseNext(RefusalCode.WRONG_CLUSTER, "this is cluster x", "");
+        rig.refuseNext(RefusalCode.NOT_CONTROLLER, "no leader", "");
+        rig.pass(60_000);
+        assertThat(rig.core.state()).isEqualTo(AgentState.JOINING);
+        assertThat(rig.core.because()).isEqualTo("this is cluster x");
     }
 
     @Test

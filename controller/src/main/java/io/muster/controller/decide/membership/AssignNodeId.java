@@ -43,7 +43,7 @@ public record AssignNodeId(AssignNodeIdRequest request, Set<Integer> voters)
                     ErrorCode.FAILED_PRECONDITION,
                     "The directory was formatted for cluster " + OneLine.of(request.getClusterId(), 100)
                             + " and this is cluster " + image.clusterId()
-                            + "; check controller.quorum.bootstrap.servers and log.dir.");
+                            + "; check cluster.name, controller.quorum.bootstrap.servers and log.dir.");
         }
         Feature.AUTO_ID.require(image.formatLevel());
         int range = NodeId.MAX - NodeId.FIRST_ASSIGNED + 1;
