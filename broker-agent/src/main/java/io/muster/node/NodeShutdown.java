@@ -50,6 +50,15 @@ final class NodeShutdown {
 
     /** Starts the shutdown after a fatal error. Idempotent; does not block. */
     void fail(String reason, @Nullable Throwable cause) {
+        fail(reason, cause, abort, endsProcess);
+    }
+
+    /** Like {@link #fail(String, Throwable)}, but every handler waits until {@code inOrder} has closed the node. */
+    void failInOrder(String reason, Throwable cause, Runnable inOrder) {
+        fail(reason, cause, inOrder, false);
+    }
+
+    private void fail(String reason, @Nullable Throwable cause, Runnable closing, boolean tellsFirst) {
         if (!decided.compareAndSet(false, true)) {
             return;
         }
@@ -57,11 +66,11 @@ final class NodeShutdown {
         exit = failed;
         CountDownLatch logged = new CountDownLatch(1);
         Threads.startOrRun("muster-ending", false, () -> {
-            if (endsProcess) {
+            if (tellsFirst) {
                 var unused = Waits.uninterruptibly(logged, Waits.deadlineNs(LOG_PATIENCE));
                 tell(failed);
             }
-            closeAndTell(failed);
+            closeAndTell(closing, failed);
         });
         log(reason, cause);
         logged.countDown();
@@ -81,9 +90,9 @@ final class NodeShutdown {
         }
     }
 
-    private void closeAndTell(NodeExit failed) {
+    private void closeAndTell(Runnable closing, NodeExit failed) {
         try {
-            abort.run();
+            closing.run();
         } finally {
             closed.countDown();
             if (told.getCount() > 0) {

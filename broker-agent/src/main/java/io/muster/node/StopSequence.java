@@ -52,9 +52,25 @@ record StopSequence(
         LOG.info("Node {} has stopped", config.nodeId());
     }
 
+    /** Hands over the work of a node whose voter was removed from the quorum. Its broker stays registered. */
+    void afterVoterRemoval() {
+        if (agent != null) {
+            agent.reopenFeed("it was removed from the quorum");
+        }
+        stopAgent(true, shutdownTimeout());
+        if (dataFlush != null) {
+            dataFlush.run(flushTimeout());
+        }
+        abortComponents();
+    }
+
     /** Stops without handing over, like a crash, but closes every guard before the port. */
     void abort() {
         stopAgent(false, Duration.ZERO);
+        abortComponents();
+    }
+
+    private void abortComponents() {
         closeWithTimeout(() -> {
             if (voter != null) {
                 voter.abort();
