@@ -40,6 +40,7 @@ final class ConfigDriftMonitor implements AutoCloseable {
     private int rounds;
     private boolean isSettled;
     private volatile List<String> own = List.of();
+    private volatile Map<String, Long> conflictingLogs = Map.of();
     private Set<String> overruled = Set.of();
     private volatile List<String> ofOthers = List.of();
 
@@ -74,12 +75,17 @@ final class ConfigDriftMonitor implements AutoCloseable {
 
     private long pauseMs() {
         long laterMs = Math.max(LATER_MS, image.get().brokerCount() * LATER_MS_PER_BROKER);
-        return isSettled || rounds >= SOON_TIMES ? laterMs : SOON_MS;
+        return isSettled || (rounds >= SOON_TIMES && conflictingLogs.isEmpty()) ? laterMs : SOON_MS;
     }
 
     /** The differences that this node has found, one sentence each. */
     List<String> own() {
         return own;
+    }
+
+    /** See {@link FactComparison#conflictingLogs}. */
+    Map<String, Long> conflictingLogs() {
+        return conflictingLogs;
     }
 
     /** The differences that this node and the other voters have found. */
@@ -108,6 +114,7 @@ final class ConfigDriftMonitor implements AutoCloseable {
                         .forEach(sentence -> told.add("Node " + node.getNodeId() + ": " + OneLine.of(sentence))));
         ofOthers = List.copyOf(told);
         MetadataImage newest = image.get();
+        conflictingLogs = comparison.conflictingLogs(newest, logVoters.get(), answers);
         tell(comparison.differences(newest, logVoters.get(), answers));
         tellOverruled(Set.copyOf(comparison.overruled(newest)));
         return answers.keySet().containsAll(config.bootstrapServers());

@@ -1,5 +1,7 @@
 package io.muster.node;
 
+import io.muster.client.locate.ConflictingLogs;
+import io.muster.client.locate.NodeSurvey;
 import io.muster.config.BrokerKeys;
 import io.muster.config.ClusterKeys;
 import io.muster.config.ConfigKey;
@@ -10,10 +12,12 @@ import io.muster.config.Voter;
 import io.muster.log.v1.SettingRecord;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.storage.ClusterId;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfig;
 import io.muster.rpc.v1.DescribeNodeReply;
+import io.muster.rpc.v1.NodeStatus;
 import io.muster.text.OneLine;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -92,10 +96,16 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
     /** One sentence for each difference, in a stable order. */
     List<String> differences(MetadataImage image, List<String> logVoters, Map<HostPort, DescribeNodeReply> answers) {
         List<String> found = new ArrayList<>();
+        Map<String, Long> logs = conflictingLogs(image, logVoters, answers);
+        if (!logs.isEmpty()) {
+            found.add(ConflictingLogs.describe(config.clusterName().orElse(""), logs));
+        }
         compareWithLog(image, logVoters, found);
+        boolean hasNewRaftId = answers.values().stream()
+                .anyMatch(node -> node.getIncarnation().equals(incarnation) && isReplacementId(node.getRaftId()));
         Map<Integer, String> seen = new LinkedHashMap<>();
         answers.forEach((server, node) -> {
-            compare(server, node, image, found);
+            compare(server, node, image, hasNewRaftId, found);
             String elsewhere = seen.putIfAbsent(node.getNodeId(), node.getIncarnation());
             if (elsewhere != null && !elsewhere.equals(node.getIncarnation())) {
                 found.add("Two running processes use the id of node " + node.getNodeId() + ", one of them at " + server
@@ -106,6 +116,21 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
             missingVoters(answers, logVoters, found);
         }
         return found.stream().map(OneLine::of).toList();
+    }
+
+    /** The log ids of this node's voter and of the running voters that answered, by listener, if they differ; otherwise empty. */
+    Map<String, Long> conflictingLogs(
+            MetadataImage image, List<String> logVoters, Map<HostPort, DescribeNodeReply> answers) {
+        List<NodeStatus> nodes = new ArrayList<>();
+        if (!logVoters.isEmpty()) {
+            nodes.add(NodeStatus.newBuilder()
+                    .setClusterId(identity.clusterId())
+                    .setListener(config.advertisedListener().toString())
+                    .setLogId(image.logId())
+                    .build());
+        }
+        answers.values().forEach(node -> nodes.add(NodeSurvey.statusOf(node).build()));
+        return ConflictingLogs.among(nodes, identity.clusterId());
     }
 
     private void compareWithLog(MetadataImage image, List<String> logVoters, List<String> found) {
@@ -120,10 +145,10 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
                     + ", but the voters are at " + String.join(",", logVoters)
                     + ". Correct the file, or start the voters at their new addresses.");
         }
-        if (logVoters.size() > 1 && NamedDirectory.startsAlone(config)) {
+        if (logVoters.size() > 1 && NamedDirectory.foundsAlone(config)) {
             found.add("The quorum has " + logVoters.size() + " voters, but the config of node " + config.nodeId()
-                    + " names no other. If it lost its directory, it would start a second cluster; add the listener of"
-                    + " every voter to its controller.quorum.bootstrap.servers.");
+                    + " names no other. If it lost its directory, it could start a second cluster; set its"
+                    + " controller.quorum.voters to " + String.join(",", logVoters) + ".");
         }
         image.broker(config.nodeId())
                 .filter(broker -> config.isBroker() && !broker.incarnation().equals(incarnation))
@@ -151,11 +176,16 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
         }
     }
 
-    private void compare(HostPort server, DescribeNodeReply node, MetadataImage image, List<String> found) {
+    private void compare(
+            HostPort server, DescribeNodeReply node, MetadataImage image, boolean hasNewRaftId, List<String> found) {
         String who = "The bootstrap server " + server + " is node " + node.getNodeId();
         if (!node.getClusterId().equals(identity.clusterId())) {
-            found.add(who + " of cluster " + node.getClusterId() + ", but this node belongs to cluster "
-                    + identity.clusterId() + "; correct controller.quorum.bootstrap.servers.");
+            found.add(who + " of cluster " + ClusterId.describe(node.getClusterName(), node.getClusterId())
+                    + ", but this node belongs to cluster "
+                    + ClusterId.describe(config.clusterName().orElse(""), identity.clusterId())
+                    + (config.clusterName().isPresent()
+                            ? "; correct cluster.name on one of them, or the addresses of the voters."
+                            : "; correct controller.quorum.bootstrap.servers."));
             return;
         }
         if (node.getNodeId() == config.nodeId() && !node.getIncarnation().equals(incarnation)) {
@@ -183,12 +213,22 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
         String noted = node.getKnownDirectoriesMap().get(config.nodeId());
         // The note is about the initial voter. One that replaces it has another directory, and a Raft id such as
         // "2-9f86d081884c".
-        boolean isReplacement = own.isEmpty()
-                || node.getRaftVotersList().stream().anyMatch(seat -> seat.startsWith(config.nodeId() + "-"));
+        boolean isReplacement = own.isEmpty() || hasNewRaftId || hasDroppedInitialVoter(node);
         if (noted != null && !isReplacement && !noted.equals(identity.directoryId())) {
             found.add("Node " + node.getNodeId() + " knows voter " + config.nodeId() + " with the directory " + noted
                     + ", but " + config.logDir() + " is the directory " + identity.directoryId() + ".");
         }
+    }
+
+    /** True if the initial voter with this node's id was replaced or removed, according to {@code voter}. */
+    private boolean hasDroppedInitialVoter(DescribeNodeReply voter) {
+        List<String> seats = voter.getRaftVotersList();
+        return seats.stream().anyMatch(this::isReplacementId)
+                || (!seats.isEmpty() && seats.stream().noneMatch(seat -> seat.startsWith(config.nodeId() + "@")));
+    }
+
+    private boolean isReplacementId(String raftId) {
+        return raftId.startsWith(config.nodeId() + "-");
     }
 
     private void compareSetting(ConfigKey<?> key, DescribeNodeReply voter, List<String> found) {

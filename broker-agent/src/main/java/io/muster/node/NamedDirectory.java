@@ -4,6 +4,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.storage.StorageDirectory;
+import io.muster.metadata.storage.UnusedDirectory;
 import io.muster.node.config.NodeConfig;
 import java.nio.file.Path;
 
@@ -28,34 +29,52 @@ final class NamedDirectory {
                     LOG.info(
                             "Formatted the blank directory {}{}",
                             dir.toAbsolutePath(),
-                            startsAlone(config)
+                            foundsAlone(config) && config.otherServers().isEmpty()
                                     ? ". As the only voter, this node starts a new, empty cluster. If the directory was in use"
                                             + " before, stop the node and restore the directory or a backup."
                                     : "");
                 });
-        check(config);
+        config.clusterId()
+                .filter(id -> !id.equals(StorageDirectory.read(dir).clusterId()))
+                .ifPresent(id -> rename(config, id));
     }
 
-    /** Whether this node would format a blank directory and elect itself, with no other voter to ask. */
-    static boolean startsAlone(NodeConfig config) {
+    private static void rename(NodeConfig config, String clusterId) {
+        if (UnusedDirectory.reformat(config.logDir(), clusterId, config.nodeId(), true)
+                .isEmpty()) {
+            throw otherCluster(config);
+        }
+        LOG.info(
+                "Directory {} never joined a cluster, so it takes the new cluster.name '{}'",
+                config.logDir().toAbsolutePath(),
+                config.clusterName().orElseThrow());
+    }
+
+    /** Whether this node would format a blank directory and could then elect itself. */
+    static boolean foundsAlone(NodeConfig config) {
         return config.clusterId().isPresent()
                 && config.isController()
                 && config.voters().size() == 1
-                && config.otherServers().isEmpty();
+                && config.voters().get(0).id() == config.nodeId();
     }
 
-    /** @throws MusterException FAILED_PRECONDITION if the directory is not formatted for the named cluster */
+    /** @throws MusterException FAILED_PRECONDITION if {@link #prepare} would refuse the formatted directory */
     static void check(NodeConfig config) {
-        config.clusterId().ifPresent(named -> {
-            String found = StorageDirectory.read(config.logDir()).clusterId();
-            if (!found.equals(named)) {
-                throw new MusterException(
-                        ErrorCode.FAILED_PRECONDITION,
-                        "Directory " + config.logDir().toAbsolutePath() + " belongs to cluster " + found
-                                + ", but cluster.name stands for " + named
-                                + ". A cluster cannot be renamed. Correct cluster.name or log.dir; to keep this directory, set "
-                                + "cluster.name to its former value or to " + found + ".");
-            }
-        });
+        String found = StorageDirectory.read(config.logDir()).clusterId();
+        if (!config.clusterId().orElse(found).equals(found)
+                && !UnusedDirectory.isUnused(config.logDir(), config.nodeId())) {
+            throw otherCluster(config);
+        }
+    }
+
+    private static MusterException otherCluster(NodeConfig config) {
+        String found = StorageDirectory.read(config.logDir()).clusterId();
+        return new MusterException(
+                ErrorCode.FAILED_PRECONDITION,
+                "Directory " + config.logDir().toAbsolutePath() + " belongs to cluster " + found
+                        + ", but cluster.name '" + config.clusterName().orElseThrow() + "' stands for "
+                        + config.clusterId().orElseThrow()
+                        + ". A cluster cannot be renamed. Correct cluster.name or log.dir; to keep this directory, set "
+                        + "cluster.name to its former value or to " + found + ".");
     }
 }

@@ -113,6 +113,7 @@ final class NodeHealth {
                 .distinct()
                 .forEach(status::addProblems);
         status.addAllSlowLookups(HostLookup.slowNames());
+        status.putAllConflictingLogs(facts.conflictingLogs());
         if (voter != null) {
             voter.votersInLog()
                     .forEach(member -> status.addVoters(Voter.parse(member).id()));

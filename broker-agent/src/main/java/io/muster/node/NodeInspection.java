@@ -50,6 +50,7 @@ final class NodeInspection extends InspectionServiceGrpc.InspectionServiceImplBa
     public void inspectNode(InspectNodeRequest request, StreamObserver<NodeStatus> reply) {
         File disk = config.logDir().toFile();
         NodeStatus.Builder status = NodeSurvey.statusOf(description.describe(DescribeNodeRequest.getDefaultInstance()))
+                .setFoundsAlone(NamedDirectory.foundsAlone(config))
                 .setDiskFreeBytes(disk.getUsableSpace())
                 .setDiskTotalBytes(disk.getTotalSpace())
                 .setCommitMaxMs(meters.recentMaxMs("muster.commit"))

@@ -84,6 +84,27 @@ class FactComparisonTest {
     }
 
     @Test
+    void onlyRunningVotersWithKnownLogIdsConflict() {
+        node(2).setRaftId("2").setAppliedOffset(5).setLogId(7);
+        node(3).setRaftId("3").setStoredLogId(8);
+        assertThat(differences(VOTERS)).isEmpty();
+        node(3).setAppliedOffset(5);
+        assertThat(differences(VOTERS)).isEmpty();
+        node(3).setLogId(8);
+        assertTold("metadata log 7 at h2:9090; metadata log 8 at h3:9090");
+    }
+
+    @Test
+    void theDirectoryOfAnInitialVoterSaysNothingAboutItsSuccessor() {
+        node(2).putKnownDirectories(1, "lost").addAllRaftVoters(VOTERS.subList(1, 3));
+        assertThat(differences(VOTERS.subList(1, 3))).isEmpty();
+        node(2).addRaftVoters(VOTERS.get(0));
+        assertTold("knows voter 1 with the directory lost");
+        node(1).setRaftId("1-9f86d081884c");
+        assertThat(differences(VOTERS)).isEmpty();
+    }
+
+    @Test
     void anotherListOfVoters() {
         node(3).clearQuorumVoters().addAllQuorumVoters(VOTERS.subList(0, 2));
         assertTold("1@h1:7071,2@h2:7071 at node 3", "same value on every voter");
@@ -102,9 +123,13 @@ class FactComparisonTest {
         answers.clear();
         comparison = new FactComparison(NodeConfigReader.read(file), comparison.identity(), "i1");
         assertThat(differences(VOTERS.subList(0, 1))).isEmpty();
-        assertTold("would start a second cluster");
+        assertTold("could start a second cluster");
 
         Files.writeString(file, sole + "controller.quorum.bootstrap.servers=h2:7061,h3:7061\n");
+        comparison = new FactComparison(NodeConfigReader.read(file), comparison.identity(), "i1");
+        assertTold("set its controller.quorum.voters to " + String.join(",", VOTERS));
+
+        Files.writeString(file, sole.replace(VOTERS.get(0), String.join(",", VOTERS)));
         comparison = new FactComparison(NodeConfigReader.read(file), comparison.identity(), "i1");
         assertThat(differences(VOTERS)).isEmpty();
     }

@@ -27,7 +27,7 @@ public final class NodeKeys {
             KeyTypes.text(),
             Role.ALL,
             "The name of the cluster: the same on all its nodes, and different from that of any other cluster. It determines "
-                    + "the cluster id, so it cannot change; a UUID is used as the id itself. With it, a node formats a blank "
+                    + "the cluster id, so it cannot change once the node has joined; a UUID is used as the id itself. With it, a node formats a blank "
                     + "`log.dir`, and derives `process.roles`, `listener`, `advertised.listener` and "
                     + "`controller.quorum.bootstrap.servers` from `controller.quorum.voters` unless they are set "
                     + "(docs/embedding.md). Other libraries use the system property too, so it is ignored if the name is "

@@ -85,13 +85,13 @@ function draw() {
   const isRunbook = section === 'runbooks';
   const isOld = cluster && !isRunbook && (live.isLost || report.stale);
   const [tone, title, details] = verdict(report);
-  document.title = `${title} · Muster`;
+  document.title = [title, report?.clusterName, 'Muster'].filter(Boolean).join(' · ');
   render(html`
     <header>
       <h1><a href="#/">Muster</a></h1>
       <nav>${Object.entries(SECTIONS).map(([path, name]) => html`<a href="#/${path}" aria-current=${path === section ? 'page' : 'false'}>${name}</a> `)}</nav>
       <form role="search" @submit=${jump}><input name="name" required aria-label="Go to a broker, resource or partition" placeholder="3, orders or orders/3"></form>
-      <span class="quiet where">${cluster && `Cluster ${cluster.quorum.clusterId.slice(0, 8)}, seen from node ${live.node} at ${clock(live.isLost || report.stale ? Date.now() : cluster.nowMs)}`}</span>
+      <span class="quiet where">${cluster && `Cluster ${report.clusterName || cluster.quorum.clusterId.slice(0, 8)}, seen from node ${live.node} at ${clock(live.isLost || report.stale ? Date.now() : cluster.nowMs)}`}</span>
     </header>
     <main tabindex="-1">
       <section id="verdict" class="full ${tone}" aria-label="Health"><h2 role="status">${title}</h2><div>${details}</div></section>

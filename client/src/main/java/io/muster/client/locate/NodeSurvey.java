@@ -102,12 +102,15 @@ public final class NodeSurvey {
             voter.getBrokerConnectionsMap().forEach((broker, path) -> paths.merge(broker, path, Reachability::worse));
         }
         paths.values().removeIf(path -> path == ConnectionPath.UNRECOGNIZED);
+        Map<String, Map<String, Long>> conflicts = new TreeMap<>();
         Set<Integer> listed = new HashSet<>();
         NodeList.Builder list = NodeList.newBuilder();
         nodes.stream()
                 .map(node -> answers(node)
                         ? node.toBuilder()
                                 .clearPeers()
+                                .putAllConflictingLogs(conflicts.computeIfAbsent(
+                                        node.getClusterId(), id -> ConflictingLogs.among(nodes, id)))
                                 .clearBrokerConnections()
                                 .setConnection(
                                         paths.getOrDefault(node.getId(), ConnectionPath.CONNECTION_PATH_UNSPECIFIED))
@@ -170,8 +173,14 @@ public final class NodeSurvey {
 
     /** The part of a node's status that its description holds. */
     public static NodeStatus.Builder statusOf(DescribeNodeReply node) {
+        boolean isRunningVoter = !node.getRaftId().isEmpty() && node.getAppliedOffset() > 0;
         return NodeStatus.newBuilder()
                 .setId(node.getNodeId())
+                .setClusterId(node.getClusterId())
+                .setClusterName(node.getClusterName())
+                .setLogId(isRunningVoter ? node.getLogId() : 0)
+                .setAwaitsAddition(node.getAwaitsAddition())
+                .setHasVoterList(node.getQuorumVotersCount() > 0)
                 .setListener(node.getAdvertisedListener())
                 .setVersion(node.getVersion())
                 .addAllRoles(node.getRolesList())

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,8 @@ public final class Findings {
      */
     public static StatusReport judge(StatusReport.Builder report, @Nullable MusterException failure, long nowMs) {
         Findings findings = new Findings();
-        report.setStale(failure != null);
+        report.setStale(failure != null).setClusterName(clusterName(report));
+        findings.found.addAll(MembershipFindings.of(report));
         if (failure != null && REFUSALS.contains(failure.code())) {
             findings.add(WARNING, String.valueOf(failure.getMessage()), "muster brokers list", "");
         } else if (failure != null) {
@@ -86,6 +88,21 @@ public final class Findings {
         findings.found.sort(Comparator.comparing(Finding::getSeverity).reversed());
         findings.found.stream().findFirst().ifPresent(worst -> report.setHealth(worst.getSeverity()));
         return report.addAllFindings(findings.found).build();
+    }
+
+    /** The name that most nodes of the controller's cluster have; a mistyped node may be among those that respond. */
+    private static String clusterName(StatusReport.Builder report) {
+        String clusterId = report.getCluster().getQuorum().getClusterId();
+        Map<String, Integer> counts = new TreeMap<>();
+        report.getNodesList().stream()
+                .filter(node -> clusterId.isEmpty() || node.getClusterId().equals(clusterId))
+                .map(NodeStatus::getClusterName)
+                .filter(name -> !name.isEmpty())
+                .forEach(name -> counts.merge(name, 1, Integer::sum));
+        return counts.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .orElse("");
     }
 
     /** The node with the newest log knows the voters best; if no voter responds, the last controller does. */

@@ -44,6 +44,37 @@ class FindingsTest {
     }
 
     @Test
+    void aWaitingNodeGetsItsCommandAndWarnsOnlyIfListed() {
+        report.addNodesBuilder().setId(4).setListener("h4:9090").setAwaitsAddition(true);
+        StatusReport spare = Findings.judge(report.clone(), failure, NOW_MS);
+        assertThat(spare.getHealth()).isEqualTo(Finding.Severity.HEALTHY);
+        assertThat(spare.getFindings(0).getCommand()).isEqualTo("muster quorum add-voter 4 --listener h4:9090");
+
+        report.getNodesBuilder(0).setHasVoterList(true).addRoles("broker");
+        StatusReport listed = Findings.judge(report, failure, NOW_MS);
+        assertThat(listed.getHealth()).isEqualTo(Finding.Severity.WARNING);
+        assertThat(listed.getFindings(0).getCommand()).isEqualTo("muster quorum add-voter 4");
+    }
+
+    @Test
+    void aVoterThatListsOnlyItselfIsAWarningInALargerQuorum() {
+        report.addNodesBuilder().setId(1).setFoundsAlone(true).addVoters(1);
+        assertThat(runbooks()).isEmpty();
+        report.getNodesBuilder(0).addVoters(2);
+        StatusReport judged = Findings.judge(report, failure, NOW_MS);
+        assertThat(judged.getHealth()).isEqualTo(Finding.Severity.WARNING);
+        assertThat(judged.getFindings(0).getSentence()).contains("Voter 1", "List all 2 voters");
+    }
+
+    @Test
+    void theNameIsThatOfTheControllersCluster() {
+        cluster.getQuorumBuilder().setClusterId("b");
+        report.addNodesBuilder().setId(1).setClusterId("a").setClusterName("Orders");
+        report.addNodesBuilder().setId(2).setClusterId("b").setClusterName("orders");
+        assertThat(Findings.judge(report, failure, NOW_MS).getClusterName()).isEqualTo("orders");
+    }
+
+    @Test
     void aReplicaShortageIsAWarning() {
         cluster.setReplicaShortage("No broker has room.");
         StatusReport judged = Findings.judge(report, failure, NOW_MS);

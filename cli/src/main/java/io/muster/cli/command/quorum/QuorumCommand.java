@@ -138,7 +138,7 @@ public final class QuorumCommand extends GroupCommand {
     @Command(
             name = "add-voter",
             description = {
-                "Add a voter. The node must run with the controller role, without controller.quorum.voters in its config.",
+                "Add a voter. The node must run with the controller role. Its controller.quorum.voters must include it, or be unset.",
                 "It counts towards the quorum once it has caught up. If the node is already a voter and has lost its disk,"
                         + " the new directory replaces the old one."
             })

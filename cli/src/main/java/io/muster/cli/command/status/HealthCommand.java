@@ -75,6 +75,9 @@ public final class HealthCommand extends ReadCommand<StatusReport> {
                     + ResourcesCommand.count(expected, "broker") + " up; "
                     + ResourcesCommand.count(cluster.getPartitions(), "partition") + service(cluster));
         }
+        if (!report.getClusterName().isEmpty()) {
+            out.print((report.getStale() ? ": " : "; ") + "cluster " + OneLine.of(report.getClusterName()));
+        }
         out.println();
     }
 
