@@ -169,6 +169,20 @@ public final class Promises {
 
     /** Which brokers this voter hears, and when its promises end. */
     public synchronized PromiseReport report() {
+        return buildReport(false);
+    }
+
+    /** For the simulator: a report with the end of every promise, also without a withdrawal. It changes no state. */
+    public synchronized PromiseReport preview() {
+        Promises copy = new Promises(views, term, nanoClock);
+        copy.holders.putAll(holders);
+        copy.seen = seen;
+        copy.template = template;
+        copy.assumedEndNs = assumedEndNs;
+        return copy.buildReport(true);
+    }
+
+    private PromiseReport buildReport(boolean showsAllEnds) {
         VoterView view = currentView();
         if (view == null) {
             return PromiseReport.getDefaultInstance();
@@ -194,11 +208,11 @@ public final class Promises {
         for (Holder holder : holders.values()) {
             longestMs = Math.max(longestMs, leftMs(holder.promiseEndNs, nowNs));
         }
-        image.brokers().forEach(broker -> report.addBrokers(describe(broker, image.leases(), nowNs)));
+        image.brokers().forEach(broker -> report.addBrokers(describe(broker, image.leases(), showsAllEnds, nowNs)));
         return report.setLongestPromiseMs(longestMs).build();
     }
 
-    private BrokerPromise.Builder describe(Broker broker, Leases leases, long nowNs) {
+    private BrokerPromise.Builder describe(Broker broker, Leases leases, boolean showsEnd, long nowNs) {
         BrokerPromise.Builder row =
                 BrokerPromise.newBuilder().setBrokerId(broker.id()).setBrokerEpoch(broker.epoch());
         long leftMs = leftMs(assumedEndNs, nowNs);
@@ -209,9 +223,8 @@ public final class Promises {
             holder.renewedNs.ifPresent(atNs -> row.setLeaseAgeMs((nowNs - atNs) / MS));
         }
         OptionalLong withdrawal = leases.withdrawal(broker);
-        return withdrawal.isEmpty()
-                ? row
-                : row.setWithdrawalOffset(withdrawal.getAsLong()).setPromiseLeftMs(leftMs);
+        withdrawal.ifPresent(row::setWithdrawalOffset);
+        return showsEnd || withdrawal.isPresent() ? row.setPromiseLeftMs(leftMs) : row;
     }
 
     /** Rounds up. */

@@ -1,5 +1,7 @@
 package io.muster.controller.liveness;
 
+import io.muster.controller.lease.VoterReports.Expiry;
+import java.util.Optional;
 import io.muster.controller.confirm.Appends;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.FencingLimits;
@@ -279,6 +281,18 @@ public final class Liveness {
             }
         }
         return count;
+    }
+
+    /** The end of a withdrawn lease according to the voters' reports (invariant 24); for tests. */
+    public Optional<Expiry> expiry(Broker broker) {
+        BrokerTracks tracks = term.tracks();
+        BrokerTrack track = tracks.track(broker.id(), broker.epoch());
+        if (track == null) {
+            return Optional.empty();
+        }
+        synchronized (track) {
+            return Optional.ofNullable(tracks.majority.expiry(track));
+        }
     }
 
     /** Live brokers without a deadline: always none (invariant 7); for tests. */

@@ -347,6 +347,11 @@ public final class InMemoryQuorum {
         voterSets.add(committed.size(), seats);
     }
 
+    /** The {@link VoterView#votersVersion} of the committed log. */
+    public long votersVersion() {
+        return voterSets.version(committed.size());
+    }
+
     /** Drops committed entries, which Raft never does. For tests that plant bugs. */
     public void lose(int kept) {
         committed.subList(kept, committed.size()).clear();

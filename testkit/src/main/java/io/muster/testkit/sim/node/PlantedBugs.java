@@ -56,6 +56,11 @@ public interface PlantedBugs extends QuorumBugs, WorkBugs {
         return report;
     }
 
+    /** False lets a run continue with an uncovered lease, to show that the bug leads to two owners. */
+    default boolean checksLeaseCoverage() {
+        return true;
+    }
+
     /** A controller answers a heartbeat immediately, without a confirming write. */
     default boolean answersWithoutBarrier() {
         return false;

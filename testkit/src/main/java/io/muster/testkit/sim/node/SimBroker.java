@@ -65,6 +65,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private final long leaseNs;
     private final WatchControllerRequest watching;
     private final AgentCore core;
+    private final ObservedLease lease;
     private final SimFeed feed;
     private final List<SimLeaseStream> leaseStreams = new ArrayList<>();
     private final Map<Long, SimSessionClient> streams = new TreeMap<>();
@@ -124,6 +125,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
                 jitter,
                 this,
                 this);
+        this.lease = new ObservedLease(shared, brokerId, core, atNs -> clock.delayUntil(toNanoTime(atNs)));
         this.tick = new Alarm(process, world.queue(), () -> input(() -> {}));
         this.feed = new SimFeed(shared, voters, process, brokerId, random.split(), this);
         voters.ids().forEach(id -> leaseStreams.add(new SimLeaseStream(shared, voters, process, id, this::promised)));
@@ -172,6 +174,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
                 untold = List.of();
             }
             core.tick(nowNs());
+lease.update();
             scheduleTick();
             shared.checks().onStep();
         });
@@ -247,8 +250,16 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         leaseStreams.forEach(stream -> stream.send(request));
     }
 
-    private void promised(LeasePromise answer) {
-        if (core.promised(answer, nowNs())) {
+    ObservedLease lease() {
+        return lease;
+    }
+
+    private void promised(LeasePromise answer, ObservedLease.Answer original) {
+        long nowNs = nowNs();
+        long untilNs = core.leaseUntilNs();
+        boolean followsGap = core.promised(answer, nowNs);
+        lease.answered(original, core.leaseUntilNs() != untilNs, followsGap);
+        if (followsGap) {
             input(() -> {});
         }
     }
@@ -378,6 +389,11 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     }
 
     @Override
+    public void leaseResumed() {
+        lease.used();
+    }
+
+    @Override
     public void leaseLapsed(int owned) {
         lapses++;
         outagesNs.add(nowNs());
@@ -410,6 +426,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     public void granted(Ownership ownership) {
         world.trace(() -> "broker " + id() + " owns " + ownership.partition() + "@" + ownership.epoch());
         invariants.granted(id(), ownership);
+lease.used();
         work.granted(ownership);
     }
 

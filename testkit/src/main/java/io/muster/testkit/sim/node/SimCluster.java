@@ -115,6 +115,9 @@ public final class SimCluster {
             checks.every(1, () -> checks.guarded(() -> application.stepped(view)));
         }
         checks.every(8, checks.invariants()::checkOwners);
+        if (bugs.checksLeaseCoverage()) {
+            checks.every(1, new LeaseCoverage(this)::checkIfDue);
+        }
         checks.every(32, this::checkDeadlines);
         world.queue().after(0, new ElectionWatch(this)::check);
         checks.every(4096, checks.invariants()::checkAll);

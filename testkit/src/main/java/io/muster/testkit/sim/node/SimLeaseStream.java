@@ -5,7 +5,7 @@ import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.LeaseRequest;
 import io.muster.testkit.sim.world.Channel;
 import io.muster.testkit.sim.world.SimProcess;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Carries one broker's lease requests to the real code of one voter, as gRPC does. A request reopens a broken stream. Not thread-safe. */
@@ -14,10 +14,10 @@ final class SimLeaseStream {
     private final Voters voters;
     private final SimProcess process;
     private final int voterId;
-    private final Consumer<LeasePromise> onAnswer;
+    private final BiConsumer<LeasePromise, ObservedLease.Answer> onAnswer;
     private @Nullable Connection connection;
 
-    SimLeaseStream(Shared shared, Voters voters, SimProcess process, int voterId, Consumer<LeasePromise> onAnswer) {
+    SimLeaseStream(Shared shared, Voters voters, SimProcess process, int voterId, BiConsumer<LeasePromise, ObservedLease.Answer> onAnswer) {
         this.shared = shared;
         this.voters = voters;
         this.process = process;
@@ -57,7 +57,8 @@ final class SimLeaseStream {
             // A broker ignores a refusal, so it needs no event.
             if (promise.getLeaseMs() > 0) {
                 LeasePromise sent = shared.bugs().promised(promise);
-                channel.downAtLeastOnce(() -> onAnswer.accept(sent));
+                var original = new ObservedLease.Answer(promise, shared.world().queue().nowNs());
+channel.downAtLeastOnce(() -> onAnswer.accept(sent, original));
             }
         }
     }

@@ -1,5 +1,11 @@
 package io.muster.testkit.sim.run;
 
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.Objects;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.Generation;
+import io.muster.config.BrokerKeys;
+import io.muster.config.Settings;
 import io.muster.metadata.log.VoterView;
 import io.muster.metadata.log.memory.InMemoryQuorum;
 import io.muster.rpc.v1.BrokerPromise;
@@ -21,8 +27,12 @@ final class LeaseBugs {
     static final PlantedBugs IGNORES_ONE_VOTER =
             promising(promise -> promise.getRaftId().equals("1") ? promise.clear() : promise);
 
-    /** Only for runs without a restore, because the offset includes the generation. */
-    static final PlantedBugs IGNORES_OFFSET = promising(LeasePromise.Builder::clearAppliedOffset);
+    /** The lease is as long as the promise. */
+    static final PlantedBugs NO_DRIFT_MARGIN = promising(promise ->
+            promise.setLeaseMs(promise.getLeaseMs() + Settings.DEFAULTS.get(BrokerKeys.DRIFT_MARGIN_MS)));
+
+    static final PlantedBugs IGNORES_OFFSET = promising(promise ->
+            promise.setAppliedOffset(Generation.firstOffset(Generation.of(promise.getAppliedOffset()))));
 
     /** The same bug in the controller's renewals. */
     static final PlantedBugs IGNORES_COMMITTED_OFFSET = new PlantedBugs() {
@@ -66,6 +76,81 @@ final class LeaseBugs {
     };
 
     private LeaseBugs() {}
+
+    /** A report counts for the newest withdrawal, even if its voter has not applied that. Use it for one run only. */
+    static PlantedBugs countsReportsWithoutWithdrawal() {
+        AtomicReference<MetadataImage> newest = new AtomicReference<>(MetadataImage.EMPTY);
+        return new Combined(
+                viewing(view -> {
+                    newest.updateAndGet(last -> view.image().nextOffset() > last.nextOffset() ? view.image() : last);
+                    return view;
+                }),
+                reporting(row -> {
+                    MetadataImage image = Objects.requireNonNull(newest.get());
+                    image.broker(row.getBrokerId())
+                            .ifPresent(broker -> image.leases().withdrawal(broker).ifPresent(row::setWithdrawalOffset));
+                    return row;
+                }));
+    }
+
+    /** Breaks rules 4 to 8 and the drift margin. */
+    static PlantedBugs all() {
+        return new Combined(
+                countsReportsWithoutWithdrawal(),
+                RESTART_FORGETS_PROMISES,
+                SWITCH_ASSUMES_NO_PROMISE,
+                MINORITY_COUNTS,
+                LEASE_OUTLASTS_PROMISE,
+                IGNORES_OFFSET,
+                NO_DRIFT_MARGIN);
+    }
+
+    /** The same bug, with invariant 24 disabled. */
+    static PlantedBugs withoutCoverageCheck(PlantedBugs bug) {
+        return new Combined(bug) {
+            @Override
+            public boolean checksLeaseCoverage() {
+                return false;
+            }
+        };
+    }
+
+    /** Only the first bug may change more than promises and reports. */
+    private static class Combined implements PlantedBugs {
+        private final List<PlantedBugs> bugs;
+
+        Combined(PlantedBugs... bugs) {
+            this.bugs = List.of(bugs);
+        }
+
+        @Override
+        public InMemoryQuorum.Tampering tampering() {
+            return bugs.get(0).tampering();
+        }
+
+        @Override
+        public SessionDown down(SessionDown message) {
+            return bugs.get(0).down(message);
+        }
+
+        @Override
+        public LeasePromise promised(LeasePromise promise) {
+            LeasePromise changed = promise;
+            for (PlantedBugs bug : bugs) {
+                changed = bug.promised(changed);
+            }
+            return changed;
+        }
+
+        @Override
+        public PromiseReport reported(PromiseReport report) {
+            PromiseReport changed = report;
+            for (PlantedBugs bug : bugs) {
+                changed = bug.reported(changed);
+            }
+            return changed;
+        }
+    }
 
     private static PlantedBugs promising(UnaryOperator<LeasePromise.Builder> change) {
         return new PlantedBugs() {

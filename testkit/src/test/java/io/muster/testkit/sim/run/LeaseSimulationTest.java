@@ -107,7 +107,7 @@ class LeaseSimulationTest {
     private static void hasTwoOwnersOnlyWith(
             PlantedBugs bug, int voters, Consumer<Scene> steps, SimFeature... features) {
         steps.accept(new Scene(voters, PlantedBugs.NONE, features));
-        Scene faulty = new Scene(voters, bug, features);
+        Scene faulty = new Scene(voters, LeaseBugs.withoutCoverageCheck(bug), features);
         assertThatThrownBy(() -> steps.accept(faulty)).hasMessageContaining("invariant 5");
     }
 
@@ -185,6 +185,14 @@ class LeaseSimulationTest {
             scene.removeTwoVoters();
             scene.reassign();
         });
+    }
+
+    @Test
+    void aVoterChangeWithoutAnAssumedPromiseUncoversALease() {
+        Scene scene = new Scene(5, LeaseBugs.VOTER_CHANGE_ASSUMES_NO_PROMISE);
+        scene.renewWithout(scene.leader, scene.followers.get(0));
+        scene.removeTwoVoters();
+        assertThatThrownBy(() -> scene.cluster.runFor(SECOND)).hasMessageContaining("invariant 24");
     }
 
     @Test

@@ -438,12 +438,12 @@ class MutantSimulationTest {
                         "a minority renews a lease",
                         from(1).only(FaultKind.ISOLATION),
                         "invariant 5",
-                        LeaseBugs.MINORITY_COUNTS),
+                        LeaseBugs.withoutCoverageCheck(LeaseBugs.MINORITY_COUNTS)),
                 Arguments.of(
                         "a lease is longer than its promise",
                         from(1).only(FaultKind.ISOLATION),
                         "invariant 5",
-                        LeaseBugs.LEASE_OUTLASTS_PROMISE),
+                        LeaseBugs.withoutCoverageCheck(LeaseBugs.LEASE_OUTLASTS_PROMISE)),
                 Arguments.of(
                         "one voter's promises never count",
                         from(1).only(),
