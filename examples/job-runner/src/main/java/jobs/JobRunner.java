@@ -20,7 +20,7 @@ public final class JobRunner implements Workload {
 
     @Override
     public void lead(Ownership ownership) throws Exception {
-        ownership.guard(() -> store.claim(ownership.partition().number(), ownership.epoch()));
+        ownership.guard(() -> store.claim(ownership));
         payments.lead(ownership);
     }
 

@@ -1,5 +1,6 @@
 package jobs;
 
+import io.muster.agent.Ownership;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -18,13 +19,15 @@ public final class JobStore {
         this.url = url;
     }
 
-    /** Makes {@code epoch} the owner of a partition. */
-    public Void claim(int partition, long epoch) throws SQLException {
+    /** Makes this owner the only one that can write to the partition. */
+    public Void claim(Ownership ownership) throws SQLException {
+        int partition = ownership.partition().number();
+        long epoch = ownership.epoch();
         try (Connection connection = DriverManager.getConnection(url)) {
             // "<=" because after a lapse that nobody used, the same node leads again with the same epoch
             String claim = "UPDATE owner SET epoch = ? WHERE part = ? AND epoch <= ?";
             if (update(connection, claim, epoch, partition, epoch) == 0) {
-                throw new SQLException("Partition " + partition + " has a later owner than epoch " + epoch);
+                throw ownership.isValid() ? restarted(partition, epoch) : refused(partition, epoch);
             }
             return null;
         }
@@ -41,7 +44,7 @@ public final class JobStore {
             // "FOR UPDATE" locks the row until the commit: no later owner can claim the partition before that
             if (first(connection, "SELECT 1 FROM owner WHERE part = ? AND epoch = ? FOR UPDATE", partition, epoch)
                     == 0) {
-                throw new SQLException("Partition " + partition + " has a later owner than epoch " + epoch);
+                throw refused(partition, epoch);
             }
             int job = first(connection, "SELECT MIN(id) FROM job WHERE part = ? AND NOT done", partition);
             if (job > 0) {
@@ -69,6 +72,17 @@ public final class JobStore {
             int late = first(connection, "SELECT COUNT(*) FROM (" + before + ") AS payments WHERE before > epoch");
             return twice + late;
         }
+    }
+
+    private static SQLException refused(int partition, long epoch) {
+        return new SQLException("Partition " + partition + " has a later owner than epoch " + epoch);
+    }
+
+    /** An ownership that is still valid after its claim was rejected indicates that the epochs have restarted. */
+    private static SQLException restarted(int partition, long epoch) {
+        return new SQLException("The database rejects epoch " + epoch + " of the valid owner of partition " + partition
+                + ". Epochs restart when all voters lose their disks."
+                + " If this persists, see 'If epochs restart' in Muster's docs/recipes.md.");
     }
 
     private static int update(Connection connection, String sql, Object... values) throws SQLException {

@@ -1,11 +1,15 @@
 package jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testkit.FakeOwnership;
 import io.muster.testkit.Rehearsal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.UUID;
 import org.h2.tools.RunScript;
@@ -25,6 +29,21 @@ class JobRunnerTest {
                 .duration(Duration.ofMinutes(3))
                 .checkWhenWhole((cluster, store) -> assertEquals(0, wrong(store)))
                 .run();
+    }
+
+    @Test
+    void onlyAValidOwnerReportsRestartedEpochs() throws SQLException {
+        JobStore store = newDatabase();
+        store.claim(FakeOwnership.of("jobs", 0, 40));
+        FakeOwnership lower = FakeOwnership.of("jobs", 0, 7);
+
+        SQLException valid = assertThrows(SQLException.class, () -> store.claim(lower));
+        assertTrue(valid.getMessage().contains("Epochs restart"));
+
+        lower.end();
+        SQLException stale = assertThrows(SQLException.class, () -> store.claim(lower));
+        assertEquals("Partition 0 has a later owner than epoch 7", stale.getMessage());
+        assertTrue(store.payNext(0, 40));
     }
 
     /** What the nodes of one simulated cluster share. */

@@ -1,5 +1,6 @@
 package store;
 
+import io.muster.agent.Ownership;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -21,12 +22,14 @@ final class Database {
         connections = JdbcConnectionPool.create(url, "", "");
     }
 
-    /** Makes the owner with this epoch the only one that can use the partition. */
-    void claim(int partition, long epoch) throws SQLException {
+    /** Makes this owner the only one that can use the partition. */
+    void claim(Ownership ownership) throws SQLException {
+        int partition = ownership.partition().number();
+        long epoch = ownership.epoch();
         try (Connection connection = connections.getConnection()) {
             String claim = "UPDATE owner SET epoch = ? WHERE part = ? AND epoch <= ?";
             if (update(connection, claim, epoch, partition, epoch) == 0) {
-                throw refused(partition, epoch);
+                throw ownership.isValid() ? restarted(partition, epoch) : refused(partition, epoch);
             }
         }
     }
@@ -57,6 +60,13 @@ final class Database {
 
     private static SQLException refused(int partition, long epoch) {
         return new SQLException("Partition " + partition + " has a later owner than epoch " + epoch);
+    }
+
+    /** An ownership that is still valid after its claim was rejected indicates that the epochs have restarted. */
+    private static SQLException restarted(int partition, long epoch) {
+        return new SQLException("The database rejects epoch " + epoch + " of the valid owner of partition " + partition
+                + ". Epochs restart when all voters lose their disks."
+                + " If this persists, see 'If epochs restart' in Muster's docs/recipes.md.");
     }
 
     private static int update(Connection connection, String sql, Object... values) throws SQLException {

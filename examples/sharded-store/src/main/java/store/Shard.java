@@ -1,5 +1,6 @@
 package store;
 
+import io.muster.agent.Ownership;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,8 +16,8 @@ final class Shard {
         this.database = database;
     }
 
-    synchronized void claim(long epoch) throws SQLException {
-        database.claim(partition, epoch);
+    synchronized void claim(Ownership ownership) throws SQLException {
+        database.claim(ownership);
         memory.clear(); // others may have written since
     }
 

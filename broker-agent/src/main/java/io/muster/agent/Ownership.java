@@ -24,7 +24,10 @@ public interface Ownership {
     /** This broker's current view of the partition's resource; it has no partitions once deleted. */
     ResourceDetails resource();
 
-    /** The fencing token: each new owner has a higher one, and no two brokers ever have the same. */
+    /**
+     * The fencing token: within one metadata log, each new owner of the partition has a higher one. Epochs restart if all voters lose their
+     * disks and no backup is restored; see "If epochs restart" in docs/recipes.md.
+     */
     long epoch();
 
     /** The {@link System#nanoTime} at which the lease expires; each renewal moves it forward. */

@@ -15,7 +15,7 @@ import java.util.List;
 /**
  * Deletes a resource, whoever owns its partitions; {@link ShrinkResource} does it. An owner releases when it applies the batch;
  * one that is cut off goes on until its lease ends. Should the name be created again before that, its owners have higher epochs, since
- * epochs are never reused: whatever checks the epoch refuses the old owner.
+ * a log never reuses an epoch: whatever checks the epoch refuses the old owner.
  *
  * @param request what is to go
  */

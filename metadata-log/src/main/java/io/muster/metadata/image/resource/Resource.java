@@ -9,7 +9,7 @@ import java.util.Map;
  * A named set of partitions with one policy. A large one is created and deleted step by step: then it has another number of
  * partitions than planned, and the controller goes on until both are equal.
  *
- * @param id the offset of the batch that created it; never reused
+ * @param id the offset of the batch that created it; unique within one log
  * @param name unique while the resource exists
  * @param partitions number of partitions that exist, dense from 0
  * @param planned number of partitions that it is to have; 0 while it is being deleted
