@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
-import io.muster.metadata.storage.FileTree;
 import io.muster.it.compat.Cli;
 import io.muster.it.compat.Javac;
 import io.muster.it.compat.Nodes;
 import io.muster.it.jvm.JvmNode;
+import io.muster.metadata.storage.FileTree;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URLClassLoader;
@@ -59,10 +59,11 @@ class RecipesTest {
     void restartedEpochsAreReportedAndANewGenerationServesAgain() throws Exception {
         try (URLClassLoader recipes = compileRecipes()) {
             Store store = new Store(recipes.loadClass("Recipes"), Files.createDirectory(dir.resolve("store")));
-            try (Nodes nodes = Nodes.prepare(dir, 1, 0, id -> store, Map.of("broker.session.timeout.ms", "3000")).startAll()) {
+            try (Nodes nodes = Nodes.prepare(dir, 1, 0, id -> store, Map.of("broker.session.timeout.ms", "3000"))
+                    .startAll()) {
                 JvmNode node = nodes.node(1);
                 recover(node, 500_000); // above any generation that the date alone would give
-nodes.awaitUnfenced(1);
+                nodes.awaitUnfenced(1);
                 nodes.create("orders", 1, 1);
                 nodes.awaitThat("the first claim", () -> !store.claims.isEmpty());
                 node.stop();
@@ -73,15 +74,22 @@ nodes.awaitUnfenced(1);
                 FileTree.delete(node.dir());
                 nodes.format(node);
                 node.start();
-nodes.awaitThat("the resource is created again", () -> nodes.run("resources", "create", "orders", "--partitions", "1", "--replicas", "1").code() == 0);
-                nodes.awaitThat("health shows the cause", () -> nodes.run("health", "-o", "json").out().contains("Epochs restart"));
+                nodes.awaitThat(
+                        "the resource is created again",
+                        () -> nodes.run("resources", "create", "orders", "--partitions", "1", "--replicas", "1")
+                                        .code()
+                                == 0);
+                nodes.awaitThat(
+                        "health shows the cause",
+                        () -> nodes.run("health", "-o", "json").out().contains("Epochs restart"));
                 assertThat(store.claims).isEmpty();
 
                 recover(node, old.ownership().epoch() >>> 32);
                 nodes.awaitThat("a claim in the new generation", () -> !store.claims.isEmpty());
                 node.stop();
                 assertThatThrownBy(() -> store.lead(old.ownership())).hasMessage("a later owner has claimed orders/0");
-                assertThat(store.claims.get(store.claims.size() - 1).directory().resolve("data")).hasContent("order 17");
+                assertThat(store.claims.get(store.claims.size() - 1).directory().resolve("data"))
+                        .hasContent("order 17");
             }
         }
     }
@@ -98,10 +106,15 @@ nodes.awaitThat("the resource is created again", () -> nodes.run("resources", "c
                 dir.resolve("Recipes.java"),
                 "import io.muster.agent.*; import java.io.*; import java.nio.file.*; class Recipes {"
                         + fromPage("(?s)```java\n(static .*?)```") + "}");
-        return Javac.compile(source, System.getProperty("java.class.path"), Files.createDirectory(dir.resolve("classes")));
+        return Javac.compile(
+                source, System.getProperty("java.class.path"), Files.createDirectory(dir.resolve("classes")));
     }
 
     private static String fromPage(String regex) throws IOException {
-        return Pattern.compile(regex).matcher(Files.readString(PAGE)).results().map(match -> match.group(1)).collect(Collectors.joining());
+        return Pattern.compile(regex)
+                .matcher(Files.readString(PAGE))
+                .results()
+                .map(match -> match.group(1))
+                .collect(Collectors.joining());
     }
 }

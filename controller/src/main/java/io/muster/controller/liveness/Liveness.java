@@ -1,7 +1,5 @@
 package io.muster.controller.liveness;
 
-import io.muster.controller.lease.VoterReports.Expiry;
-import java.util.Optional;
 import io.muster.controller.confirm.Appends;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.FencingLimits;
@@ -9,6 +7,7 @@ import io.muster.controller.lease.BrokenLink;
 import io.muster.controller.lease.LeaseQuorum;
 import io.muster.controller.lease.ReceivedReport;
 import io.muster.controller.lease.VoterReports;
+import io.muster.controller.lease.VoterReports.Expiry;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
@@ -20,6 +19,7 @@ import io.muster.rpc.v1.RefusalCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 

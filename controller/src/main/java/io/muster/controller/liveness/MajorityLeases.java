@@ -98,7 +98,8 @@ final class MajorityLeases implements LeaseProtocol {
     }
 
     /** Null unless it belongs to the current withdrawal. */
-    @Nullable Expiry expiry(BrokerTrack track) {
+    @Nullable
+    Expiry expiry(BrokerTrack track) {
         Expiry expiry = track.majority.expiry;
         return expiry != null && withdrawal(track).equals(OptionalLong.of(expiry.withdrawal())) ? expiry : null;
     }

@@ -29,14 +29,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Opens copies of the files that each release wrote. The expected content is that release's own output. */
 class StoredDataTest {
-    private static final List<Fixture> RELEASES = List.of(Fixture.ofRelease("c770419e", 5), Fixture.ofRelease("7072b79b", 6));
+    private static final List<Fixture> RELEASES =
+            List.of(Fixture.ofRelease("c770419e", 5), Fixture.ofRelease("7072b79b", 6));
 
     @TempDir
     Path dir;
 
     static Stream<Fixture> levels() {
-        return Stream.concat(
-                IntStream.rangeClosed(1, LogCodec.NEWEST_LEVEL).mapToObj(Fixture::new), RELEASES.stream());
+        return Stream.concat(IntStream.rangeClosed(1, LogCodec.NEWEST_LEVEL).mapToObj(Fixture::new), RELEASES.stream());
     }
 
     /** Clusters that a release upgraded and finalized below its newest level. */

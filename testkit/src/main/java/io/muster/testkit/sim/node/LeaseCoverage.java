@@ -82,7 +82,8 @@ final class LeaseCoverage {
     }
 
     /** Rules 8 and 9: the controller's conclusion from the reports that it has counted. */
-    private void checkExpiry(Broker broker, ObservedLease lease, OptionalLong withdrawal, List<ReceivedReport> reports) {
+    private void checkExpiry(
+            Broker broker, ObservedLease lease, OptionalLong withdrawal, List<ReceivedReport> reports) {
         SimVoter controller = withdrawal.isEmpty() ? null : cluster.controller();
         if (controller == null) {
             return;

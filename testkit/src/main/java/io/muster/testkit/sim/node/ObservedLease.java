@@ -1,6 +1,5 @@
 package io.muster.testkit.sim.node;
 
-import java.util.function.LongUnaryOperator;
 import io.muster.agent.core.AgentCore;
 import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.VoterSet;
@@ -8,6 +7,7 @@ import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.world.EventQueue;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The lease of one broker process in true time, and the answers that the voters really gave. Checks the broker's part of {@link

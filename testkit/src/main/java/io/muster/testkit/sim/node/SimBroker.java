@@ -174,7 +174,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
                 untold = List.of();
             }
             core.tick(nowNs());
-lease.update();
+            lease.update();
             scheduleTick();
             shared.checks().onStep();
         });
@@ -426,7 +426,7 @@ lease.update();
     public void granted(Ownership ownership) {
         world.trace(() -> "broker " + id() + " owns " + ownership.partition() + "@" + ownership.epoch());
         invariants.granted(id(), ownership);
-lease.used();
+        lease.used();
         work.granted(ownership);
     }
 

@@ -17,7 +17,12 @@ final class SimLeaseStream {
     private final BiConsumer<LeasePromise, ObservedLease.Answer> onAnswer;
     private @Nullable Connection connection;
 
-    SimLeaseStream(Shared shared, Voters voters, SimProcess process, int voterId, BiConsumer<LeasePromise, ObservedLease.Answer> onAnswer) {
+    SimLeaseStream(
+            Shared shared,
+            Voters voters,
+            SimProcess process,
+            int voterId,
+            BiConsumer<LeasePromise, ObservedLease.Answer> onAnswer) {
         this.shared = shared;
         this.voters = voters;
         this.process = process;
@@ -57,8 +62,9 @@ final class SimLeaseStream {
             // A broker ignores a refusal, so it needs no event.
             if (promise.getLeaseMs() > 0) {
                 LeasePromise sent = shared.bugs().promised(promise);
-                var original = new ObservedLease.Answer(promise, shared.world().queue().nowNs());
-channel.downAtLeastOnce(() -> onAnswer.accept(sent, original));
+                var original =
+                        new ObservedLease.Answer(promise, shared.world().queue().nowNs());
+                channel.downAtLeastOnce(() -> onAnswer.accept(sent, original));
             }
         }
     }

@@ -1,11 +1,9 @@
 package io.muster.testkit.sim.run;
 
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Objects;
-import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.Generation;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
+import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.log.VoterView;
 import io.muster.metadata.log.memory.InMemoryQuorum;
 import io.muster.rpc.v1.BrokerPromise;
@@ -16,6 +14,8 @@ import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.VoterSet;
 import io.muster.testkit.sim.node.PlantedBugs;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
 /** Planted bugs in the rules of ADR 12. */
@@ -28,11 +28,11 @@ final class LeaseBugs {
             promising(promise -> promise.getRaftId().equals("1") ? promise.clear() : promise);
 
     /** The lease is as long as the promise. */
-    static final PlantedBugs NO_DRIFT_MARGIN = promising(promise ->
-            promise.setLeaseMs(promise.getLeaseMs() + Settings.DEFAULTS.get(BrokerKeys.DRIFT_MARGIN_MS)));
+    static final PlantedBugs NO_DRIFT_MARGIN = promising(
+            promise -> promise.setLeaseMs(promise.getLeaseMs() + Settings.DEFAULTS.get(BrokerKeys.DRIFT_MARGIN_MS)));
 
-    static final PlantedBugs IGNORES_OFFSET = promising(promise ->
-            promise.setAppliedOffset(Generation.firstOffset(Generation.of(promise.getAppliedOffset()))));
+    static final PlantedBugs IGNORES_OFFSET = promising(
+            promise -> promise.setAppliedOffset(Generation.firstOffset(Generation.of(promise.getAppliedOffset()))));
 
     /** The same bug in the controller's renewals. */
     static final PlantedBugs IGNORES_COMMITTED_OFFSET = new PlantedBugs() {
@@ -88,7 +88,8 @@ final class LeaseBugs {
                 reporting(row -> {
                     MetadataImage image = Objects.requireNonNull(newest.get());
                     image.broker(row.getBrokerId())
-                            .ifPresent(broker -> image.leases().withdrawal(broker).ifPresent(row::setWithdrawalOffset));
+                            .ifPresent(
+                                    broker -> image.leases().withdrawal(broker).ifPresent(row::setWithdrawalOffset));
                     return row;
                 }));
     }

@@ -38,7 +38,8 @@ class LeaseCoverageSimulationTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("bugs")
     void aRandomSeedCatches(String name, long knownSeed, Supplier<PlantedBugs> bug) {
-        LongStream seeds = SURVEY > 0 ? LongStream.rangeClosed(1, SURVEY) : LongStream.range(knownSeed, knownSeed + SEEDS);
+        LongStream seeds =
+                SURVEY > 0 ? LongStream.rangeClosed(1, SURVEY) : LongStream.range(knownSeed, knownSeed + SEEDS);
         List<Long> catching = seeds.filter(seed -> catches(seed, bug.get()))
                 .limit(Math.max(1, SURVEY))
                 .boxed()
@@ -46,7 +47,8 @@ class LeaseCoverageSimulationTest {
         System.out.println(name + " is caught by the seeds " + catching);
 
         assertThat(catching).isNotEmpty();
-        assertThat(new Simulation(catching.get(0), PlantedBugs.NONE).run(1).checks()).containsKey(24);
+        assertThat(new Simulation(catching.get(0), PlantedBugs.NONE).run(1).checks())
+                .containsKey(24);
     }
 
     private static boolean catches(long seed, PlantedBugs bug) {
