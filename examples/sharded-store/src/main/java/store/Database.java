@@ -1,10 +1,10 @@
 package store;
 
-import io.muster.agent.Ownership;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.function.BooleanSupplier;
 import org.h2.jdbcx.JdbcConnectionPool;
 
 /**
@@ -22,14 +22,12 @@ final class Database {
         connections = JdbcConnectionPool.create(url, "", "");
     }
 
-    /** Makes this owner the only one that can use the partition. */
-    void claim(Ownership ownership) throws SQLException {
-        int partition = ownership.partition().number();
-        long epoch = ownership.epoch();
+    /** Makes the owner with this epoch the only one that can use the partition. */
+    void claim(int partition, long epoch, BooleanSupplier isValid) throws SQLException {
         try (Connection connection = connections.getConnection()) {
             String claim = "UPDATE owner SET epoch = ? WHERE part = ? AND epoch <= ?";
             if (update(connection, claim, epoch, partition, epoch) == 0) {
-                throw ownership.isValid() ? restarted(partition, epoch) : refused(partition, epoch);
+                throw isValid.getAsBoolean() ? restarted(partition, epoch) : refused(partition, epoch);
             }
         }
     }

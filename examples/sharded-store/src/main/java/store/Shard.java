@@ -1,9 +1,9 @@
 package store;
 
-import io.muster.agent.Ownership;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /** One partition on this node: the database, and in front of it the entries that were used. */
 final class Shard {
@@ -16,8 +16,8 @@ final class Shard {
         this.database = database;
     }
 
-    synchronized void claim(Ownership ownership) throws SQLException {
-        database.claim(ownership);
+    synchronized void claim(long epoch, BooleanSupplier isValid) throws SQLException {
+        database.claim(partition, epoch, isValid);
         memory.clear(); // others may have written since
     }
 

@@ -40,7 +40,7 @@ final class ShardedStore implements Workload {
     public void lead(Ownership ownership) throws Exception {
         int partition = ownership.partition().number();
         try {
-            shards.get(partition).claim(ownership);
+            shards.get(partition).claim(ownership.epoch(), ownership::isValid);
         } catch (SQLTimeoutException e) {
             throw new RetryLater(Duration.ofMillis(500), "a transaction of the last owner is still open");
         }
