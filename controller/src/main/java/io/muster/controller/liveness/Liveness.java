@@ -7,6 +7,7 @@ import io.muster.controller.lease.BrokenLink;
 import io.muster.controller.lease.LeaseQuorum;
 import io.muster.controller.lease.ReceivedReport;
 import io.muster.controller.lease.VoterReports;
+import io.muster.controller.lease.VoterReports.Expiry;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
@@ -18,6 +19,7 @@ import io.muster.rpc.v1.RefusalCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -279,6 +281,18 @@ public final class Liveness {
             }
         }
         return count;
+    }
+
+    /** The end of a withdrawn lease according to the voters' reports (invariant 24); for tests. */
+    public Optional<Expiry> expiry(Broker broker) {
+        BrokerTracks tracks = term.tracks();
+        BrokerTrack track = tracks.track(broker.id(), broker.epoch());
+        if (track == null) {
+            return Optional.empty();
+        }
+        synchronized (track) {
+            return Optional.ofNullable(tracks.majority.expiry(track));
+        }
     }
 
     /** Live brokers without a deadline: always none (invariant 7); for tests. */
