@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.spi.ToolProvider;
+import javax.tools.ToolProvider;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life of the README's program, with nothing but its four settings. The recovery commands are those of the pages, word for word. */
-@Tag("voters")
+@Tag("founding")
 class FourSettingsIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<Integer> THREE = List.of(1, 2, 3);
@@ -118,7 +118,7 @@ class FourSettingsIT {
         for (int id : THREE) {
             run(4, "muster quorum replace-voter " + id + " " + (id + 3));
             await().atMost(SOON).until(() -> !process(id).isAlive());
-            assertThat(output(id).split("was removed from the quorum, according", 2)[1])
+            assertThat(output(id).split("is stopping: .* was removed from the quorum", 2)[1])
                     .contains("released orders");
         }
         for (int id : moved) {
@@ -139,7 +139,7 @@ class FourSettingsIT {
         }
         awaitVoters(five);
         awaitServedBy(five);
-        run(1, backup.get(0) + backup.get(1));
+        
 
         kill(1);
         for (int id = 2; id <= 5; id++) {
@@ -147,6 +147,7 @@ class FourSettingsIT {
         }
         run(1, recovery.get(0) + recovery.get(1));
         startAndAddVoters(five, recovery);
+run(1, backup.get(0) + backup.get(1));
 
         for (int id : five) {
             loseDisk(id);

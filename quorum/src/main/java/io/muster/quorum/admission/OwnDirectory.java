@@ -1,5 +1,7 @@
 package io.muster.quorum.admission;
 
+import io.muster.metadata.storage.JoinedLog;
+import java.nio.file.Files;
 import io.muster.config.Voter;
 import io.muster.error.MusterException;
 import io.muster.metadata.log.VoterSeat;
@@ -82,8 +84,7 @@ final class OwnDirectory {
                 memberSince.get(),
                 milestones.logHolders(),
                 storage.wasMoved(),
-                storage.wasFormattedByNode(),
-                false,
+                storage.wasFormattedByNode(), Files.exists(storage.path().resolve(JoinedLog.FILE)),
                 storage.placeFile().toString());
         return new StartingVoter(claim, clusterName, listed, voters, log, directory);
     }

@@ -1,5 +1,6 @@
 package io.muster.quorum.admission;
 
+import io.muster.metadata.storage.ClusterId;
 import io.muster.config.Voter;
 import io.muster.net.HostPort;
 import io.muster.quorum.admission.PeerLog.Flag;
@@ -139,7 +140,7 @@ record StartMessages(StartingVoter self, Peers peers) {
     }
 
     private static String cluster(String name, String id) {
-        return "cluster " + (name.isEmpty() ? id : "'" + OneLine.of(name) + "'");
+        return "cluster " + ClusterId.describe(OneLine.of(name), id);
     }
 
     private static String list(Collection<?> items) {

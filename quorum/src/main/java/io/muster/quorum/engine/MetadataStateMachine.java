@@ -1,5 +1,6 @@
 package io.muster.quorum.engine;
 
+import io.muster.quorum.files.WayBack;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.LogEntry;
@@ -56,10 +57,10 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private static final ByteString IGNORED = ByteString.copyFrom(new byte[] {0});
     private static final SafeLogger LOG = SafeLogger.of(MetadataStateMachine.class);
-    private static final String AS_BROKER = " To continue as a broker, start this node with process.roles=broker.";
-    private static final String REMOVED = "This voter was removed from the quorum." + AS_BROKER;
+    
+    private static final String REMOVED = "This voter was removed from the quorum. " + WayBack.AS_BROKER;
     private static final String NOT_A_VOTER =
-            "Ratis closed the log of this node, which was removed from the quorum or never added." + AS_BROKER;
+            "Ratis closed the log of this node, which was removed from the quorum or never added. " + WayBack.AS_BROKER;
 
     private final SnapshotStore store;
     private final LogListener listener;

@@ -5,15 +5,17 @@ package io.muster.quorum.files;
  * Stateless.
  */
 public final class WayBack {
-    private static final String ANEW =
+    /** For a voter that was removed. */
+public static final String AS_BROKER = "To continue as a broker, remove it from controller.quorum.voters, and start it with process.roles=broker.";
+
+private static final String ANEW =
             "move log.dir aside, start it with an empty one (after 'muster storage format', unless cluster.name is set)";
 
     private WayBack() {}
 
     /** For a voter whose Raft log is of no use any more. */
     public static String toTheQuorum(int nodeId) {
-        return "To continue as a broker, remove it from controller.quorum.voters and drop the controller role from process.roles, "
-                + "if that is set. To make it a voter, " + ANEW + ", and run 'muster quorum add-voter " + nodeId + "'.";
+        return AS_BROKER + " To make it a voter, " + ANEW + ", and run 'muster quorum add-voter " + nodeId + "'.";
     }
 
     /** @param nodeId the voter that is refused */

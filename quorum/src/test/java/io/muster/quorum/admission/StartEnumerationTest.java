@@ -35,13 +35,14 @@ class StartEnumerationTest {
 
     @ParameterizedTest
     @EnumSource(names = "ONE_TO_THREE", mode = EnumSource.Mode.EXCLUDE)
-    @Tag("membership")
+    @Tag("founding")
     void largerClusters(Shape shape) {
         assertThat(violations(shape, new Rules() {}).findAny()).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"ONE_TO_THREE", "THREE_MOVED"})
+    @Tag("founding")
     void catchesALogThatCountsTowardsFoundingBecauseItsVoterIsNotAdmittedYet(Shape shape) {
         assertCaught(shape, "a second log is founded", new Rules() {
             @Override
@@ -54,6 +55,7 @@ class StartEnumerationTest {
     }
 
     @Test
+    @Tag("founding")
     void catchesSilenceThatCountsAsConsent() {
         assertCaught(Shape.GROWN_TO_THREE, "a second log is founded", new Rules() {
             @Override
@@ -64,6 +66,7 @@ class StartEnumerationTest {
     }
 
     @Test
+    @Tag("founding")
     void catchesAForeignDiskThatStopsRunningVoters() {
         assertCaught(Shape.THREE, "a healthy voter stops", new Rules() {
             @Override
@@ -81,6 +84,7 @@ class StartEnumerationTest {
     }
 
     @Test
+    @Tag("founding")
     void catchesOneMistypedNameThatStopsTheOthers() {
         assertCaught(Shape.THREE, "a voter is refused because of a minority", new Rules() {
             @Override
@@ -93,6 +97,7 @@ class StartEnumerationTest {
     }
 
     @Test
+    @Tag("founding")
     void catchesWitnessesWithoutRecords() {
         assertCaught(Shape.THREE, "a voter votes with lost data", new Rules() {
             @Override
