@@ -1,5 +1,8 @@
 package io.muster.voter;
 
+import io.muster.node.config.NodeConfig;
+import java.util.List;
+import java.util.Optional;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.log.VoterSeat;
 import io.muster.quorum.admission.VoterAdmission;
@@ -17,30 +20,32 @@ final class PendingAddition {
     private final VoterAdmission admission;
     private final AutoJoin autoJoin;
     private final int nodeId;
+private final boolean isListed;
     private volatile boolean isWaiting;
 
     /** The quorum still has an earlier directory of this voter. */
     private volatile boolean isReplacing;
 
-    PendingAddition(RatisMetadataLog log, VoterAdmission admission, AutoJoin autoJoin, int nodeId) {
+    PendingAddition(RatisMetadataLog log, VoterAdmission admission, AutoJoin autoJoin, NodeConfig config) {
         this.log = log;
         this.admission = admission;
         this.autoJoin = autoJoin;
-        this.nodeId = nodeId;
+        this.nodeId = config.nodeId();
+this.isListed = !config.voters().isEmpty();
     }
 
     /** Returns when the log names {@code self} as a voter. */
-    void await(VoterSeat self) throws InterruptedException {
+void await(VoterSeat self) throws InterruptedException {
+        isReplacing = isListed; // until it knows the voters
         for (long waitedMs = 0; !log.isMember(); waitedMs += POLL_MS) {
             if (waitedMs % (isReplacing ? ASK_TO_REPLACE_MS : ASK_MS) == 0) {
-                admission
-                        .checkCanBeAdded()
-                        .ifPresent(voters -> isReplacing = voters.stream().anyMatch(self::succeeds));
+                Optional<List<VoterSeat>> committed = admission.checkCanBeAdded();
+committed.ifPresent(voters -> isReplacing = voters.stream().anyMatch(self::succeeds));
                 if (!isWaiting) {
                     LOG.info("Node {} does not vote yet: {}", nodeId, reason());
                 }
                 isWaiting = true;
-                autoJoin.ask(isReplacing);
+                autoJoin.ask(isReplacing && committed.isPresent());
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MS);
         }
@@ -54,8 +59,7 @@ final class PendingAddition {
 
     /** True until the replacement of a lost directory is committed. The quorum lacks a voter until then, so the node is not ready. */
     boolean isReplacing() {
-        return isReplacing
-                && log.settledSeats().stream().noneMatch(seat -> seat.raftId().equals(log.raftId()));
+        return isReplacing && (isWaiting || log.settledSeats().stream().noneMatch(seat -> seat.raftId().equals(log.raftId())));
     }
 
     String reason() {
