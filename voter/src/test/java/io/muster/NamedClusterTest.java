@@ -212,8 +212,8 @@ class NamedClusterTest implements Workload {
     @Test
     void aDirectoryKeepsItsCluster() throws Exception {
         Muster first = join(node(1, 1));
-assertThat(first.awaitUnfenced(SOON)).isTrue();
-first.kill();
+        assertThat(first.awaitUnfenced(SOON)).isTrue();
+        first.kill();
         String id = StorageDirectory.read(dir.resolve("1")).clusterId();
 
         assertThatThrownBy(() -> join(node(1, 1).set("cluster.name", "other")))

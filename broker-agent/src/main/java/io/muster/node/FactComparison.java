@@ -101,11 +101,12 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
             found.add(ConflictingLogs.describe(config.clusterName().orElse(""), logs));
         }
         compareWithLog(image, logVoters, found);
-        boolean hasNewRaftId = answers.values().stream()
-                .anyMatch(node -> node.getIncarnation().equals(incarnation) && isReplacementId(node.getRaftId()));
+        boolean isNewVoter = answers.values().stream()
+                .anyMatch(node -> node.getIncarnation().equals(incarnation)
+                        && (node.getRaftLogBlank() || isReplacementId(node.getRaftId())));
         Map<Integer, String> seen = new LinkedHashMap<>();
         answers.forEach((server, node) -> {
-            compare(server, node, image, hasNewRaftId, found);
+            compare(server, node, image, isNewVoter, found);
             String elsewhere = seen.putIfAbsent(node.getNodeId(), node.getIncarnation());
             if (elsewhere != null && !elsewhere.equals(node.getIncarnation())) {
                 found.add("Two running processes use the id of node " + node.getNodeId() + ", one of them at " + server
@@ -177,7 +178,7 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
     }
 
     private void compare(
-            HostPort server, DescribeNodeReply node, MetadataImage image, boolean hasNewRaftId, List<String> found) {
+            HostPort server, DescribeNodeReply node, MetadataImage image, boolean isNewVoter, List<String> found) {
         String who = "The bootstrap server " + server + " is node " + node.getNodeId();
         if (!node.getClusterId().equals(identity.clusterId())) {
             found.add(who + " of cluster " + ClusterId.describe(node.getClusterName(), node.getClusterId())
@@ -213,7 +214,7 @@ record FactComparison(NodeConfig config, StorageIdentity identity, String incarn
         String noted = node.getKnownDirectoriesMap().get(config.nodeId());
         // The note is about the initial voter. One that replaces it has another directory, and a Raft id such as
         // "2-9f86d081884c".
-        boolean isReplacement = own.isEmpty() || hasNewRaftId || hasDroppedInitialVoter(node);
+        boolean isReplacement = own.isEmpty() || isNewVoter || hasDroppedInitialVoter(node);
         if (noted != null && !isReplacement && !noted.equals(identity.directoryId())) {
             found.add("Node " + node.getNodeId() + " knows voter " + config.nodeId() + " with the directory " + noted
                     + ", but " + config.logDir() + " is the directory " + identity.directoryId() + ".");

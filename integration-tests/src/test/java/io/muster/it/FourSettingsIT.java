@@ -25,8 +25,8 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import javax.tools.ToolProvider;
 import java.util.stream.Collectors;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -139,7 +139,6 @@ class FourSettingsIT {
         }
         awaitVoters(five);
         awaitServedBy(five);
-        
 
         kill(1);
         for (int id = 2; id <= 5; id++) {
@@ -147,7 +146,7 @@ class FourSettingsIT {
         }
         run(1, recovery.get(0) + recovery.get(1));
         startAndAddVoters(five, recovery);
-run(1, backup.get(0) + backup.get(1));
+        run(1, backup.get(0) + backup.get(1));
 
         for (int id : five) {
             loseDisk(id);

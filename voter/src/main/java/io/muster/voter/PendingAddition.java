@@ -1,12 +1,12 @@
 package io.muster.voter;
 
-import io.muster.node.config.NodeConfig;
-import java.util.List;
-import java.util.Optional;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.log.VoterSeat;
+import io.muster.node.config.NodeConfig;
 import io.muster.quorum.admission.VoterAdmission;
 import io.muster.quorum.engine.RatisMetadataLog;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** The time from the start of a new voter's log until the quorum has added it. Its node's broker works meanwhile. Thread-safe. */
@@ -20,7 +20,7 @@ final class PendingAddition {
     private final VoterAdmission admission;
     private final AutoJoin autoJoin;
     private final int nodeId;
-private final boolean isListed;
+    private final boolean isListed;
     private volatile boolean isWaiting;
 
     /** The quorum still has an earlier directory of this voter. */
@@ -31,16 +31,16 @@ private final boolean isListed;
         this.admission = admission;
         this.autoJoin = autoJoin;
         this.nodeId = config.nodeId();
-this.isListed = !config.voters().isEmpty();
+        this.isListed = !config.voters().isEmpty();
     }
 
     /** Returns when the log names {@code self} as a voter. */
-void await(VoterSeat self) throws InterruptedException {
+    void await(VoterSeat self) throws InterruptedException {
         isReplacing = isListed; // until it knows the voters
         for (long waitedMs = 0; !log.isMember(); waitedMs += POLL_MS) {
             if (waitedMs % (isReplacing ? ASK_TO_REPLACE_MS : ASK_MS) == 0) {
                 Optional<List<VoterSeat>> committed = admission.checkCanBeAdded();
-committed.ifPresent(voters -> isReplacing = voters.stream().anyMatch(self::succeeds));
+                committed.ifPresent(voters -> isReplacing = voters.stream().anyMatch(self::succeeds));
                 if (!isWaiting) {
                     LOG.info("Node {} does not vote yet: {}", nodeId, reason());
                 }
@@ -59,7 +59,10 @@ committed.ifPresent(voters -> isReplacing = voters.stream().anyMatch(self::succe
 
     /** True until the replacement of a lost directory is committed. The quorum lacks a voter until then, so the node is not ready. */
     boolean isReplacing() {
-        return isReplacing && (isWaiting || log.settledSeats().stream().noneMatch(seat -> seat.raftId().equals(log.raftId())));
+        return isReplacing
+                && (isWaiting
+                        || log.settledSeats().stream()
+                                .noneMatch(seat -> seat.raftId().equals(log.raftId())));
     }
 
     String reason() {

@@ -1,10 +1,9 @@
 package io.muster.quorum.admission;
 
-import io.muster.metadata.storage.JoinedLog;
-import java.nio.file.Files;
 import io.muster.config.Voter;
 import io.muster.error.MusterException;
 import io.muster.metadata.log.VoterSeat;
+import io.muster.metadata.storage.JoinedLog;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
 import io.muster.quorum.NewestVoters;
@@ -15,6 +14,7 @@ import io.muster.quorum.files.RaftFiles;
 import io.muster.quorum.files.VoterMilestones;
 import io.muster.quorum.recovery.SurvivingLog;
 import io.muster.quorum.wire.RatisIds;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -84,7 +84,8 @@ final class OwnDirectory {
                 memberSince.get(),
                 milestones.logHolders(),
                 storage.wasMoved(),
-                storage.wasFormattedByNode(), Files.exists(storage.path().resolve(JoinedLog.FILE)),
+                storage.wasFormattedByNode(),
+                Files.exists(storage.path().resolve(JoinedLog.FILE)),
                 storage.placeFile().toString());
         return new StartingVoter(claim, clusterName, listed, voters, log, directory);
     }

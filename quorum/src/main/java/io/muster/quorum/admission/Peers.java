@@ -100,7 +100,8 @@ final class Peers {
         return foreign().filter(peer -> isMajority(peer, nodes)).findFirst();
     }
 
-    private boolean isMajority(PeerLog member, Set<Integer> nodes) {
+    /** Whether most of these nodes belong to the cluster of this foreign node. */
+    boolean isMajority(PeerLog member, Set<Integer> nodes) {
         long alike = foreign()
                 .filter(peer -> peer.clusterId().equals(member.clusterId())
                         && peer.log().id() == member.log().id())

@@ -51,8 +51,8 @@ public final class StartDecision {
     public Verdict verdict() {
         Verdict verdict = self.isReturning() ? resume() : firstStart();
         if (verdict instanceof Verdict.Wait) {
-            Optional<PeerLog> other =
-                    peers.withForeignMajority(self.listed().isEmpty() ? ids(voters()) : self.listedIds());
+            Optional<PeerLog> other = peers.withForeignMajority(ids(voters()))
+                    .or(() -> rival().filter(peer -> peers.isMajority(peer, self.listedIds())));
             if (other.isPresent()) {
                 return new Verdict.Unusable(messages.foreign(other.get()));
             }
@@ -60,14 +60,13 @@ public final class StartDecision {
         return verdict;
     }
 
-    /** Whether the verdict would start a second log if a node that has not answered had one. The caller must then wait for slow nodes. */
+    /** Whether the verdict would start a second log if a node that has not answered had one. The caller must then ask again. */
     public boolean reliesOnSilence() {
         Verdict verdict = verdict();
         return verdict instanceof Verdict.Found
                 || (verdict instanceof Verdict.Resume
                         && voters().size() == 1
-                        && self.listed().size() > 1
-                        && self.hasInitialId());
+                        && self.listed().size() > 1);
     }
 
     // ---- a voter that has taken part
@@ -77,10 +76,8 @@ public final class StartDecision {
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        Set<Integer> related = new HashSet<>(self.listedIds());
-        related.addAll(ids(voters()));
-        Optional<PeerLog> rival = peers.withRivalQuorum(related);
-        if (rival.isPresent() && peers.ofThisQuorum().noneMatch(peer -> peer.is(Flag.ADMITTED))) {
+        Optional<PeerLog> rival = rival();
+        if (rival.isPresent()) {
             return new Verdict.Wait(messages.rival(rival.get()));
         }
         // A newer version of a moved directory may have run while all voters but one were away.
@@ -88,6 +85,14 @@ public final class StartDecision {
         return witnesses().size() >= needed
                 ? new Verdict.Resume()
                 : new Verdict.Wait(messages.unconfirmedReturn(needed, missing()));
+    }
+
+    /** Of two logs, the first to start goes on. So a running quorum can always restart its voters. */
+    private Optional<PeerLog> rival() {
+        Set<Integer> related = new HashSet<>(self.listedIds());
+        related.addAll(ids(voters()));
+        return peers.withRivalQuorum(related)
+                .filter(rival -> peers.ofThisQuorum().noneMatch(peer -> peer.is(Flag.ADMITTED)));
     }
 
     private Optional<Verdict.Refuse> refusal() {
@@ -156,18 +161,23 @@ public final class StartDecision {
                                 .isPresent());
     }
 
-    /** A voter that crashed while it announced itself may find its own record. */
+    /** Any record of this node counts, except the one that this directory left when it crashed while it announced itself. */
     private boolean hasSeenEarlierSelf(PeerLog peer) {
         return peer.seen()
-                        .filter(seen -> seen.raftId().equals(self.claim().raftId()))
-                        .isPresent()
-                && (self.directory().stage() == Stage.NEW || !forgotten(peer).isEmpty());
+                .filter(seen -> self.directory().stage() == Stage.NEW
+                        || !seen.raftId().equals(self.claim().raftId())
+                        || !forgotten(peer).isEmpty())
+                .isPresent();
     }
 
-    /** Whether the other listed voters have founded the log.  */
+    /** Whether the other listed voters have founded the log. Blank witnesses may have lost it, so they speak for no log that is silent. */
     private boolean isLate() {
-        return peers.ofThisQuorum().anyMatch(peer -> !peer.log().isBlank() && vouches(peer))
-                && self.listed().size() > 1;
+        Map<Integer, String> witnesses = witnesses();
+        Map<Integer, String> holders = logHolders();
+        long heard = holders.entrySet().stream()
+                .filter(witnesses.entrySet()::contains)
+                .count();
+        return heard > 0 && heard >= Math.min(holders.size(), moreThanHalfOfTheOthers());
     }
 
     private Verdict found() {

@@ -1,7 +1,7 @@
 package io.muster.quorum.admission;
 
-import io.muster.metadata.storage.ClusterId;
 import io.muster.config.Voter;
+import io.muster.metadata.storage.ClusterId;
 import io.muster.net.HostPort;
 import io.muster.quorum.admission.PeerLog.Flag;
 import io.muster.quorum.files.WayBack;
@@ -104,8 +104,11 @@ record StartMessages(StartingVoter self, Peers peers) {
     }
 
     String removed(PeerLog witness) {
+        boolean wasReplaced = witness.log().voters().stream().anyMatch(seat -> seat.nodeId() == self.nodeId());
         return "Voter " + self.nodeId() + " was removed from the quorum, according to voter " + witness.nodeId() + ". "
-                + WayBack.toTheQuorum(self.nodeId());
+                + (wasReplaced
+                        ? "A newer directory of this node has replaced it. " + WayBack.of(self.nodeId())
+                        : WayBack.toTheQuorum(self.nodeId()));
     }
 
     String logIsGone() {

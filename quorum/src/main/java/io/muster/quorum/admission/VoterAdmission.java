@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.util.function.CheckedRunnable;
 
@@ -113,17 +113,17 @@ public final class VoterAdmission {
      * reply is sent.
      *
      * @param own the description of this voter in the same reply
-     * @param acknowledged the position that a voter has acknowledged to the leader, if the leader runs in this process
+     * @param acknowledged the position that a Raft id has acknowledged to the leader, if the leader runs in this process
      * @throws MusterException FAILED_PRECONDITION if it cannot be written to disk
      */
     public Optional<VoterClaim> answer(
-            PeerLog own, VoterClaim other, boolean joins, IntFunction<Optional<VoterPosition>> acknowledged) {
+            PeerLog own, VoterClaim other, boolean joins, Function<String, Optional<VoterPosition>> acknowledged) {
         if (!own.records(other) || present.get().stream().noneMatch(voter -> voter.id() == other.nodeId())) {
             return Optional.empty();
         }
-        Optional<VoterClaim> known = notes.of(other.nodeId())
+        Optional<VoterClaim> known = notes.of(other.raftId())
                 .map(claim -> acknowledged
-                        .apply(other.nodeId())
+                        .apply(claim.raftId())
                         .map(at -> claim.withReached(claim.reached().furthest(at)))
                         .orElse(claim));
         String forgotten = known.map(other::forgets).orElse("");
@@ -159,7 +159,7 @@ public final class VoterAdmission {
      */
     public void await(long roundMs) throws InterruptedException {
         reached = StartChecks.check(storage);
-        survey = new Survey(probe.everybody(), List.of());
+        survey = quickSurvey();
         // The first pass only asks, so that a voter that is not admitted leaves no record. The second announces this
         // start.
         StartDecision decision = decide(false, roundMs);
@@ -205,17 +205,18 @@ public final class VoterAdmission {
         while (true) {
             StartDecision decision = decideNow();
             long nowNs = System.nanoTime();
-            boolean isPastGrace = nowNs - beganNs >= GRACE_NS;
-            boolean hasHeardEnough = announces || isPastGrace || questions.haveAllAnswered();
+            boolean hasHeardEnough = nowNs - beganNs >= GRACE_NS || questions.haveAllAnswered();
             if (hasHeardEnough && !announces && decision.reliesOnSilence()) {
-                survey = probe.everybodyEvenIfSlow();
+                // A restart must not wait long for hosts that are listed, but do not exist yet.
+                survey = decision.verdict() instanceof Verdict.Found ? probe.everybodyEvenIfSlow() : quickSurvey();
                 decision = decideNow();
             }
             Verdict verdict = decision.verdict();
-            if (verdict instanceof Verdict.Refuse refuse) {
+            if (verdict instanceof Verdict.Refuse refuse && hasHeardEnough) {
                 throw failure(refuse);
             }
-            if (verdict instanceof Verdict.Join || (verdict instanceof Verdict.Admit && hasHeardEnough)) {
+            if (verdict instanceof Verdict.Join
+                    || (verdict instanceof Verdict.Admit && (announces || hasHeardEnough))) {
                 return decision;
             }
             if (verdict instanceof Verdict.Wait wait) {
@@ -229,13 +230,17 @@ public final class VoterAdmission {
                     LOG.warn("{}", waits);
                 }
                 if (nowNs - surveyedNs >= SURVEY_EVERY_NS) {
-                    survey = new Survey(probe.everybody(), List.of());
+                    survey = quickSurvey();
                     questions.askAgain(decision.witnesses().keySet());
                     surveyedNs = System.nanoTime();
                 }
             }
             questions.ask(self().claim(), announces, roundMs);
         }
+    }
+
+    private Survey quickSurvey() {
+        return new Survey(probe.everybody(), List.of());
     }
 
     private StartDecision decideNow() {

@@ -5,13 +5,14 @@ import io.muster.error.MusterException;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.storage.DurableFiles;
 import io.muster.quorum.VoterPosition;
+import io.muster.quorum.wire.RatisIds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * This voter's record, on its own disk, of what the other voters announced. A voter whose directory has lost data is
@@ -24,7 +25,9 @@ final class VoterNotes {
 
     private final Path seen;
     private final Path marks;
-    private final Map<Integer, VoterClaim> known = new TreeMap<>();
+
+    /** By Raft id, because an earlier one stays a voter until its replacement commits. Releases before 0.3.0 read a node's last line. */
+    private final Map<String, VoterClaim> known = new LinkedHashMap<>();
 
     /** @throws MusterException CORRUPT if the record cannot be read */
     VoterNotes(Path seen, Path marks, String clusterId) {
@@ -34,8 +37,9 @@ final class VoterNotes {
             if (Files.exists(seen)) {
                 for (String line : Files.readAllLines(seen)) {
                     String[] part = line.split(" ");
+                    String raftId = part.length > 4 ? part[4] : part[0];
                     known.put(
-                            Integer.parseInt(part[0]),
+                            raftId,
                             new VoterClaim(
                                     Integer.parseInt(part[0]),
                                     clusterId,
@@ -43,7 +47,7 @@ final class VoterNotes {
                                     Long.parseLong(part[2]),
                                     part[3],
                                     VoterPosition.NONE,
-                                    part.length > 4 ? part[4] : part[0],
+                                    raftId,
                                     0));
                 }
             }
@@ -65,11 +69,11 @@ final class VoterNotes {
                     String[] part = line.split(" ");
                     var reached = new VoterPosition(
                             Long.parseLong(part[2]), Long.parseLong(part[3]), Long.parseLong(part[4]));
-                    known.computeIfPresent(
-                            Integer.parseInt(part[0]),
-                            (node, claim) -> claim.directoryId().equals(part[1]) && part.length == 6
-                                    ? claim.withReached(claim.reached().furthest(reached))
-                                    : claim);
+                    known.replaceAll((raftId, claim) -> claim.directoryId().equals(part[1])
+                                    && part.length == 6
+                                    && (part[5].equals(".") || part[5].equals(raftId + "."))
+                            ? claim.withReached(claim.reached().furthest(reached))
+                            : claim);
                 }
             }
         } catch (IOException | RuntimeException e) {
@@ -80,9 +84,12 @@ final class VoterNotes {
         }
     }
 
-    /** The latest claim of a voter; empty if it never announced that it takes part. */
-    synchronized Optional<VoterClaim> of(int nodeId) {
-        return Optional.ofNullable(known.get(nodeId));
+    /** The latest claim under this Raft id, or else of its node; empty if that node never announced that it takes part. */
+    synchronized Optional<VoterClaim> of(String raftId) {
+        return Optional.ofNullable(known.get(raftId))
+                .or(() -> known.values().stream()
+                        .filter(claim -> RatisIds.areOfOneNode(claim.raftId(), raftId))
+                        .reduce((earlier, later) -> later));
     }
 
     /**
@@ -91,18 +98,18 @@ final class VoterNotes {
      * @return what was known before
      */
     synchronized Optional<VoterClaim> note(VoterClaim claim) throws IOException {
-        VoterClaim before = Optional.ofNullable(known.get(claim.nodeId()))
-                .filter(last -> last.raftId().equals(claim.raftId()))
-                .orElse(null);
+        VoterClaim before = known.get(claim.raftId());
         if (before != null && !claim.forgets(before).isEmpty()) {
             return Optional.of(before);
         }
         VoterClaim now =
                 before == null ? claim : claim.withReached(claim.reached().furthest(before.reached()));
-        known.put(claim.nodeId(), now);
+        known.remove(claim.raftId());
+        known.put(claim.raftId(), now);
         if (before == null || before.start() != now.start()) {
             DurableFiles.write(seen, bytes(false));
         }
+
         if (before == null || !before.reached().equals(now.reached())) {
             Files.write(marks, bytes(true));
         }
@@ -116,7 +123,7 @@ final class VoterNotes {
             VoterPosition at = claim.reached();
             text.append(
                     reached
-                            ? " " + at.term() + " " + at.lastTerm() + " " + at.lastIndex() + " ."
+                            ? " " + at.term() + " " + at.lastTerm() + " " + at.lastIndex() + " " + claim.raftId() + "."
                             : " " + claim.start() + " " + claim.run() + " " + claim.raftId());
             text.append('\n');
         }

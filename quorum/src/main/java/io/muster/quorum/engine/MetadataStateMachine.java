@@ -1,6 +1,5 @@
 package io.muster.quorum.engine;
 
-import io.muster.quorum.files.WayBack;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.LogEntry;
@@ -16,6 +15,7 @@ import io.muster.metadata.snapshot.SnapshotFile;
 import io.muster.quorum.durability.MembershipRules;
 import io.muster.quorum.durability.Truncations;
 import io.muster.quorum.files.DiskFailure;
+import io.muster.quorum.files.WayBack;
 import io.muster.quorum.wire.ProtobufBridge;
 import io.muster.quorum.wire.QuorumMembers;
 import io.muster.quorum.wire.RatisIds;
@@ -57,7 +57,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private static final ByteString IGNORED = ByteString.copyFrom(new byte[] {0});
     private static final SafeLogger LOG = SafeLogger.of(MetadataStateMachine.class);
-    
+
     private static final String REMOVED = "This voter was removed from the quorum. " + WayBack.AS_BROKER;
     private static final String NOT_A_VOTER =
             "Ratis closed the log of this node, which was removed from the quorum or never added. " + WayBack.AS_BROKER;

@@ -6,9 +6,10 @@ package io.muster.quorum.files;
  */
 public final class WayBack {
     /** For a voter that was removed. */
-public static final String AS_BROKER = "To continue as a broker, remove it from controller.quorum.voters, and start it with process.roles=broker.";
+    public static final String AS_BROKER =
+            "To continue as a broker, remove it from controller.quorum.voters, and start it with process.roles=broker.";
 
-private static final String ANEW =
+    private static final String ANEW =
             "move log.dir aside, start it with an empty one (after 'muster storage format', unless cluster.name is set)";
 
     private WayBack() {}

@@ -122,6 +122,33 @@ class StartDecisionTest {
     }
 
     @Test
+    void blankWitnessesDoNotSpeakForALogThatHasNotCheckedTheClaim() {
+        PeerLog survivor = TestPeers.running(5, "c", TestPeers.seats(FIVE), 0);
+        var survey = new Survey(List.of(survivor), List.of());
+
+        assertWaits(
+                new StartDecision(blank(FIVE), List.of(fresh(2, FIVE), fresh(3, FIVE), fresh(4, FIVE)), survey)
+                        .verdict(),
+                "nodes with a log: 5");
+        assertThat(judge(blank(FIVE), fresh(2, FIVE), fresh(3, FIVE), survivor)).isEqualTo(new Verdict.Resume());
+    }
+
+    @Test
+    void theRecordOfAnInterruptedRejoinShowsThatAVoterIsNotLate() {
+        VoterClaim rejoining = new VoterClaim(1, "c", "second", 2, "r", FAR, "1-a", 0);
+        assertThat(judge(blank(THREE), knows(2, rejoining), knows(3, rejoining)))
+                .isEqualTo(new Verdict.Join(0));
+    }
+
+    @Test
+    void mistypedNewcomersDoNotOutvoteTheVotersOfALog() {
+        StartingVoter old = returning(claim("d1", 8, FAR), false);
+        var moving = new StartingVoter(
+                old.claim(), "orders", TestPeers.voters(Set.of(1, 4, 5)), old.voters(), old.log(), old.directory());
+        assertWaits(judge(moving, misnamed(4), misnamed(5)), "waiting for 2@h:2, 3@h:3");
+    }
+
+    @Test
     void aWipedVoterJoinsUnderANewIdOnceThereIsALeader() {
         PeerLog witness = knows(2, claim("lost", 4, FAR));
         assertThat(judge(blank(THREE), witness)).isEqualTo(new Verdict.Join(0));

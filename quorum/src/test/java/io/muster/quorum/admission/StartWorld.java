@@ -59,6 +59,7 @@ final class StartWorld {
     private final List<Node> nodes;
     private final List<String> violations = new ArrayList<>();
     private Set<Set<Integer>> cuts;
+    private List<Node> slow = List.of();
     private long nextLogId = 100;
 
     private final class Node {
@@ -165,7 +166,7 @@ final class StartWorld {
         List<PeerLog> ask(boolean announces) {
             VoterClaim claim = self().claim();
             return reached()
-                    .filter(other -> knows(other.id))
+                    .filter(other -> knows(other.id) && !slow.contains(other))
                     .map(other -> other.answer(claim, announces))
                     .toList();
         }
@@ -190,6 +191,7 @@ final class StartWorld {
         var world = new StartWorld(scenario, rules);
         for (List<Integer> group : scenario.order()) {
             group.forEach(id -> world.nodes.get(id - 1).phase = Phase.ASKING);
+            world.decideBeforeSlowReplies(group);
             world.settle();
         }
         if (!world.cuts.isEmpty()) {
@@ -202,6 +204,19 @@ final class StartWorld {
 
     private static PeerLog.Log log(long id, List<VoterSeat> voters) {
         return new PeerLog.Log(false, id, 0, voters, 0, NewestVoters.UNKNOWN);
+    }
+
+    /** Both passes of the blank voters, while the logs that have just started answer surveys, but no claims yet. */
+    private void decideBeforeSlowReplies(List<Integer> started) {
+        slow = nodes.stream()
+                .filter(node -> started.contains(node.id) && !node.log.isBlank())
+                .toList();
+        for (Phase pass : List.of(Phase.ASKING, Phase.ANNOUNCING)) {
+            nodes.stream()
+                    .filter(node -> !slow.isEmpty() && node.log.isBlank() && node.phase == pass)
+                    .forEach(this::decide);
+        }
+        slow = List.of();
     }
 
     private void settle() {
@@ -233,7 +248,7 @@ final class StartWorld {
         List<PeerLog> replies = node.ask(node.phase == Phase.ANNOUNCING);
         var survey = new Survey(
                 node.reached()
-                        .filter(other -> !node.knows(other.id))
+                        .filter(other -> !node.knows(other.id) || slow.contains(other))
                         .map(other -> other.answer(self.claim(), false).withSeen(Optional.empty()))
                         .toList(),
                 node.servers()
@@ -322,15 +337,19 @@ final class StartWorld {
     }
 
     private void checkRefusal(Node node) {
-        long others = node.reached()
-                .filter(other -> node.listed.contains(other.id))
+        List<Integer> others = node.reached()
                 .filter(other ->
                         !other.name.equals(node.name) || (!other.log.isBlank() && other.log.id() != node.log.id()))
+                .map(other -> other.id)
+                .toList();
+        // The list outweighs the voters of its log only if the listed nodes have a log too.
+        long listed = others.stream()
+                .filter(id -> node.listed.contains(id)
+                        && (node.log.isBlank() || !nodes.get(id - 1).log.isBlank()))
                 .count();
-        check(
-                node.disk == Disk.STALE || 2 * others > node.listed.size(),
-                node,
-                "a voter is refused because of a minority");
+        boolean isOutvoted = 2 * listed > node.listed.size()
+                || 2 * others.stream().filter(node::knows).count() > node.voters.size();
+        check(node.disk == Disk.STALE || isOutvoted, node, "a voter is refused because of a minority");
     }
 
     /** A majority of current disks serves unless another log was first, and blank nodes join it. */

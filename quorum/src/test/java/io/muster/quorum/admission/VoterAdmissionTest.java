@@ -251,6 +251,22 @@ class VoterAdmissionTest {
     }
 
     @Test
+    void anInterruptedRejoinDoesNotEraseTheRecordOfTheOldDirectory() throws Exception {
+        formAll();
+        stop(1);
+        Path copy = copy("older", 1);
+        start(1).await(5);
+        stop(1);
+        for (int witness : List.of(2, 3)) {
+            var rejoining = new VoterClaim(1, CLUSTER, "second", 2, "r", FAR, "1-a", 0);
+            voter(witness).answer(voter(witness).answer(), rejoining, true, node -> Optional.empty());
+            start(witness);
+        }
+        putBack(copy, 1);
+        assertRefused(start(1), "process start 2 of this directory is recorded there");
+    }
+
+    @Test
     void copyThatCrossesNoStartIsRefusedByHowFarItWas() throws Exception {
         formAll();
         Path copy = copy("while it ran", 1);
@@ -268,7 +284,7 @@ class VoterAdmissionTest {
                         root.resolve("data" + witness + "/voters.seen"),
                         root.resolve("data" + witness + "/voters.marks"),
                         CLUSTER)
-                .of(voter)
+                .of(Integer.toString(voter))
                 .orElseThrow();
     }
 
