@@ -98,8 +98,8 @@ class ReconnectTest {
             QuorumHarness.outcome(QuorumHarness.append(leader, QuorumHarness.request("last", "the last entry")));
 
             await().atMost(PATIENCE)
-                    .untilAsserted(() ->
-                            assertThat(leader.log.acknowledgedBy(follower)).contains(leader.log.reached()));
+                    .untilAsserted(() -> assertThat(leader.log.acknowledgedBy(Integer.toString(follower)))
+                            .contains(leader.log.reached()));
             assertThat(relays.get(follower - 1).hasStalled()).isTrue();
         }
     }
