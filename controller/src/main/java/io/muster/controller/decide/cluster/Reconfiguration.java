@@ -82,6 +82,12 @@ public final class Reconfiguration {
         }
         try {
             plan = VoterPlan.of(request, clusterId, current, statuses, elapsedMs, newcomer);
+            // Retried too: a controller that has just taken over from the leaving voter has not heard the brokers yet.
+            if (request.hasRemove()
+                    && !next().equals(current)
+                    && next().stream().noneMatch(voter -> voter.nodeId() == request.getRemove())) {
+                checkBroker(image, evidence, request.getRemove());
+            }
         } catch (MusterException e) {
             if (e.code() != ErrorCode.FAILED_PRECONDITION || elapsedMs > RESPONSE_TIMEOUT_MS) {
                 throw e;
@@ -91,9 +97,6 @@ public final class Reconfiguration {
         if (next().equals(current)) {
             reply = OperatorDecision.unwritten(plan.sentence());
             return enter(Step.REPLY);
-        }
-        if (request.hasRemove() && next().stream().noneMatch(voter -> voter.nodeId() == request.getRemove())) {
-            checkBroker(image, evidence, request.getRemove());
         }
         return enter(Step.VALIDATE);
     }

@@ -3,9 +3,11 @@ package io.muster.controller.decide.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.cluster.Reconfiguration.Step;
 import io.muster.controller.placement.Evidence;
 import io.muster.error.ErrorCode;
+import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
 import io.muster.metadata.log.VoterSeat;
@@ -59,6 +61,22 @@ class ReconfigurationTest {
     void isRejectedIfARequiredVoterCrashedJustBeforeTheRequest() {
         assertThatThrownBy(() -> poll(removal(ChangeOptions.newBuilder()), 2_051, 2_001))
                 .hasMessageContaining("majority");
+    }
+
+    @Test
+    void waitsForABrokerThatCanTakeTheWorkBeforeItRejectsARemoval() {
+        Decider decider = Decider.cluster(3);
+        decider.create("orders", 3, 1);
+        decider.fence(1, CauseKind.SESSION_TIMEOUT);
+        decider.fence(2, CauseKind.SESSION_TIMEOUT);
+        List<VoterStatus> statuses = IntStream.of(1, 2, 3)
+                .mapToObj(id -> new VoterStatus(id, "", "", 9, 0))
+                .toList();
+        Reconfiguration change = removal(ChangeOptions.newBuilder());
+
+        assertThat(change.poll(decider.image(), Evidence.ASSUMED, statuses, 0)).isEqualTo(Step.POLL);
+        assertThatThrownBy(() -> change.poll(decider.image(), Evidence.ASSUMED, statuses, 2_001))
+                .hasMessageContaining("was not removed");
     }
 
     @Test
