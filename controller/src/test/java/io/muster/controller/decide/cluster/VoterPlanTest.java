@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class VoterPlanTest {
-    private static final long SILENT_MS = 100;
+    private static final long SILENT_MS = 2_000;
 
     private static String endpoint(int node) {
         return "host" + node + ":9093";
