@@ -49,7 +49,10 @@ class StartEnumerationTest {
             public StartDecision decide(StartingVoter self, List<PeerLog> replies, Survey survey) {
                 UnaryOperator<PeerLog> hide =
                         peer -> peer.is(Flag.ADMITTED) ? peer : TestPeers.withLog(peer, PeerLog.Log.blank(0));
-                return new StartDecision(self, replies.stream().map(hide).toList(), survey);
+                return new StartDecision(
+                        self,
+                        replies.stream().map(hide).toList(),
+                        new Survey(survey.answers().stream().map(hide).toList(), survey.unreachable()));
             }
         });
     }
