@@ -5,6 +5,7 @@ import static io.muster.metadata.image.InvariantViolation.check;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.BrokerDataRecord;
 import io.muster.log.v1.BrokerEndpointsRecord;
+import io.muster.log.v1.BrokerInventoryRecord;
 import io.muster.log.v1.BrokerRecord;
 import io.muster.log.v1.BrokerRemovedRecord;
 import io.muster.log.v1.BrokerState;
@@ -85,7 +86,9 @@ final class BrokerTableEditor {
                 offset,
                 old == null ? 0 : old.epoch());
         put(Broker.registered(
-                record,
+                old == null
+                        ? record
+                        : record.toBuilder().setInventory(old.inventory()).build(),
                 offset,
                 batch.getTimestampMs(),
                 batch.getCause().getSentence(),
@@ -146,6 +149,13 @@ final class BrokerTableEditor {
         Broker broker = current(record.getBrokerId(), record.getBrokerEpoch());
         put(Broker.restored(
                 broker.toRecord().toBuilder().setDataId(record.getDataId()).build()));
+    }
+
+    void inventory(BrokerInventoryRecord record) {
+        Broker broker = current(record.getBrokerId(), record.getBrokerEpoch());
+        put(Broker.restored(broker.toRecord().toBuilder()
+                .setInventory(record.getInventory())
+                .build()));
     }
 
     void cordon(CordonRecord record) {

@@ -4,13 +4,16 @@ import static io.muster.log.v1.PartitionChangesRecord.ADDING_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.ELIGIBLE_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.LEADERS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.LEADER_EPOCHS_FIELD_NUMBER;
+import static io.muster.log.v1.PartitionChangesRecord.MISSING_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.READY_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.RELEASING_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.REMOVING_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.REPLICAS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.REPLICA_COUNTS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.TARGETS_FIELD_NUMBER;
+import static io.muster.log.v1.PartitionChangesRecord.UNFLUSHED_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.VERSIONS_FIELD_NUMBER;
+import static io.muster.log.v1.PartitionChangesRecord.WRITTEN_FIELD_NUMBER;
 import static io.muster.metadata.image.InvariantViolation.check;
 
 import io.muster.log.v1.PartitionChangesRecord;
@@ -24,6 +27,9 @@ final class ChangeColumns {
     static final int MAY_BE_CONSTANT = 1 << LEADERS_FIELD_NUMBER
             | 1 << READY_MASKS_FIELD_NUMBER
             | 1 << ELIGIBLE_MASKS_FIELD_NUMBER
+            | 1 << MISSING_MASKS_FIELD_NUMBER
+            | 1 << UNFLUSHED_MASKS_FIELD_NUMBER
+            | 1 << WRITTEN_FIELD_NUMBER
             | 1 << RELEASING_FIELD_NUMBER
             | 1 << TARGETS_FIELD_NUMBER
             | 1 << REPLICAS_FIELD_NUMBER
@@ -62,6 +68,9 @@ final class ChangeColumns {
         checkLength(record.getLeaderEpochsCount(), LEADER_EPOCHS_FIELD_NUMBER, "leader_epochs");
         checkLength(record.getEligibleMasksCount(), ELIGIBLE_MASKS_FIELD_NUMBER, "eligible_masks");
         checkLength(record.getVersionsCount(), VERSIONS_FIELD_NUMBER, "versions");
+        checkLength(record.getMissingMasksCount(), MISSING_MASKS_FIELD_NUMBER, "missing_masks");
+        checkLength(record.getUnflushedMasksCount(), UNFLUSHED_MASKS_FIELD_NUMBER, "unflushed_masks");
+        checkLength(record.getWrittenCount(), WRITTEN_FIELD_NUMBER, "written");
         check(
                 isConstant(REPLICAS_FIELD_NUMBER) == isConstant(REPLICA_COUNTS_FIELD_NUMBER),
                 "only one of replicas and replica_counts is constant");
@@ -145,8 +154,7 @@ final class ChangeColumns {
     PartitionState applyTo(PartitionState old, long offset) {
         int leader = record.getLeadersCount() == 0 ? old.leader() : record.getLeaders(in(LEADERS_FIELD_NUMBER));
         boolean granted = leader != old.leader() && leader != PartitionState.NONE;
-        return state(old.resource(), old, leader, granted ? offset : old.leaderEpoch())
-                .withReplication(eligible(old), offset);
+        return withData(state(old.resource(), old, leader, granted ? offset : old.leaderEpoch()), old, offset);
     }
 
     /** The whole state from a snapshot row. */
@@ -166,14 +174,25 @@ final class ChangeColumns {
                 "a snapshot row lacks columns");
         PartitionState nothing =
                 new PartitionState(resource, resource.partitionAt(slot), new int[0], -1, 0, 0, 0, 0, -1, -1);
-        return state(resource, nothing, record.getLeaders(row), record.getLeaderEpochs(row))
-                .withReplication(eligible(nothing), record.getVersionsCount() == 0 ? 0 : record.getVersions(row));
+        return withData(
+                state(resource, nothing, record.getLeaders(row), record.getLeaderEpochs(row)),
+                nothing,
+                record.getVersionsCount() == 0 ? 0 : record.getVersions(row));
     }
 
-    private int eligible(PartitionState old) {
-        return record.getEligibleMasksCount() == 0
-                ? old.eligibleMask()
-                : record.getEligibleMasks(in(ELIGIBLE_MASKS_FIELD_NUMBER));
+    private PartitionState withData(PartitionState state, PartitionState old, long version) {
+        return state.withData(
+                record.getEligibleMasksCount() == 0
+                        ? old.eligibleMask()
+                        : record.getEligibleMasks(in(ELIGIBLE_MASKS_FIELD_NUMBER)),
+                version,
+                record.getMissingMasksCount() == 0
+                        ? old.missingMask()
+                        : record.getMissingMasks(in(MISSING_MASKS_FIELD_NUMBER)),
+                record.getUnflushedMasksCount() == 0
+                        ? old.unflushedMask()
+                        : record.getUnflushedMasks(in(UNFLUSHED_MASKS_FIELD_NUMBER)),
+                record.getWrittenCount() == 0 ? old.isWritten() : record.getWritten(in(WRITTEN_FIELD_NUMBER)));
     }
 
     private int[] newReplicas() {

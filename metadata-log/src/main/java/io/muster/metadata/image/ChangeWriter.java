@@ -3,12 +3,15 @@ package io.muster.metadata.image;
 import static io.muster.log.v1.PartitionChangesRecord.ADDING_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.ELIGIBLE_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.LEADERS_FIELD_NUMBER;
+import static io.muster.log.v1.PartitionChangesRecord.MISSING_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.READY_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.RELEASING_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.REMOVING_MASKS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.REPLICAS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.REPLICA_COUNTS_FIELD_NUMBER;
 import static io.muster.log.v1.PartitionChangesRecord.TARGETS_FIELD_NUMBER;
+import static io.muster.log.v1.PartitionChangesRecord.UNFLUSHED_MASKS_FIELD_NUMBER;
+import static io.muster.log.v1.PartitionChangesRecord.WRITTEN_FIELD_NUMBER;
 
 import io.muster.log.v1.PartitionChangesRecord;
 import java.util.Arrays;
@@ -42,6 +45,9 @@ final class ChangeWriter {
         changed |= bit(LEADERS_FIELD_NUMBER, before.leader() != after.leader())
                 | bit(READY_MASKS_FIELD_NUMBER, newReplicas || before.readyMask() != after.readyMask())
                 | bit(ELIGIBLE_MASKS_FIELD_NUMBER, before.eligibleMask() != after.eligibleMask())
+                | bit(MISSING_MASKS_FIELD_NUMBER, before.missingMask() != after.missingMask())
+                | bit(UNFLUSHED_MASKS_FIELD_NUMBER, before.unflushedMask() != after.unflushedMask())
+                | bit(WRITTEN_FIELD_NUMBER, before.isWritten() != after.isWritten())
                 | bit(RELEASING_FIELD_NUMBER, before.releasing() != after.releasing())
                 | bit(TARGETS_FIELD_NUMBER, before.target() != after.target())
                 | bit(REPLICAS_FIELD_NUMBER, newReplicas)
@@ -59,6 +65,9 @@ final class ChangeWriter {
             varied |= bit(LEADERS_FIELD_NUMBER, one.leader() != after.leader())
                     | bit(READY_MASKS_FIELD_NUMBER, one.readyMask() != after.readyMask())
                     | bit(ELIGIBLE_MASKS_FIELD_NUMBER, one.eligibleMask() != after.eligibleMask())
+                    | bit(MISSING_MASKS_FIELD_NUMBER, one.missingMask() != after.missingMask())
+                    | bit(UNFLUSHED_MASKS_FIELD_NUMBER, one.unflushedMask() != after.unflushedMask())
+                    | bit(WRITTEN_FIELD_NUMBER, one.isWritten() != after.isWritten())
                     | bit(RELEASING_FIELD_NUMBER, one.releasing() != after.releasing())
                     | bit(TARGETS_FIELD_NUMBER, one.target() != after.target())
                     | bit(REPLICAS_FIELD_NUMBER, otherLists)
@@ -124,6 +133,15 @@ final class ChangeWriter {
         }
         if ((columns & (1 << ELIGIBLE_MASKS_FIELD_NUMBER)) != 0) {
             record.addEligibleMasks(after.eligibleMask());
+        }
+        if ((columns & (1 << MISSING_MASKS_FIELD_NUMBER)) != 0) {
+            record.addMissingMasks(after.missingMask());
+        }
+        if ((columns & (1 << UNFLUSHED_MASKS_FIELD_NUMBER)) != 0) {
+            record.addUnflushedMasks(after.unflushedMask());
+        }
+        if ((columns & (1 << WRITTEN_FIELD_NUMBER)) != 0) {
+            record.addWritten(after.isWritten());
         }
         if ((columns & (1 << RELEASING_FIELD_NUMBER)) != 0) {
             record.addReleasing(after.releasing());

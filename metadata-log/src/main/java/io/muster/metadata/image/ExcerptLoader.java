@@ -44,6 +44,7 @@ public final class ExcerptLoader {
     public void add(Excerpt piece) {
         header = piece.getHeader();
         editor.restoreIds(header);
+        editor.formatLevel(header.getFormatLevel());
         editor.partitions.reserve(header.getTableSize());
         if (piece.hasRevocations()) {
             editor.revoke(Revocations.of(piece.getRevocations().getRevocationsList()));

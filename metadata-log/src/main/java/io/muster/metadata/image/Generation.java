@@ -7,6 +7,7 @@ import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.record.Feature;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.random.RandomGenerator;
@@ -120,6 +121,12 @@ public final class Generation {
         return of(Math.max(leaderEpoch, resourceId)) < of(offset);
     }
 
+    /** True if the broker's copies have not been compared with the metadata since the last restore or recovery. */
+    public static boolean lacksInventory(MetadataImage image, Broker broker) {
+        return Feature.FORGOTTEN_COPIES.isIn(image.formatLevel())
+                && broker.inventory().getGeneration() != of(image.nextOffset());
+    }
+
     /** A broker that is ready in this image may no longer have the data, so nobody leads it before an operator has checked. */
     private static MetadataImage withDurablePaused(MetadataImage image) {
         Batch.Builder batch = Batch.newBuilder()
@@ -144,6 +151,9 @@ public final class Generation {
                 .target(PartitionState.NONE);
         for (int id : state.brokersIn(state.eligibleMask())) {
             edit.eligible(id, false); // writes may have resumed since
+        }
+        for (int id : state.brokersIn(state.missingMask() | state.unflushedMask())) {
+            edit.missing(id, false).unflushed(id, false);
         }
         // Durable state is where it was. Anything else has to be made ready again.
         if (state.resource().stateKind() != StateKind.STATE_DURABLE) {

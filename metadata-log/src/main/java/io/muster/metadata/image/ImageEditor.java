@@ -172,6 +172,10 @@ final class ImageEditor {
             case BROKER_ID_FREED -> brokers.freeId(record.getBrokerIdFreed().getBrokerId());
             case BROKER_ENDPOINTS -> brokers.endpoints(record.getBrokerEndpoints());
             case BROKER_DATA -> brokers.data(record.getBrokerData());
+            case BROKER_INVENTORY -> brokers.inventory(record.getBrokerInventory());
+            case UNCLEAN_ELECTION ->
+                record.getUncleanElection().getSlotsList().forEach(partitions::get); // they must exist
+            case PASSED_OVER -> {}
             case NODE_ID -> lastAssignedNodeId = record.getNodeId().getNodeId();
             case CORDON -> brokers.cordon(record.getCordon());
             case BROKER_TRAITS -> brokers.traits(record.getBrokerTraits());
@@ -326,7 +330,7 @@ final class ImageEditor {
             int leader = seats.leaders() == 0 ? replicas[0] : seats.leader().applyAsInt(n);
             PartitionState state = new PartitionState(
                             resource, from + n, replicas, leader, leader == NONE ? 0 : offset, ready, 0, 0, NONE, NONE)
-                    .withReplication(0, offset);
+                    .withData(0, offset, 0, 0, false);
             checkPartition(state);
             partitions.insert(state);
         }
@@ -518,6 +522,11 @@ final class ImageEditor {
                 state,
                 20,
                 "only a replica outside a ready set that is below its minimum is eligible");
+        int incomplete = state.leader() == NONE ? all & ~state.readyMask() : 0;
+        require(
+                ((state.missingMask() | state.unflushedMask()) & ~incomplete) == 0,
+                state,
+                "only an unready replica of a partition without a leader is missing or unflushed");
         if (state.leader() != NONE) {
             require(state.isReady(state.leader()), state, 6, "its leader is not ready");
             require(!state.isHandingOver(), state, "a leader was granted before the last one released");

@@ -2,6 +2,7 @@ package io.muster.metadata.image;
 
 import com.google.protobuf.CodedOutputStream;
 import io.muster.log.v1.PartitionChangesRecord;
+import io.muster.log.v1.StateKind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -53,7 +54,7 @@ public final class PartitionChanges {
     private int bytes(Row row) {
         int replicas = row.after.replicaCount();
         // A mask has seven replicas in each byte.
-        int masks = (row.after.resource().isReplicated() ? 4 : 3) * (replicas / 7 + 1);
+        int masks = (row.after.resource().stateKind() == StateKind.STATE_DURABLE ? 7 : 3) * (replicas / 7 + 1);
         int list = row.before.sharedReplicas() == row.after.sharedReplicas() ? 1 : 1 + replicas * idBytes;
         return SLOT_BYTES + 3 * idBytes + masks + list;
     }
@@ -197,6 +198,14 @@ public final class PartitionChanges {
                 record.addEligibleMasks(0).addVersions(0);
             }
             record.addEligibleMasks(state.eligibleMask()).addVersions(state.version());
+        }
+        if ((state.missingMask() | state.unflushedMask()) != 0 || state.isWritten() || record.getWrittenCount() > 0) {
+            while (record.getWrittenCount() < record.getSlotDeltasCount() - 1) {
+                record.addMissingMasks(0).addUnflushedMasks(0).addWritten(false);
+            }
+            record.addMissingMasks(state.missingMask())
+                    .addUnflushedMasks(state.unflushedMask())
+                    .addWritten(state.isWritten());
         }
     }
 }

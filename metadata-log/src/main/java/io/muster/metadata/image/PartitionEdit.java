@@ -17,6 +17,9 @@ public final class PartitionEdit {
     private int target;
     private int eligible;
     private long version;
+    private int missing;
+    private int unflushed;
+    private boolean isWritten;
 
     PartitionEdit(PartitionState before) {
         this.before = before;
@@ -29,6 +32,9 @@ public final class PartitionEdit {
         this.target = before.target();
         this.eligible = before.eligibleMask();
         this.version = before.version();
+        this.missing = before.missingMask();
+        this.unflushed = before.unflushedMask();
+        this.isWritten = before.isWritten();
     }
 
     /** Grants leadership to {@code broker}; {@link PartitionState#NONE} removes the leader. */
@@ -44,6 +50,23 @@ public final class PartitionEdit {
 
     public PartitionEdit eligible(int broker, boolean isEligible) {
         eligible = with(eligible, broker, isEligible);
+        return this;
+    }
+
+    /** See {@link PartitionState#missingMask}. It has no effect on a complete replica, or if there is a leader. */
+    public PartitionEdit missing(int broker, boolean isMissing) {
+        missing = with(missing, broker, isMissing);
+        return this;
+    }
+
+    /** See {@link PartitionState#unflushedMask}. It has no effect on a complete replica, or if there is a leader. */
+    public PartitionEdit unflushed(int broker, boolean isUnflushed) {
+        unflushed = with(unflushed, broker, isUnflushed);
+        return this;
+    }
+
+    public PartitionEdit written(boolean written) {
+        isWritten = written;
         return this;
     }
 
@@ -73,30 +96,28 @@ public final class PartitionEdit {
         return this;
     }
 
-    /** Sets a new replica list. Brokers that stay in the list remain ready, eligible, adding or removing. */
+    /** Sets a new replica list. Brokers that stay in the list keep their place in every mask. */
     public PartitionEdit replicas(int... newReplicas) {
         if (newReplicas.length == 0) {
             throw new IllegalArgumentException("the last replica cannot be removed from " + before);
         }
-        int newReady = 0;
-        int newEligible = 0;
-        int newAdding = 0;
-        int newRemoving = 0;
-        for (int i = 0; i < newReplicas.length; i++) {
-            int old = position(replicas, newReplicas[i]);
-            if (old != NONE) {
-                newReady |= ((ready >>> old) & 1) << i;
-                newEligible |= ((eligible >>> old) & 1) << i;
-                newAdding |= ((adding >>> old) & 1) << i;
-                newRemoving |= ((removing >>> old) & 1) << i;
-            }
-        }
+        ready = remap(ready, newReplicas);
+        eligible = remap(eligible, newReplicas);
+        adding = remap(adding, newReplicas);
+        removing = remap(removing, newReplicas);
+        missing = remap(missing, newReplicas);
+        unflushed = remap(unflushed, newReplicas);
         replicas = newReplicas.clone();
-        ready = newReady;
-        eligible = newEligible;
-        adding = newAdding;
-        removing = newRemoving;
         return this;
+    }
+
+    private int remap(int mask, int[] newReplicas) {
+        int mapped = 0;
+        for (int i = 0; mask != 0 && i < newReplicas.length; i++) {
+            int old = position(replicas, newReplicas[i]);
+            mapped |= old == NONE ? 0 : ((mask >>> old) & 1) << i;
+        }
+        return mapped;
     }
 
     /** Appends a replica that is being added. */
@@ -117,6 +138,7 @@ public final class PartitionEdit {
 
     /** The edited state. A new leader gets the epoch of its grant only when the batch is applied. */
     public PartitionState build() {
+        int incomplete = leader == NONE ? ~(ready | eligible) : 0;
         return new PartitionState(
                         before.resource(),
                         before.partition(),
@@ -128,7 +150,7 @@ public final class PartitionEdit {
                         removing,
                         releasing,
                         target)
-                .withReplication(eligible, version);
+                .withData(eligible, version, missing & incomplete, unflushed & incomplete, isWritten);
     }
 
     private int with(int mask, int broker, boolean on) {

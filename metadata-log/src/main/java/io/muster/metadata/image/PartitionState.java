@@ -56,12 +56,15 @@ public sealed class PartitionState {
         this.target = target;
     }
 
-    /** Only partitions of replicated resources pay for these fields. */
-    private static final class Replicated extends PartitionState {
+    /** Only replicated partitions, and durable ones that wait for their last replicas, pay for these fields. */
+    private static final class WithData extends PartitionState {
         private final int eligible;
+        private final int missing;
+        private final int unflushed;
+        private final boolean isWritten;
         private final long version;
 
-        Replicated(PartitionState s, int eligible, long version) {
+        WithData(PartitionState s, int eligible, long version, int missing, int unflushed, boolean isWritten) {
             super(
                     s.resource,
                     s.partition,
@@ -75,6 +78,9 @@ public sealed class PartitionState {
                     s.target);
             this.eligible = eligible;
             this.version = version;
+            this.missing = missing;
+            this.unflushed = unflushed;
+            this.isWritten = isWritten;
         }
 
         @Override
@@ -86,11 +92,29 @@ public sealed class PartitionState {
         public long version() {
             return version;
         }
+
+        @Override
+        public int missingMask() {
+            return missing;
+        }
+
+        @Override
+        public int unflushedMask() {
+            return unflushed;
+        }
+
+        @Override
+        public boolean isWritten() {
+            return isWritten;
+        }
     }
 
-    /** This state with the fields of a replicated partition, if it is one. */
-    PartitionState withReplication(int eligible, long version) {
-        return resource.isReplicated() ? new Replicated(this, eligible, version) : this;
+    /** This state with those of the fields that apply to its resource. */
+    PartitionState withData(int eligible, long version, int missing, int unflushed, boolean isWritten) {
+        if (resource.isReplicated()) {
+            return new WithData(this, eligible, version, missing, unflushed, isWritten);
+        }
+        return (missing | unflushed) == 0 ? this : new WithData(this, 0, 0, missing, unflushed, false);
     }
 
     /**
@@ -193,6 +217,34 @@ public sealed class PartitionState {
     /** The offset of the last change of a replicated partition; otherwise 0. */
     public long version() {
         return 0;
+    }
+
+    /**
+     * Mask of the replicas that were complete until their brokers started without their files. The files may still exist. 0 while there is a
+     * leader, because its writes make them stale.
+     */
+    public int missingMask() {
+        return 0;
+    }
+
+    /** Mask of the replicas that were complete until their brokers stopped uncleanly. 0 while there is a leader. */
+    public int unflushedMask() {
+        return 0;
+    }
+
+    /** True if it is replicated, and every complete replica is known to have a position above zero. */
+    public boolean isWritten() {
+        return false;
+    }
+
+    /** See {@link #missingMask}. */
+    public boolean isMissing(int broker) {
+        return isIn(missingMask(), broker);
+    }
+
+    /** True if the replica is complete or has only lost unflushed writes, so an election expects its files. */
+    public boolean expectsFiles(int broker) {
+        return isComplete(broker) || isIn(unflushedMask() & ~missingMask(), broker);
     }
 
     /** True if the replica is ready or eligible, so that it can lead without loss. */
@@ -307,7 +359,12 @@ public sealed class PartitionState {
     public PartitionState of(Resource altered) {
         return new PartitionState(
                         altered, partition, replicas, leader, leaderEpoch, ready, adding, removing, releasing, target)
-                .withReplication(readyCount() < altered.minReady() ? eligibleMask() : 0, version());
+                .withData(
+                        readyCount() < altered.minReady() ? eligibleMask() : 0,
+                        version(),
+                        missingMask(),
+                        unflushedMask(),
+                        isWritten());
     }
 
     /** Starts an edit of this state. */
@@ -337,6 +394,9 @@ public sealed class PartitionState {
                 && releasing == other.releasing
                 && target == other.target
                 && version() == other.version()
+                && missingMask() == other.missingMask()
+                && unflushedMask() == other.unflushedMask()
+                && isWritten() == other.isWritten()
                 && Arrays.equals(replicas, other.replicas);
     }
 
@@ -350,6 +410,9 @@ public sealed class PartitionState {
         return resource.name() + "/" + partition + "{replicas=" + Arrays.toString(replicas) + ", ready="
                 + Arrays.toString(readyBrokers()) + ", leader=" + leader + "@" + leaderEpoch + ", phase=" + phase()
                 + (eligibleMask() == 0 ? "" : ", eligible=" + Arrays.toString(brokersIn(eligibleMask())))
+                + (missingMask() == 0 ? "" : ", missing=" + Arrays.toString(brokersIn(missingMask())))
+                + (unflushedMask() == 0 ? "" : ", unflushed=" + Arrays.toString(brokersIn(unflushedMask())))
+                + (isWritten() ? ", written" : "")
                 + (releasing == NONE ? "" : ", releasing=" + releasing) + (target == NONE ? "" : ", target=" + target)
                 + "}";
     }

@@ -116,6 +116,37 @@ enum DownStep {
                 batch.getCauseBuilder().setKind(CauseKind.TIMING);
             }
         }
+    },
+    /** The evidence about partition data does not affect routes. */
+    FROM_7 {
+        @Override
+        void record(Record.Builder record) {
+            switch (record.getFactCase()) {
+                case UNCLEAN_ELECTION, BROKER_INVENTORY, PASSED_OVER -> record.clear();
+                case BROKER -> record.getBrokerBuilder().clearInventory();
+                case PARTITION_CHANGES -> partitions(record.getPartitionChangesBuilder());
+                default -> {}
+            }
+        }
+
+        @Override
+        void chunk(SnapshotChunk.Builder chunk) {
+            switch (chunk.getContentCase()) {
+                case BROKER -> chunk.getBrokerBuilder().clearInventory();
+                case PARTITIONS -> partitions(chunk.getPartitionsBuilder());
+                default -> {}
+            }
+        }
+
+        private void partitions(PartitionChangesRecord.Builder rows) {
+            int added = 1 << PartitionChangesRecord.MISSING_MASKS_FIELD_NUMBER
+                    | 1 << PartitionChangesRecord.UNFLUSHED_MASKS_FIELD_NUMBER
+                    | 1 << PartitionChangesRecord.WRITTEN_FIELD_NUMBER;
+            rows.clearMissingMasks()
+                    .clearUnflushedMasks()
+                    .clearWritten()
+                    .setConstantColumns(rows.getConstantColumns() & ~added);
+        }
     };
 
     static DownStep from(int level) {
@@ -124,6 +155,7 @@ enum DownStep {
             case 4 -> FROM_4;
             case 5 -> FROM_5;
             case 6 -> FROM_6;
+            case 7 -> FROM_7;
             default -> throw new IllegalArgumentException("format level " + level + " has no DownStep");
         };
     }

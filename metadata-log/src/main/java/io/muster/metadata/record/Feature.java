@@ -27,7 +27,10 @@ public enum Feature {
     LONG_PROPERTIES(6, "a property value can have more than 249 characters"),
     OWN_LEAVE(6, "a broker can move its replicas and unregister (Muster.leave)"),
     APPLICATION_VERSIONS(6, "placement prefers the application version that is being rolled out (broker.version)"),
-    MAJORITY_LEASES(6, "a majority of the voters renews leases, without the controller or a disk");
+    MAJORITY_LEASES(6, "a majority of the voters renews leases, without the controller or a disk"),
+    MISSING_FILES(7, "a written partition waits for files that are missing, and resumes when they return"),
+    FORGOTTEN_COPIES(7, "brokers keep and report the copies that a restore has forgotten"),
+    ELECTION_RECORDS(7, "unclean elections appear in the metrics and in 'muster health'");
 
     private final int level;
     private final String meaning;

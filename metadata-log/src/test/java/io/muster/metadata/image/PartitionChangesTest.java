@@ -52,6 +52,25 @@ class PartitionChangesTest {
     }
 
     @Test
+    void missingAndUnflushedReplicasFollowTheReplicaListUntilAGrant() {
+        cluster.apply(cluster.change(
+                0,
+                e -> e.leader(PartitionState.NONE)
+                        .ready(1, false)
+                        .ready(2, false)
+                        .unflushed(1, true)
+                        .missing(2, true)));
+        cluster.apply(cluster.change(0, e -> e.replicas(3, 2, 1)));
+        PartitionState waiting = cluster.at("r", 0);
+        assertThat(waiting.brokersIn(waiting.missingMask())).containsExactly(2);
+        assertThat(waiting.brokersIn(waiting.unflushedMask())).containsExactly(1);
+
+        cluster.apply(cluster.change(0, e -> e.ready(3, true).leader(3)));
+        assertThat(cluster.at("r", 0).missingMask() | cluster.at("r", 0).unflushedMask())
+                .isZero();
+    }
+
+    @Test
     void valuesThatAllShareAndSlotsInARowAreWrittenOnce() {
         int count = 10_000;
         int[][] replicas = new int[count][];

@@ -6,6 +6,7 @@ import io.muster.log.v1.BrokerStateRecord;
 import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.BrokerVersion;
 import io.muster.log.v1.Duty;
+import io.muster.log.v1.Inventory;
 import io.muster.net.HostPort;
 import java.util.Map;
 
@@ -35,6 +36,7 @@ import java.util.Map;
  * @param orders what operators have ordered for it; survives restarts
  * @param losses how often it was lost recently; survives restarts
  * @param absence since when it has not been working; survives restarts
+ * @param inventory its forgotten copies; survives restarts
  */
 public record Broker(
         int id,
@@ -59,7 +61,8 @@ public record Broker(
         Duty duty,
         BrokerOrders orders,
         Losses losses,
-        Absence absence) {
+        Absence absence,
+        Inventory inventory) {
     public Broker {
         configuredTags = Map.copyOf(configuredTags);
         endpoints = Map.copyOf(endpoints);
@@ -161,7 +164,8 @@ public record Broker(
                 duty,
                 orders,
                 Losses.of(r.getLosses()),
-                absence);
+                absence,
+                r.getInventory());
     }
 
     /** This broker as a record, including the fields that only snapshots contain. */
@@ -194,7 +198,15 @@ public record Broker(
                 .setStopRequested(absence.isRequested())
                 .setSeenClockMs(absence.seenMs())
                 .setStateSinceClockMs(absence.stateSinceMs());
+        if (hasInventory()) {
+            record.setInventory(inventory);
+        }
         return (hasVersion() ? record.setVersion(version) : record).build();
+    }
+
+    /** False in a cluster that was never restored, unless the broker has copies of another log. */
+    public boolean hasInventory() {
+        return !inventory.equals(Inventory.getDefaultInstance());
     }
 
     /** False if no broker stated a version when this one registered. */
@@ -242,7 +254,8 @@ public record Broker(
                 newDuty,
                 newOrders,
                 newLosses,
-                newAbsence);
+                newAbsence,
+                inventory);
     }
 
     public boolean isFenced() {
