@@ -210,6 +210,14 @@ groups:
           summary: "{{ $value }} replicated partitions of {{ $labels.job }} have too few ready replicas"
           description: "Their leaders acknowledge no writes."
           runbook: docs/runbooks/MusterBelowMinReady.md
+      - alert: MusterUncleanElection
+        expr: sum by (job) (increase(muster_unclean_elections_total[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Partitions of {{ $labels.job }} had an unclean election within the last hour"
+          description: "They continue from copies that may lack acknowledged writes."
+          runbook: docs/runbooks/MusterUncleanElection.md
       - alert: MusterCallbacksHung
         expr: muster_agent_callbacks_hung > 0
         for: 1m

@@ -17,6 +17,14 @@ tests:
       - {eval_time: 20m, alertname: MusterOwnershipOverlap, exp_alerts: []}
       - {eval_time: 20m, alertname: MusterPartitionsLeaderless, exp_alerts: []}
       - {eval_time: 20m, alertname: MusterVoterBehind, exp_alerts: []}
+  - name: an unclean election alerts for an hour
+    interval: 1m
+    input_series:
+      - {series: 'muster_unclean_elections_total{job="a",instance="1"}', values: '0x5 3x80'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="MusterUncleanElection",alertstate="firing"}', eval_time: 4m, exp_samples: []}
+      - {expr: 'ALERTS{alertname="MusterUncleanElection",alertstate="firing"}', eval_time: 60m, exp_samples: [{labels: 'ALERTS{alertname="MusterUncleanElection",alertstate="firing",job="a",severity="warning"}', value: 1}]}
+      - {expr: 'ALERTS{alertname="MusterUncleanElection",alertstate="firing"}', eval_time: 70m, exp_samples: []}
   - name: one of two clusters has no controller
     interval: 5s
     input_series:

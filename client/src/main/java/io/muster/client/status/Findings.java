@@ -1,6 +1,7 @@
 package io.muster.client.status;
 
 import static io.muster.rpc.v1.Finding.Severity.CRITICAL;
+import static io.muster.rpc.v1.Finding.Severity.HEALTHY;
 import static io.muster.rpc.v1.Finding.Severity.WARNING;
 
 import io.muster.error.ErrorCode;
@@ -78,6 +79,7 @@ public final class Findings {
             findings.found.addAll(LinkFindings.of(report.getCluster()));
             findings.commits(report.getCluster());
             findings.quota(report.getCluster());
+            findings.data(report.getCluster());
             findings.paused(report.getCluster().getPausedDurableResourcesList());
             report.getCluster()
                     .getTroublesList()
@@ -231,6 +233,22 @@ public final class Findings {
     private void quota(ClusterStatus cluster) {
         if (cluster.hasMetadataQuotaWarning()) {
             add(WARNING, cluster.getMetadataQuotaWarning(), "muster resources list", "MusterMetadataQuota");
+        }
+    }
+
+    private void data(ClusterStatus cluster) {
+        if (!cluster.getMissingFiles().isEmpty()) {
+            add(
+                    CRITICAL,
+                    cluster.getMissingFiles(),
+                    "muster partitions list --leaderless",
+                    "MusterPartitionsLeaderless");
+        }
+        if (!cluster.getForgottenCopies().isEmpty()) {
+            add(WARNING, cluster.getForgottenCopies(), "muster brokers list", "");
+        }
+        if (!cluster.getUncleanElections().isEmpty()) {
+            add(HEALTHY, cluster.getUncleanElections(), "muster history --since 1h", "MusterUncleanElection");
         }
     }
 

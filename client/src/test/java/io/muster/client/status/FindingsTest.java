@@ -44,6 +44,16 @@ class FindingsTest {
     }
 
     @Test
+    void anUncleanElectionIsShownWithoutChangingTheHealth() {
+        cluster.setUncleanElections("Acknowledged writes of log/0 may be lost");
+        assertThat(runbooks()).containsExactly("MusterUncleanElection");
+        assertThat(Findings.judge(report.clone(), failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.HEALTHY);
+
+        cluster.setMissingFiles("The files of log/1 are missing");
+        assertThat(runbooks()).containsExactly("MusterPartitionsLeaderless", "MusterUncleanElection");
+    }
+
+    @Test
     void aWaitingNodeGetsItsCommandAndWarnsOnlyIfListed() {
         report.addNodesBuilder().setId(4).setListener("h4:9090").setAwaitsAddition(true);
         StatusReport spare = Findings.judge(report.clone(), failure, NOW_MS);

@@ -222,6 +222,7 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         }
         l.clock().follow(applied.after().clockMs(), nowNs);
         l.duties().onApplied(applied, nowNs);
+        events.onApplied(applied);
         Speculation.Match match = l.speculation()
                 .applied(applied, term, entry -> events.onCommitted(entry.batches, nowNs - entry.handedInNs));
         if (match == Speculation.Match.USURPED) {

@@ -1,6 +1,7 @@
 package io.muster.controller.loop;
 
 import io.muster.error.ErrorCode;
+import io.muster.metadata.image.Applied;
 
 /** Hears what the decision loop does, for meters. Called on the loop's thread; must be quick and never throw. */
 public interface LoopEvents {
@@ -15,6 +16,9 @@ public interface LoopEvents {
 
     /** An entry with so many batches was applied, so long after it was handed in. */
     default void onCommitted(int batches, long tookNs) {}
+
+    /** A batch was applied while this voter is the controller. */
+    default void onApplied(Applied applied) {}
 
     /** The speculative image was dropped. */
     default void onSpeculationEnded() {}

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.muster.controller.decide.UncleanElections;
 import io.muster.controller.duties.HandOverEnd;
 import io.muster.controller.runtime.ControllerEvents;
 import io.muster.controller.runtime.ControllerRuntime;
@@ -12,6 +13,7 @@ import io.muster.error.ErrorCode;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
 import io.muster.logging.FlightRecording;
+import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import java.time.Duration;
@@ -51,6 +53,7 @@ public final class ControllerMetrics implements ControllerEvents {
     private final Timer failover;
     private final Counter batches;
     private final Counter speculationsEnded;
+    private final Counter uncleanElections;
     private final Map<HandOverEnd, Timer> handOvers = new EnumMap<>(HandOverEnd.class);
     private final ConcurrentHashMap<String, Timer> processing = new ConcurrentHashMap<>();
 
@@ -78,6 +81,10 @@ public final class ControllerMetrics implements ControllerEvents {
                 .register(registry);
         this.speculationsEnded = Counter.builder("muster.speculations.ended")
                 .description("Appends with an unknown outcome that paused decisions until the log confirmed it")
+                .register(registry);
+        this.uncleanElections = Counter.builder("muster.unclean.elections")
+                .description(
+                        "Partitions that continued from a copy which may lack acknowledged writes; alert on it. From format level 7")
                 .register(registry);
         for (CauseKind failure : FAILURES) {
             fencings(failure); // shown as 0 from the start: a counter that appears at 1 rises for nobody
@@ -276,6 +283,11 @@ public final class ControllerMetrics implements ControllerEvents {
             FlightEvents.CommitEvent.record(count, tookNs);
         }
         commit.record(tookNs, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void onApplied(Applied applied) {
+        uncleanElections.increment(UncleanElections.ofWritten(applied).size());
     }
 
     @Override

@@ -94,12 +94,7 @@ public enum Blocker {
                                         + state.resource().name() + "'"
                                 : "");
             case NO_READY_REPLICA ->
-                (state.hasReplica(state.target()) && state.resource().isReplicated()
-                                ? "its ready replicas may have lost writes in a restart; the newest copy is elected when brokers "
-                                        + Arrays.toString(state.replicas())
-                                        + " have reported their positions, so start those that are down, or "
-                                : "no replica is known to have its data; ")
-                        + "choose the best copy with " + elect + " --to BROKER'";
+                withoutReadyReplica(state) + "choose the best copy with " + elect + " --to BROKER'";
             case HOLDER_FENCED ->
                 (state.readyCount() == 1
                                 ? "only broker " + state.readyBrokers()[0]
@@ -108,5 +103,18 @@ public enum Blocker {
                                         + " may have its data; start one")
                         + ", or accept data loss with " + elect + "'";
         };
+    }
+
+    private static String withoutReadyReplica(PartitionState state) {
+        if (state.missingMask() != 0) {
+            return "its files are missing on brokers " + Arrays.toString(state.brokersIn(state.missingMask()))
+                    + ", which had every write; it resumes when they start with the files and its other replicas are up. If the files are lost, ";
+        }
+        return (state.unflushedMask() != 0 || state.hasReplica(state.target()))
+                        && state.resource().isReplicated()
+                ? "its ready replicas may have lost writes in a restart; the newest copy is elected when brokers "
+                        + Arrays.toString(state.replicas())
+                        + " have reported their positions, so start those that are down, or "
+                : "no replica is known to have its data; ";
     }
 }

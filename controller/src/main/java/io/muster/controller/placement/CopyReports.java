@@ -1,7 +1,6 @@
 package io.muster.controller.placement;
 
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.LastSeenState;
 import io.muster.rpc.v1.ReplicaPosition;
@@ -15,7 +14,7 @@ public interface CopyReports {
     /** Believes the log; for forecasts, whose brokers are hypothetical. */
     CopyReports ASSUMED = new CopyReports() {
         @Override
-        public List<Integer> storingBeyond(Resource resource) {
+        public List<Integer> storing(String resource, int from) {
             return List.of();
         }
 
@@ -62,8 +61,8 @@ public interface CopyReports {
     /** False if the broker may store partitions that it does not know of. */
     boolean isExhaustive(int broker);
 
-    /** The brokers that store a partition beyond the resource's last one, because a restore has undone its growth. */
-    List<Integer> storingBeyond(Resource resource);
+    /** The brokers with a copy that the log may have forgotten, of a partition of that name with the number {@code from} or a higher one. */
+    List<Integer> storing(String resource, int from);
 
     /** By broker, in ascending order. */
     Map<Integer, CopyReport> copies(PartitionState partition);

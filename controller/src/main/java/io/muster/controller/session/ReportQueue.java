@@ -8,6 +8,7 @@ import io.muster.controller.decide.handover.ElectByPosition;
 import io.muster.controller.decide.handover.ReportLostReplicas;
 import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.handover.ReportReleased;
+import io.muster.controller.decide.handover.ReportWritten;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.decide.suspicion.ReportLeads;
 import io.muster.controller.submit.Errors;
@@ -102,6 +103,11 @@ final class ReportQueue {
         return lost.isEmpty() || add(new ReportLostReplicas(broker, epoch, lost), size(lost));
     }
 
+    /** False if too many wait. */
+    boolean written(List<PartitionRefs> written) {
+        return written.isEmpty() || add(new ReportWritten(broker, epoch, written), size(written));
+    }
+
     /** Null until the first report of lost replicas is committed. */
     @Nullable
     LossesRecorded lossesRecorded() {
@@ -189,6 +195,14 @@ final class ReportQueue {
                 all.addAll(more.ready());
             }
             return new Report(new ReportReady(broker, epoch, List.copyOf(all), List.of()), size);
+        }
+        if (first.command() instanceof ReportWritten written) {
+            List<PartitionRefs> all = new ArrayList<>(written.written());
+            while (next() instanceof ReportWritten more) {
+                size += waiting.removeFirst().bytes();
+                all.addAll(more.written());
+            }
+            return new Report(new ReportWritten(broker, epoch, all), size);
         }
         if (first.command() instanceof ChangeReadySets changes) {
             List<ReadyChange> all = new ArrayList<>(changes.changes());

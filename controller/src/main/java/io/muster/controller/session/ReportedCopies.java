@@ -4,7 +4,6 @@ import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.List;
@@ -42,9 +41,9 @@ public final class ReportedCopies {
             }
 
             @Override
-            public List<Integer> storingBeyond(Resource resource) {
+            public List<Integer> storing(String resource, int from) {
                 return sessions.entrySet().stream()
-                        .filter(each -> each.getValue().storesBeyond(resource))
+                        .filter(each -> each.getValue().stores(resource, from))
                         .map(Map.Entry::getKey)
                         .sorted()
                         .toList();

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.muster.controller.Rig;
+import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.SetPolicy;
 import io.muster.controller.duties.HandOverEnd;
+import io.muster.controller.rpc.admin.StatusSummary;
 import io.muster.controller.runtime.ControllerSettings;
+import io.muster.log.v1.StateKind;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.ElectLeaderRequest;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +50,33 @@ class ControllerMetricsTest {
                         .timer()
                         .count())
                 .isOne();
+    }
+
+    @Test
+    void anUncleanElectionIsCountedAndShownForAnHour() {
+        StatusSummary summary = new StatusSummary(rig.controller, () -> rig.nowNs);
+        rig.extra = summary;
+        rig.lead();
+        Rig.Client only = rig.client(2);
+        rig.ask(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("d")
+                .setPartitions(2)
+                .setReplicas(1)
+                .setStateKind(StateKind.STATE_DURABLE)
+                .build()));
+        rig.client(3);
+        only.die();
+        rig.pass(50);
+        rig.ask(new ElectLeader(ElectLeaderRequest.newBuilder()
+                .setResource("d")
+                .setAllPartitions(true)
+                .setUnclean(true)
+                .build()));
+
+        assertThat(registry.get("muster.unclean.elections").counter().count()).isEqualTo(2);
+        assertThat(summary.describe(rig.log.image()).getUncleanElections()).contains("d/0, d/1");
+        rig.wallOffMs += 3_600_000;
+        assertThat(summary.describe(rig.log.image()).getUncleanElections()).isEmpty();
     }
 
     @Test

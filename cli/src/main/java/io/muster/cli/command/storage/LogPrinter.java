@@ -229,6 +229,17 @@ abstract class LogPrinter implements Consumer<Item>, AutoCloseable {
                     "eligible",
                     Arrays.toString(before.brokersIn(before.eligibleMask())),
                     Arrays.toString(after.brokersIn(after.eligibleMask())));
+            changed(
+                    line,
+                    "missing",
+                    Arrays.toString(before.brokersIn(before.missingMask())),
+                    Arrays.toString(after.brokersIn(after.missingMask())));
+            changed(
+                    line,
+                    "unflushed",
+                    Arrays.toString(before.brokersIn(before.unflushedMask())),
+                    Arrays.toString(after.brokersIn(after.unflushedMask())));
+            changed(line, "written", before.isWritten(), after.isWritten());
             changed(line, "releasing", name(before.releasing()), name(after.releasing()));
             changed(line, "next", name(before.target()), name(after.target()));
             changed(line, "phase", before.phase(), after.phase());

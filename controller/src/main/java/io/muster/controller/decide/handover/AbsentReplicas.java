@@ -18,18 +18,17 @@ final class AbsentReplicas {
     private AbsentReplicas() {}
 
     /**
-     * True if broker {@code id} was not among the last ready and eligible replicas of a partition with a {@link RecoveryMark}, and has had time
+     * True if broker {@code id} was not among the last ready and eligible replicas of a partition, and has had time
      * to return. One of those would have registered after an unclean stop, later than the last write.
      *
+     * @param returnedId one of the last ready replicas, which has returned after an unclean stop
      * @param writtenEpoch the leader epoch of the newest reported write
      */
-    static boolean maySkip(MetadataImage image, PartitionState state, int id, long writtenEpoch, long clockMs) {
+    static boolean maySkip(
+            MetadataImage image, PartitionState state, int id, int returnedId, long writtenEpoch, long clockMs) {
         Broker absent = image.broker(id).orElse(null);
-        Broker returned = image.broker(state.target()).orElse(null);
-        if (absent == null
-                || returned == null
-                || !absent.isFenced()
-                || !DataIds.hasStoppedUncleanly(returned.dataId())) {
+        Broker returned = image.broker(returnedId).orElse(null);
+        if (absent == null || returned == null || !absent.isFenced()) {
             return false;
         }
         if (DataIds.hasStoppedUncleanly(absent.dataId())

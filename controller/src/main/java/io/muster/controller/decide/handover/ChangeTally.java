@@ -1,10 +1,15 @@
 package io.muster.controller.decide.handover;
 
 import io.muster.controller.decide.Sentences;
+import io.muster.log.v1.Record;
+import io.muster.log.v1.UncleanElectionRecord;
 import io.muster.metadata.image.PartitionState;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** What one decision does to leaderships, counted, and told in a sentence. Not thread-safe. */
@@ -17,7 +22,7 @@ public final class ChangeTally {
     private int preparing;
     private int ownerless;
     private int finished;
-    private int unclean;
+    private final SortedSet<Integer> uncleanSlots = new TreeSet<>();
     private final List<String> uncleanNames = new ArrayList<>();
 
     private int recovered;
@@ -37,19 +42,27 @@ public final class ChangeTally {
     }
 
     void unclean(PartitionState state) {
-        if (unclean++ < NAMED) {
+        if (uncleanSlots.add(state.slot()) && uncleanSlots.size() <= NAMED) {
             uncleanNames.add(state.name());
         }
     }
 
     /** The partitions with an unclean election, the first few by name; empty if there are none. */
     String uncleanPartitions() {
-        return unclean == 0 ? "" : Sentences.some(uncleanNames, unclean);
+        return uncleanSlots.isEmpty() ? "" : Sentences.some(uncleanNames, uncleanSlots.size());
+    }
+
+    Optional<Record> uncleanRecord() {
+        return uncleanSlots.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Record.newBuilder()
+                        .setUncleanElection(UncleanElectionRecord.newBuilder().addAllSlots(uncleanSlots))
+                        .build());
     }
 
     /** The clause that records unclean elections in the history; empty if there were none. */
     public String uncleanElections() {
-        return unclean == 0
+        return uncleanSlots.isEmpty()
                 ? ""
                 : "unclean election of " + uncleanPartitions() + ", with possible loss of the newest data";
     }

@@ -41,8 +41,10 @@ public record CorrectReplicas(int id, long epoch, List<CopyReport> reports) impl
             return false;
         }
         if (report.getAwaitsCorrection()) {
-            return state.isComplete(id)
-                    && image.broker(id).filter(Broker::isFenced).isPresent();
+            // An unfenced broker may have been elected since it sent the report.
+            return state.expectsFiles(id)
+                    && (report.getLeaderEpoch() == state.leaderEpoch()
+                            || image.broker(id).filter(Broker::isFenced).isPresent());
         }
         return report.getPresence() == CopyReport.Presence.STORED
                 && state.resource().isReplicated()
@@ -63,7 +65,7 @@ public record CorrectReplicas(int id, long epoch, List<CopyReport> reports) impl
                 continue;
             }
             if (report.getAwaitsCorrection()) {
-                transitions.lostCopies().undeclared(state, id);
+                transitions.lostCopies().lacksFiles(state, id);
                 missing.add(state.name());
             } else {
                 transitions.lostCopies().found(state, id);
@@ -74,7 +76,7 @@ public record CorrectReplicas(int id, long epoch, List<CopyReport> reports) impl
             return Decision.nothing(false);
         }
         String sentence = Sentences.join(
-                clause("must catch up, because it does not store", missing),
+                clause("is not ready, because it has no files of", missing),
                 clause("is a replica again, because it stores", found));
         return new Decision<>(
                 Decision.cause(CauseKind.READY_CHANGE, Decision.actor(id), Sentences.begin(sentence)),

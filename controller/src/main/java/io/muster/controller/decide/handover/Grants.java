@@ -128,11 +128,11 @@ public final class Grants {
         if (next == NONE && (unreadyToo || noReplicaMayLead(s))) {
             next = choice.unready(s, NONE);
         }
+        if (next == NONE && blocker != Blocker.NONE && transitions.lostCopies().recover(s)) {
+            return true;
+        }
         if (next == NONE) {
             next = unclean(s, NONE);
-        }
-        if (next == NONE && blocker == Blocker.NO_READY_REPLICA) {
-            next = transitions.lostCopies().recover(s);
         }
         if (next == NONE) {
             return false;

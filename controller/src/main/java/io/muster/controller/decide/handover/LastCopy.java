@@ -27,8 +27,19 @@ final class LastCopy {
                 && (needsChoice(image, before) || after.leader() != before.target())) {
             return before;
         }
-        PartitionState next = RecoveryMark.keep(image, before, keepLast(image, evidence, before, after));
+        if (isUncleanGrant(image, before, after)
+                && !before.resource().policy().failures().getUncleanElection()) {
+            return before;
+        }
+        PartitionState next = LastComplete.keep(image, before, keepLast(image, evidence, before, after));
         return allowsDrops(image, evidence, before, next) ? next : withDropped(before, next);
+    }
+
+    /** A replica without the data leads only by policy, or once {@link LostCopies} has made it ready on consent or on evidence. */
+    private static boolean isUncleanGrant(MetadataImage image, PartitionState before, PartitionState after) {
+        return after.leader() != NONE
+                && !before.isComplete(after.leader())
+                && Blocker.of(image, before) != Blocker.NONE;
     }
 
     /**

@@ -29,8 +29,8 @@ final class LostCopies {
             return s;
         }
         PartitionState marked = owner == FormerOwner.STOPPED_UNCLEANLY
-                ? RecoveryMark.set(transitions.image(), s, id)
-                : RecoveryMark.clear(transitions.image(), s, id);
+                ? LastComplete.stoppedUncleanly(transitions.image(), s, id)
+                : LastComplete.without(transitions.image(), s, id);
         return owner == FormerOwner.DATA_GONE ? forget(marked, id) : distrust(marked, id);
     }
 
@@ -114,30 +114,44 @@ final class LostCopies {
         after(keepsPlace ? FormerOwner.DATA_INCOMPLETE : FormerOwner.DATA_GONE, s, id);
     }
 
-    /** Like {@link #missing}, but the application has reported no loss: it may never have written the partition. */
-    void undeclared(PartitionState s, int id) {
-        PartitionState marked = RecoveryMark.set(transitions.image(), s, id);
-        if (s.resource().isReplicated()) {
+    /**
+     * The broker has started without the files, and the application has reported no loss. They may be undeclared, never written or not
+     * mounted, so the replica keeps its place.
+     */
+    void lacksFiles(PartitionState s, int id) {
+        if (s.leader() == id) {
+            transitions.grants().revoke(s, NONE);
+        }
+        PartitionState marked = LastComplete.lacksFiles(transitions.image(), transitions.now(s.slot()), id);
+        if (s.resource().isReplicated() || s.isRemoving(id)) {
             distrust(marked, id);
         } else {
             forget(marked, id);
         }
     }
 
-    /** The replica to elect because no disk has more of a partition with an empty ready set; {@link PartitionState#NONE} if that is unknown. */
-    int recover(PartitionState s) {
-        if (!RecoveryMark.isSet(transitions.image(), s)) {
-            return NONE;
+    /** Grants a partition that no ready replica can lead, if the reports justify a {@link RestartElection}. */
+    boolean recover(PartitionState s) {
+        LastComplete last = LastComplete.of(transitions.image(), s);
+        if (last.isEmpty()) {
+            return false;
         }
-        PartitionEdit newest = s.edit();
-        transitions.newestCopy().afterRestart(s).forEach(id -> newest.ready(id, true));
-        int next = choice.ready(newest.build());
-        if (next != NONE) {
-            transitions
-                    .tally()
-                    .recovered(() -> s.name() + ": " + transitions.newestCopy().describeReplicas(s));
+        RestartElection election = transitions.restartElection();
+        RestartElection.Winners winners = election.of(s, last);
+        PartitionEdit candidates = clearReady(s, s.edit());
+        winners.brokers().forEach(id -> candidates.ready(id, true));
+        int next = choice.ready(candidates.build());
+        if (next == NONE) {
+            return false;
         }
-        return next;
+        transitions.tally().recovered(() -> s.name() + ": " + election.describeReplicas(s));
+        if (winners.isClean()) {
+            transitions.putUnprotected(s.edit().ready(next, true).build());
+            transitions.grants().grantTo(transitions.now(s.slot()), next);
+        } else {
+            electUnclean(s, next);
+        }
+        return true;
     }
 
     /** Lists a copy that a restore has forgotten, as a replica that is not ready. */
@@ -159,6 +173,7 @@ final class LostCopies {
         boolean isRestored = Blocker.of(transitions.image(), s) == Blocker.UNCONFIRMED;
         transitions.putUnprotected(clearReady(s, s.edit())
                 .ready(holder, true)
+                .written(s.isWritten() && transitions.reportedCopy(s, holder).hasEntries())
                 .target(isRestored ? holder : s.target())
                 .build());
     }

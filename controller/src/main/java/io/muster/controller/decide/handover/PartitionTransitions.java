@@ -9,13 +9,16 @@ import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.LeaderChoice;
+import io.muster.log.v1.PassedOverRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionChanges;
 import io.muster.metadata.image.PartitionState;
-import java.util.HashSet;
+import io.muster.metadata.record.Feature;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,13 +40,14 @@ public final class PartitionTransitions {
     private final Set<Integer> silent;
 
     private @Nullable NewestCopy newestCopy;
+    private @Nullable RestartElection restartElection;
 
     public PartitionTransitions(MetadataImage image, DecisionContext context) {
         this.image = image;
         this.context = context;
         this.brokers = new BrokerIndex(image, context.rules());
         brokers.setSetbacks(context.evidence().setbacks());
-        this.silent = new HashSet<>(context.hold().excluded());
+        this.silent = new TreeSet<>(context.hold().excluded());
         silent.forEach(id -> brokers.setLive(id, false));
         this.changes = new PartitionChanges(image);
         Adoption adoption = new Adoption(brokers, context.clockMs());
@@ -77,6 +81,17 @@ public final class PartitionTransitions {
             newestCopy = new NewestCopy(image, brokers, context);
         }
         return newestCopy;
+    }
+
+    RestartElection restartElection() {
+        if (restartElection == null) {
+            restartElection = new RestartElection(image, context);
+        }
+        return restartElection;
+    }
+
+    ReportedCopy reportedCopy(PartitionState state, int broker) {
+        return ReportedCopy.finder(context.copies(), state).apply(broker);
     }
 
     public Evidence evidence() {
@@ -158,13 +173,22 @@ public final class PartitionTransitions {
         return changes.isEmpty();
     }
 
-    /** The partition changes as records: one or none. */
+    /** The partition changes, and how their elections were unusual; empty if nothing changed. */
     public List<Record> records() {
-        return changes.isEmpty()
-                ? List.of()
-                : List.of(Record.newBuilder()
-                        .setPartitionChanges(changes.toRecord())
+        List<Record> records = new ArrayList<>();
+        if (!changes.isEmpty()) {
+            records.add(
+                    Record.newBuilder().setPartitionChanges(changes.toRecord()).build());
+        }
+        if (!changes.isEmpty() && Feature.ELECTION_RECORDS.isIn(image.formatLevel())) {
+            tally.uncleanRecord().ifPresent(records::add);
+            if (!passedOver().isEmpty()) {
+                records.add(Record.newBuilder()
+                        .setPassedOver(PassedOverRecord.newBuilder().addAllBrokers(silent))
                         .build());
+            }
+        }
+        return records;
     }
 
     /** What happened to leaderships, for a sentence: "100 partitions moved to 2 brokers"; empty if nothing did. */

@@ -76,16 +76,19 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
         int holder = wanted.get(0);
         NewestCopy newest = transitions.newestCopy();
         boolean isChosen = state.target() == holder && state.isReady(holder);
-        newest.newerThan(state, holder).filter(copy -> !isChosen).ifPresent(copy -> {
+        newest.riskOf(state, holder, wanted).filter(risk -> !isChosen).ifPresent(risk -> {
             throw refused(
                     ErrorCode.FAILED_PRECONDITION,
                     state.name(),
-                    "it would continue from broker " + holder + ", but " + copy
-                            + " has a newer copy; name that broker first, or accept the loss with 'muster partitions elect "
-                            + state.name() + " --unclean --to " + holder + "'");
+                    "it would continue from broker " + holder + ", but " + risk
+                            + "; name the broker with the newest copy first, or confirm this one with 'muster partitions elect "
+                            + state.name() + " --unclean --to " + holder + "' and retry");
         });
         boolean isClean =
                 state.isReady(holder) && newest.afterRestore(state).doubt().isEmpty();
+        if (!isClean && !isChosen) {
+            transitions.tally().unclean(state);
+        }
         transitions
                 .lostCopies()
                 .relocate(state, wanted.stream().mapToInt(Integer::intValue).toArray(), holder);

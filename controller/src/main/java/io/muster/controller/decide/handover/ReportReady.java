@@ -111,7 +111,7 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
      * Passes each partition with the leader epoch at which it was prepared; earlier versions send none, and their reports count as
      * current. False if the decision is full before all is done.
      */
-    private static boolean forEach(
+    static boolean forEach(
             List<PartitionRefs> refs, PartitionTransitions transitions, ObjLongConsumer<PartitionState> action) {
         for (PartitionRefs ref : refs) {
             Resource resource =

@@ -3,7 +3,6 @@ package io.muster.controller.decide.resource;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.PieceLimits;
-import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.error.ErrorCode;
@@ -53,15 +52,7 @@ public record AlterResource(AlterResourceRequest request) implements AdminComman
             return Decision.nothing(CreateResource.reply(image, old, -1));
         }
         checkCount(old, wanted);
-        List<Integer> holders = context.copies().storingBeyond(old);
-        if (!holders.isEmpty()) {
-            throw new MusterException(
-                    ErrorCode.FAILED_PRECONDITION,
-                    refused(
-                            "it had more partitions before the quorum was restored or recovered, and new ones would overwrite their data on "
-                                    + Sentences.brokers(holders)
-                                    + "; stop each of these brokers, move that data away, and start it again"));
-        }
+        ForgottenData.check(image, context, old, old.partitions(), this::refused);
         AffinityChecks.problem(image, old.withPartitions(wanted)).ifPresent(problem -> {
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, refused(problem));
         });

@@ -70,6 +70,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
         AffinityChecks.problem(image, resource).ifPresent(problem -> {
             throw new MusterException(ErrorCode.FAILED_PRECONDITION, refused(problem));
         });
+        ForgottenData.check(image, context, resource, 0, this::refused);
         long replicas = (long) resource.planned() * resource.replicationFactor();
         ClusterRoom.problemWithOneMore(image.resourceCount())
                 .or(() -> ClusterRoom.problem(resource, resource.planned(), replicas, image))

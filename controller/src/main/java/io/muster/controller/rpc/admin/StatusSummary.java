@@ -1,6 +1,7 @@
 package io.muster.controller.rpc.admin;
 
 import io.muster.controller.decide.operation.OperationProgress;
+import io.muster.controller.explain.DataProblems;
 import io.muster.controller.explain.ReplicaShortage;
 import io.muster.controller.lease.BrokenLink;
 import io.muster.controller.liveness.BrokerLiveness;
@@ -49,6 +50,7 @@ public final class StatusSummary implements LogListener {
     private final LongSupplier nanoClock;
     private final BrokerWeights weights = new BrokerWeights();
     private final Map<Kind, Long> sinceMs = new EnumMap<>(Kind.class);
+    private final RecentUncleanElections uncleanElections = new RecentUncleanElections();
     private RecentChanges changes = new RecentChanges();
     private volatile long controllerSinceMs;
 
@@ -61,6 +63,7 @@ public final class StatusSummary implements LogListener {
     @Override
     public synchronized void onApplied(Applied applied, long term) {
         changes.add(applied);
+        uncleanElections.add(applied);
         for (Kind kind : PartitionProblems.KINDS) {
             if (PartitionProblems.count(applied.after(), kind) == 0) {
                 sinceMs.remove(kind);
@@ -96,6 +99,8 @@ public final class StatusSummary implements LogListener {
                 .setControllerSinceMs(controllerSinceMs)
                 .setFencingHold(controller.liveness().failures().hold().description())
                 .setReplicaShortage(ReplicaShortage.describe(image))
+                .setMissingFiles(DataProblems.missingFiles(image))
+                .setForgottenCopies(DataProblems.forgottenCopies(image))
                 .putAllWeights(weights.of(image, nanoClock.getAsLong()))
                 .setCommitWaitMs(TimeUnit.NANOSECONDS.toMillis(controller.commitWaitNs(nanoClock.getAsLong())))
                 .setLeaseMs(liveness.leaseMs())
@@ -201,6 +206,7 @@ public final class StatusSummary implements LogListener {
         Map<Kind, Long> since;
         synchronized (this) { // briefly: the log's thread waits for this lock
             changes.describe(status);
+            status.setUncleanElections(uncleanElections.describe(observation.nowMs()));
             since = Map.copyOf(sinceMs);
         }
 

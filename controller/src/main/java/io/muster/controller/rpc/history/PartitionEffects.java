@@ -27,6 +27,9 @@ final class PartitionEffects {
             differ(effects, "epoch", Long.toString(old.leaderEpoch()), Long.toString(now.leaderEpoch()));
             differ(effects, "ready", list(old.readyBrokers()), list(now.readyBrokers()));
             differ(effects, "eligible", of(old, old.eligibleMask()), of(now, now.eligibleMask()));
+            differ(effects, "missing", of(old, old.missingMask()), of(now, now.missingMask()));
+            differ(effects, "unflushed", of(old, old.unflushedMask()), of(now, now.unflushedMask()));
+            differ(effects, "written", Boolean.toString(old.isWritten()), Boolean.toString(now.isWritten()));
             differ(effects, "replicas", list(old.replicas()), list(now.replicas()));
             differ(effects, "adding", of(old, old.addingMask()), of(now, now.addingMask()));
             differ(effects, "removing", of(old, old.removingMask()), of(now, now.removingMask()));

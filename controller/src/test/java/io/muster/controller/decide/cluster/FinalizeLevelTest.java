@@ -87,8 +87,10 @@ class FinalizeLevelTest {
         assertThat(decider.image().formatLevel()).isEqualTo(2);
         assertThat(decider.run(to(2)).getMessage()).contains("already at format level 2");
         assertRefused(decider, to(1), ErrorCode.FAILED_PRECONDITION, "cannot be downgraded to 1");
-        assertThat(decider.run(to(0, voter(1, 6), voter(2, 6), voter(3, 6))).getMessage())
-                .startsWith("The format level is 6 (was 2): ");
+        int newest = LogCodec.NEWEST_LEVEL;
+        assertThat(decider.run(to(0, voter(1, newest), voter(2, newest), voter(3, newest)))
+                        .getMessage())
+                .startsWith("The format level is " + newest + " (was 2): ");
     }
 
     @Test

@@ -107,6 +107,6 @@ class ConfirmedCopiesTest {
         reports.has(Presence.ABSENT, 2);
         c.decider.run(new GrantLeaderless());
         assertThat(c.at(0).leader()).isEqualTo(1);
-        assertThat(c.decider.sentence()).contains("unclean election");
+        assertThat(c.decider.sentence()).contains("d/0: broker 1 (no data), broker 2 (no data)");
     }
 }

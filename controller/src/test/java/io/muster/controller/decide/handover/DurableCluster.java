@@ -3,6 +3,7 @@ package io.muster.controller.decide.handover;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.cluster.BeginGeneration;
+import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.AlterResource;
@@ -21,6 +22,7 @@ import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.LostReplica;
 import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.ReassignPartitionRequest;
+import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.StartOperationRequest;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -125,6 +127,19 @@ final class DurableCluster {
     boolean prepareFails(int id, int partition) {
         return decider.run(new ReportReady(
                 id, decider.epoch(id), List.of(), List.of(refs(partition).build())));
+    }
+
+    /** Broker 1 reports a write of the first partition. */
+    boolean written(long leaderEpoch) {
+        return decider.run(new ReportWritten(
+                1,
+                decider.epoch(1),
+                List.of(refs(0).addLeaderEpochs(leaderEpoch).build())));
+    }
+
+    /** A new process registers, and stays fenced. */
+    void register(Registration process) {
+        decider.run(new RegisterBroker(process, false));
     }
 
     /** Declares that the broker has lost its data of the first partition; the acknowledged offset. */

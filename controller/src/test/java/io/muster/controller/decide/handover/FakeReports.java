@@ -3,7 +3,6 @@ package io.muster.controller.decide.handover;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CopyReport.Presence;
 import io.muster.rpc.v1.LastSeenState;
@@ -42,6 +41,7 @@ final class FakeReports implements Evidence, CopyReports {
 
     void endsAt(int broker, long epoch, long position) {
         has(Presence.STORED, broker);
+        positions.removeIf(earlier -> earlier.getBrokerId() == broker);
         positions.add(ReplicaPosition.newBuilder()
                 .setBrokerId(broker)
                 .setLastEpoch(epoch)
@@ -61,7 +61,7 @@ final class FakeReports implements Evidence, CopyReports {
     }
 
     @Override
-    public List<Integer> storingBeyond(Resource resource) {
+    public List<Integer> storing(String resource, int from) {
         return List.of();
     }
 

@@ -28,6 +28,7 @@ import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.CopyReport.Presence;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -240,6 +241,7 @@ class LastCopyTest {
         c.start(OperationKind.DRAIN, 3, false);
         c.restore(c.decider.image());
         c.unfence(3);
+        new FakeReports(c).has(Presence.STORED, 3);
 
         c.reassign(0, 3);
 
@@ -460,6 +462,8 @@ class LastCopyTest {
         DurableCluster c = placedOn(1, 2);
         c.restore(c.decider.image());
         IntStream.of(1, 2, 3, 4).forEach(c::unfence);
+        IntStream.of(1, 2, 3, 4)
+                .forEach(id -> c.decider.run(new RecordInventory(id, c.decider.epoch(id), List.of(), false)));
         c.pause(false);
         c.decider.balance();
 
@@ -515,6 +519,7 @@ class LastCopyTest {
         c.restore(c.decider.image());
         c.unfence(2);
         c.unfence(4);
+        new FakeReports(c).has(Presence.STORED, 4);
 
         c.reassign(0, 4, 2);
         assertRefused(
@@ -551,6 +556,7 @@ class LastCopyTest {
         for (Runnable way : ways) {
             c.restore(backup);
             c.unfence(3);
+            new FakeReports(c).has(Presence.STORED, 3);
             assertRefused(c.decider, new ElectLeader(unclean(0).build()), ErrorCode.FAILED_PRECONDITION, "'--to'");
 
             way.run();

@@ -199,10 +199,10 @@ class RegisterBrokerTest {
     @Test
     void aVersionThatCannotReadTheLogIsRefused() {
         Registration record = Decider.record(9).toBuilder()
-                .setMinFormatLevel(7)
-                .setMaxFormatLevel(9)
+                .setMinFormatLevel(98)
+                .setMaxFormatLevel(99)
                 .build();
-        assertRefused(decider, new RegisterBroker(record, false), ErrorCode.FAILED_PRECONDITION, "7 to 9");
+        assertRefused(decider, new RegisterBroker(record, false), ErrorCode.FAILED_PRECONDITION, "98 to 99");
     }
 
     @Test

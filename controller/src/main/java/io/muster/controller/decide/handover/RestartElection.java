@@ -1,0 +1,152 @@
+package io.muster.controller.decide.handover;
+
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.Evidence;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.rpc.v1.CopyReport.Presence;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which replica may lead without consent after the {@link LastComplete} ones have restarted. Only an unclean stop explains a shorter
+ * copy; missing files never do. Not thread-safe; lives for one decision.
+ */
+final class RestartElection {
+
+    /**
+     * @param brokers any of them may lead; empty if the partition must wait
+     * @param isClean they were complete, and have lost nothing as far as Muster can tell
+     */
+    record Winners(List<Integer> brokers, boolean isClean) {
+        static final Winners NONE = new Winners(List.of(), false);
+    }
+
+    private final MetadataImage image;
+    private final CopyReports reports;
+    private final long clockMs;
+    private final boolean isAnyBrokerDown;
+
+    RestartElection(MetadataImage image, DecisionContext context) {
+        this.image = image;
+        this.reports = context.copies();
+        this.clockMs = context.clockMs();
+        this.isAnyBrokerDown = isAnyDown(image, context.evidence());
+    }
+
+    private static boolean isAnyDown(MetadataImage image, Evidence evidence) {
+        for (Broker broker : image.brokers()) {
+            if (!evidence.isResponding(broker.id())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    Winners of(PartitionState state, LastComplete last) {
+        IntFunction<ReportedCopy> copies = ReportedCopy.finder(reports, state);
+        List<Integer> returned = last.intact().stream()
+                .filter(id -> hasFilesAgain(state, copies.apply(id)))
+                .toList();
+        if (!returned.isEmpty()) {
+            return new Winners(returned, true);
+        }
+        List<ReportedCopy> all = Arrays.stream(state.replicas())
+                .filter(reports::hasReported)
+                .mapToObj(copies)
+                .toList();
+        // A replica that was opened empty may have been filled by replication since, so its presence proves nothing.
+        if (state.readyCount() > 0
+                || (all.size() < state.replicaCount() && !maySkipAbsent(state, last, all))
+                || (state.resource().isReplicated() && !all.stream().allMatch(ReportedCopy::hasAnswered))) {
+            return Winners.NONE;
+        }
+        List<ReportedCopy> holders =
+                all.stream().filter(copy -> !copy.isEmpty(state)).toList();
+        return holders.isEmpty() ? withoutData(state, last, all) : newest(state, last, all, holders);
+    }
+
+    /** A position outranks the list of stored partitions. Without one the list counts, because no {@code prepare} has created the files. */
+    private static boolean hasFilesAgain(PartitionState state, ReportedCopy copy) {
+        return state.resource().isReplicated()
+                ? copy.hasEntries()
+                : state.isMissing(copy.broker())
+                        && copy.report().getPresence() != Presence.WITHDRAWN
+                        && copy.mayHaveData();
+    }
+
+    private Winners withoutData(PartitionState state, LastComplete last, List<ReportedCopy> all) {
+        if (!reports.copies(state).keySet().stream().allMatch(state::hasReplica)) {
+            return Winners.NONE; // an orphan may be the only copy
+        }
+        if (!all.stream().allMatch(copy -> copy.end().hasPosition())) {
+            // It was never written, or the lists are partial. In the second case only the last complete replicas have
+            // every write.
+            return last.intact().isEmpty() ? new Winners(last.unflushed(), false) : new Winners(last.intact(), true);
+        }
+        boolean mayStart = state.isWritten()
+                ? isLossExplained(state, last, all)
+                : !isAnyBrokerDown || all.stream().anyMatch(ReportedCopy::mayHaveData);
+        return mayStart ? new Winners(brokers(all), false) : Winners.NONE;
+    }
+
+    private static Winners newest(
+            PartitionState state, LastComplete last, List<ReportedCopy> all, List<ReportedCopy> holders) {
+        if (!isLossExplained(state, last, all)) {
+            return Winners.NONE;
+        }
+        if (!holders.stream().allMatch(copy -> copy.end().hasPosition())) {
+            return state.replicaCount() == 1 && holders.get(0).mayHaveData()
+                    ? new Winners(brokers(holders), false)
+                    : Winners.NONE;
+        }
+        ReportedCopy best = Collections.max(holders, ReportedCopy.BY_POSITION);
+        return new Winners(
+                brokers(holders.stream().filter(copy -> !best.isNewerThan(copy)).toList()), false);
+    }
+
+    /** True if at most unflushed writes are lost: all last complete replicas stopped uncleanly, and one still has data or all have their files. */
+    private static boolean isLossExplained(PartitionState state, LastComplete last, List<ReportedCopy> all) {
+        List<ReportedCopy> unflushed =
+                all.stream().filter(copy -> last.contains(copy.broker())).toList();
+        return last.intact().isEmpty()
+                && (unflushed.stream().anyMatch(copy -> !copy.isEmpty(state))
+                        || unflushed.stream().allMatch(copy -> copy.mayHaveData() && !state.isMissing(copy.broker())));
+    }
+
+    /** Only if one of the last complete replicas still has its log: otherwise far more than the unflushed writes could be lost. */
+    private boolean maySkipAbsent(PartitionState state, LastComplete last, List<ReportedCopy> reported) {
+        long writtenEpoch = reported.stream()
+                .mapToLong(copy -> copy.end().getLastEpoch())
+                .max()
+                .orElse(0);
+        List<Integer> returned = brokers(reported.stream()
+                .filter(copy ->
+                        last.unflushed().contains(copy.broker()) && copy.end().hasPosition() && copy.mayHaveData())
+                .toList());
+        return !returned.isEmpty()
+                && Arrays.stream(state.replicas())
+                        .filter(id -> !reports.hasReported(id))
+                        .allMatch(id -> !last.contains(id)
+                                && returned.stream()
+                                        .allMatch(other -> AbsentReplicas.maySkip(
+                                                image, state, id, other, writtenEpoch, clockMs)));
+    }
+
+    private static List<Integer> brokers(List<ReportedCopy> copies) {
+        return copies.stream().map(ReportedCopy::broker).toList();
+    }
+
+    String describeReplicas(PartitionState state) {
+        return Arrays.stream(state.replicas())
+                .mapToObj(ReportedCopy.finder(reports, state))
+                .map(copy ->
+                        reports.hasReported(copy.broker()) ? copy.describe() : "broker " + copy.broker() + " (down)")
+                .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,62 @@
+package io.muster.controller.decide.resource;
+
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Sentences;
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.record.Feature;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** Keeps new durable partitions from starting empty in the place of partitions that a restore has forgotten. Stateless. */
+final class ForgottenData {
+    private ForgottenData() {}
+
+    /**
+     * @param from the number of the first new partition
+     * @param refused makes a message of a clause
+     * @throws MusterException FAILED_PRECONDITION if a running broker has such data; OVERLOADED until the brokers that may have it report
+     */
+    static void check(
+            MetadataImage image, DecisionContext context, Resource resource, int from, UnaryOperator<String> refused) {
+        if (resource.stateKind() != StateKind.STATE_DURABLE) {
+            return;
+        }
+        List<Integer> holders = new ArrayList<>(context.copies().storing(resource.name(), from));
+        List<Integer> awaited = new ArrayList<>();
+        if (Feature.FORGOTTEN_COPIES.isIn(image.formatLevel())) {
+            for (Broker broker : image.brokers()) {
+                if (Generation.lacksInventory(image, broker) || hasForgotten(broker, resource.name(), from)) {
+                    awaited.add(broker.id());
+                }
+            }
+            holders.retainAll(awaited); // the others have orphans of a resource that was deleted
+        }
+        if (!holders.isEmpty()) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    refused.apply(
+                            "the metadata has lost partitions of this name, and new ones would overwrite their data on "
+                                    + Sentences.brokers(holders)
+                                    + "; stop each of these brokers, move that data away, and start it again"));
+        }
+        if (!awaited.isEmpty()) {
+            throw new MusterException(
+                    ErrorCode.OVERLOADED,
+                    refused.apply("data that the metadata has lost may be on " + Sentences.brokers(awaited)
+                            + "; retry when each has started, or remove it with 'muster brokers remove'"));
+        }
+    }
+
+    private static boolean hasForgotten(Broker broker, String name, int from) {
+        return broker.inventory().getForgottenList().stream()
+                .anyMatch(copies -> copies.getResource().equals(name)
+                        && copies.getPartitions(copies.getPartitionsCount() - 1) >= from);
+    }
+}

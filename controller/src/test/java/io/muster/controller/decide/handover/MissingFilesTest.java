@@ -1,0 +1,220 @@
+package io.muster.controller.decide.handover;
+
+import static io.muster.metadata.image.PartitionState.NONE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.PieceLimits;
+import io.muster.controller.decide.UncleanElections;
+import io.muster.controller.decide.membership.RecordDataId;
+import io.muster.controller.explain.DataProblems;
+import io.muster.metadata.image.DataIds;
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.CopyReport;
+import io.muster.rpc.v1.CopyReport.Presence;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The brokers have stopped, the highest id first. Of three replicated copies, 1 and 2 were the last ready ones; otherwise only 1. */
+class MissingFilesTest {
+    private final List<PartitionState> unclean = new ArrayList<>();
+    private DurableCluster cluster;
+    private FakeReports reports;
+    private int starts;
+
+    private void stopWritten() {
+        DurableCluster running = DurableCluster.replicated(3, 1);
+        assertThat(running.written(running.at(0).leaderEpoch())).isTrue();
+        stop(running);
+    }
+
+    private void stop(DurableCluster running) {
+        cluster = running;
+        cluster.decider.onApplied(applied -> unclean.addAll(UncleanElections.ofWritten(applied)));
+        for (int id = cluster.at(0).replicaCount(); id > 0; id--) {
+            cluster.decider.run(new RecordDataId(id, cluster.decider.epoch(id), "data"));
+            cluster.kill(id);
+        }
+        reports = new FakeReports(cluster);
+    }
+
+    private void restart(int id, boolean isUnclean, boolean seesFiles) {
+        String dataId = cluster.decider.broker(id).dataId();
+        cluster.kill(id);
+        cluster.decider.advance(3_600_000);
+        cluster.register(Decider.record(id, "", 100, "restart-" + starts++).toBuilder()
+                .setDataId(isUnclean ? DataIds.afterUncleanStop(dataId, "" + starts) : dataId)
+                .build());
+        if (!seesFiles) {
+            cluster.report(
+                    id, CopyReport.newBuilder().setPresence(Presence.MISSING).setAwaitsCorrection(true));
+            reports.has(Presence.MISSING, id);
+        }
+        cluster.unfence(id);
+    }
+
+    private int leader() {
+        cluster.decider.run(new GrantLeaderless());
+        return cluster.at(0).leader();
+    }
+
+    @Test
+    void aWrittenPartitionWaitsForItsFilesAndResumesWhenOneCompleteCopyReturns() {
+        stopWritten();
+        List.of(1, 2, 3).forEach(id -> restart(id, false, false));
+        List.of(1, 2, 3).forEach(id -> reports.endsAt(id, 0, 0));
+        assertThat(leader()).isEqualTo(NONE);
+        assertThat(DataProblems.missingFiles(cluster.decider.reloaded()))
+                .contains("files of d/0 are missing on brokers 1, 2");
+
+        reports.endsAt(3, 5, 10);
+        assertThat(leader()).as("it was not complete").isEqualTo(NONE);
+
+        reports.silent.add(2);
+        reports.endsAt(1, 5, 20);
+        assertThat(leader()).isEqualTo(1);
+        assertThat(cluster.at(0).isWritten()).isTrue();
+        assertThat(unclean).isEmpty();
+        assertThat(DataProblems.missingFiles(cluster.decider.image())).isEmpty();
+    }
+
+    @Test
+    void anUncleanStopBeforeTheLastWriteExplainsNothing() {
+        DurableCluster running = DurableCluster.replicated(3, 1);
+        running.written(running.at(0).leaderEpoch());
+        List.of(1, 2, 3)
+                .forEach(id -> running.decider.run(
+                        new RecordDataId(id, running.decider.epoch(id), DataIds.afterUncleanStop("data", "old"))));
+        stop(running);
+        List.of(1, 2).forEach(id -> restart(id, false, false));
+        restart(3, false, true);
+        List.of(1, 2).forEach(id -> reports.endsAt(id, 0, 0));
+        reports.endsAt(3, 5, 10);
+
+        assertThat(leader()).isEqualTo(NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPowerCutExplainsEmptyLogsButNotMissingOnes(boolean seesFiles) {
+        stopWritten();
+        List.of(1, 2, 3).forEach(id -> restart(id, true, seesFiles));
+        List.of(1, 2, 3).forEach(id -> restart(id, true, true)); // prepare has created the files
+        List.of(1, 2, 3).forEach(id -> reports.endsAt(id, 0, 0));
+
+        assertThat(leader() != NONE).isEqualTo(seesFiles);
+        assertThat(cluster.at(0).isWritten()).isEqualTo(!seesFiles);
+        assertThat(unclean).hasSize(seesFiles ? 1 : 0);
+    }
+
+    @Test
+    void afterAPowerCutOneCompleteReplicaWithDataIsEnoughButAllMustReport() {
+        stopWritten();
+        List.of(1, 2).forEach(id -> restart(id, true, false));
+        restart(3, true, true);
+        reports.endsAt(1, 5, 10);
+        reports.endsAt(3, 5, 12);
+        assertThat(leader()).isEqualTo(NONE);
+
+        reports.endsAt(2, 0, 0);
+        assertThat(leader()).isEqualTo(3);
+    }
+
+    @Test
+    void filesThatReturnAfterAnUncleanStopMayBeShort() {
+        stopWritten();
+        List.of(1, 2).forEach(id -> restart(id, false, false));
+        restart(1, true, true);
+        reports.endsAt(1, 5, 8);
+        assertThat(leader()).isEqualTo(NONE);
+
+        reports.endsAt(2, 5, 10);
+        assertThat(leader()).isEqualTo(2);
+    }
+
+    @Test
+    void consentToAnEmptyCopyIsCountedAndForgetsTheWrite() {
+        stopWritten();
+        long oldEpoch = cluster.at(0).leaderEpoch();
+        List.of(1, 2, 3).forEach(id -> restart(id, false, false));
+        cluster.elect(DurableCluster.unclean(0).setTo(3));
+
+        assertThat(unclean).hasSize(1);
+        assertThat(cluster.written(oldEpoch)).isFalse();
+        assertThat(cluster.at(0).isWritten()).isFalse();
+    }
+
+    @Test
+    void aLeaderThatFindsItsLogEmptyHandsOver() {
+        cluster = DurableCluster.replicated(3, 1);
+        PartitionState led = cluster.at(0);
+        CopyReport.Builder empty =
+                CopyReport.newBuilder().setPresence(Presence.MISSING).setAwaitsCorrection(true);
+        assertThat(cluster.report(led.leader(), empty.setLeaderEpoch(led.leaderEpoch() - 1)))
+                .isFalse();
+
+        cluster.report(led.leader(), empty.setLeaderEpoch(led.leaderEpoch()));
+        cluster.decider.agentsWork();
+
+        assertThat(cluster.at(0).leader()).isNotIn(NONE, led.leader());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withoutPositionsTheLastReadyReplicaLeadsIfNobodyListsThePartition(boolean allowsUnclean) {
+        stop(new DurableCluster(3, 1, 2));
+        int last = cluster.at(0).readyBrokers()[0];
+        int stale = cluster.at(0).replica(1 - cluster.at(0).indexOf(last));
+        reports.silent.add(cluster.spare());
+        reports.has(Presence.ABSENT, stale);
+        restart(stale, false, true);
+        cluster.pause(true);
+        if (allowsUnclean) {
+            cluster.allowUncleanElections();
+        }
+        restart(last, false, false);
+        cluster.pause(false);
+
+        assertThat(leader()).isEqualTo(last);
+        assertThat(unclean).isEmpty();
+    }
+
+    @Test
+    void withoutPositionsAListedStaleCopyMakesItWaitUntilTheFilesReturn() {
+        stop(new DurableCluster(2, 1, 2));
+        restart(2, false, true);
+        restart(1, false, false);
+        assertThat(leader()).isEqualTo(NONE);
+
+        reports.has(Presence.STORED, 1);
+        restart(1, false, true);
+        assertThat(leader()).isEqualTo(1);
+    }
+
+    @Test
+    void theUndeclaredSourceOfAMoveIsNotDropped() {
+        cluster = new DurableCluster(2, 1, 1);
+        int source = cluster.at(0).leader();
+        cluster.reassign(0, cluster.spare());
+        cluster.kill(source);
+        cluster.report(
+                source, CopyReport.newBuilder().setPresence(Presence.MISSING).setAwaitsCorrection(true));
+
+        assertThat(cluster.at(0).isMissing(source)).isTrue();
+    }
+
+    @Test
+    void noDecisionCanGrantAStaleReplica() {
+        stopWritten();
+        cluster.unfence(3);
+        PartitionTransitions transitions =
+                new PartitionTransitions(cluster.decider.image(), new DecisionContext(0, PieceLimits.BYTES));
+        transitions.put(cluster.at(0).edit().ready(3, true).leader(3).build());
+
+        assertThat(transitions.isEmpty()).isTrue();
+    }
+}
