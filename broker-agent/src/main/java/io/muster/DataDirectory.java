@@ -102,7 +102,9 @@ public final class DataDirectory {
      * were moved or deleted while this broker was down. It only logs those that the metadata may not know about: after a restore, or if the
      * directory was used with another {@code log.dir}. It also keeps those of a resource that has a partition without a leader.
      *
-     * <p>The list must be complete. A ready replica of a durable partition that is not in it must catch up before it leads.
+     * <p>Pass a complete list. A ready replica of a durable partition that is not in it catches up with another complete replica. If there is
+     * none, it leads if its {@linkplain io.muster.agent.Workload#position position} shows data, or if no broker has or is known to have had any.
+     * Otherwise the partition waits for its files.
      */
     public synchronized DataDirectory stored(Collection<Partition> partitions) {
         stored = List.copyOf(partitions);

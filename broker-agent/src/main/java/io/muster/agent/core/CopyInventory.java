@@ -3,6 +3,7 @@ package io.muster.agent.core;
 import io.muster.agent.Partition;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CopyReport.Presence;
 import io.muster.rpc.v1.CopyUpdate;
@@ -28,6 +29,7 @@ final class CopyInventory {
     private final int me;
     private final LocalData data;
     private final LogBinding logBinding;
+    private final ForgottenCopies forgotten;
     /** Data that is kept although the image has no replica here. */
     private final Map<Partition, LocalCopy> unlisted = new HashMap<>();
 
@@ -42,7 +44,17 @@ final class CopyInventory {
         this.me = me;
         this.data = data;
         this.logBinding = logBinding;
+        this.forgotten = new ForgottenCopies(me, !data.dropsOrphans());
         this.isExhaustive = data.isDeclared();
+    }
+
+    /** Returns true if the forgotten copies have changed, so that every replica must take a step. */
+    boolean follow(MetadataImage image) {
+        return forgotten.follow(image);
+    }
+
+    ForgottenCopies forgotten() {
+        return forgotten;
     }
 
     /** A session begins. Returns the replicas that stop waiting, because a controller of an earlier release corrects nothing. */
@@ -60,6 +72,7 @@ final class CopyInventory {
         if (copy == null) {
             logBinding.durableReplicaAssigned();
             LocalCopy kept = unlisted.remove(replica.partition());
+            forgotten.removeUnlisted(replica.partition());
             copy = kept != null ? kept : new LocalCopy(isExhaustive ? Presence.ABSENT : Presence.UNDECLARED);
             replica.attach(copy);
         }
@@ -80,8 +93,8 @@ final class CopyInventory {
             if (!replicas.containsKey(partition)
                     && (!data.dropsOrphans() || leaderless.contains(partition.resourceId()))) {
                 LocalCopy copy = new LocalCopy(Presence.STORED);
-                unlisted.put(partition, copy);
-                report(partition, copy.report(partition));
+                keepUnlisted(partition, copy);
+                report(partition, named(partition, copy));
             } else {
                 LocalReplica replica = replicas.computeIfAbsent(partition, LocalReplica::new);
                 replica.foundStored(data.dropsOrphans()
@@ -140,13 +153,26 @@ final class CopyInventory {
                 && !replica.isAssigned()
                 && (replica.isGone() || replica.target().unconfirmed());
         if (isUnlisted && replica.isGone()) {
-            unlisted.put(replica.partition(), copy);
+            keepUnlisted(replica.partition(), copy);
         }
-        if (isUnlisted || copy.isInQuestion()) {
+        if (isUnlisted || (copy.isStored() && forgotten.contains(replica))) {
+            report(replica.partition(), named(replica.partition(), copy));
+        } else if (copy.isInQuestion()) {
             report(replica.partition(), copy.report(replica.partition()));
         } else if (reports.remove(replica.partition()) != null) {
             unsent.add(replica.partition());
         }
+    }
+
+    private void keepUnlisted(Partition partition, LocalCopy copy) {
+        unlisted.put(partition, copy);
+        forgotten.addUnlisted(partition);
+    }
+
+    private static CopyReport named(Partition partition, LocalCopy copy) {
+        return copy.report(partition).toBuilder()
+                .setResource(partition.resource())
+                .build();
     }
 
     /** The application has declared a failure of a partition that has no replica here. */
@@ -156,6 +182,7 @@ final class CopyInventory {
             copy.leftOpen(false);
             if (dataLost) {
                 copy.lost();
+                forgotten.removeUnlisted(partition);
                 report(partition, copy.report(partition));
             }
         }
@@ -182,7 +209,8 @@ final class CopyInventory {
 
     /** @param offset of the image that all replicas have followed; 0 if some have not */
     CopyUpdate takeUpdate(long offset) {
-        CopyUpdate.Builder update = CopyUpdate.newBuilder().setExhaustive(isExhaustive);
+        CopyUpdate.Builder update =
+                CopyUpdate.newBuilder().setExhaustive(isExhaustive).setOtherLogDir(!data.dropsOrphans());
         Iterator<Partition> next = unsent.iterator();
         while (next.hasNext() && update.getReportsCount() < REPORTS_PER_HEARTBEAT) {
             Partition partition = next.next();

@@ -16,7 +16,10 @@ final class LocalCopy {
 
     private boolean isUnconfirmed;
     private boolean isComplete;
+    private boolean expectsFiles;
+    private boolean awaitsFiles;
     private boolean awaitsCorrection;
+    private boolean isEmptyLog;
     private boolean isLeftOpen;
     private @Nullable LastSeenState lastSeen;
 
@@ -28,7 +31,9 @@ final class LocalCopy {
         state = now.hasReplica(me) ? now : null;
         isUnconfirmed = unconfirmed;
         isComplete = now.isComplete(me);
-        awaitsCorrection &= isComplete;
+        expectsFiles = now.expectsFiles(me);
+        awaitsFiles = now.isMissing(me);
+        awaitsCorrection &= expectsFiles && (!isEmptyLog || now.isWritten());
         if (!unconfirmed) {
             lastSeen = null;
         }
@@ -37,12 +42,17 @@ final class LocalCopy {
     void unassign() {
         state = null;
         isComplete = false;
+        expectsFiles = false;
+        awaitsFiles = false;
         awaitsCorrection = false;
     }
 
     /** The application has prepared the replica. That creates no data unless there is a source to get it from. */
     void prepared() {
-        if (state != null && !isUnconfirmed && (isComplete || state.leader() != PartitionState.NONE)) {
+        if (state != null
+                && !isUnconfirmed
+                && !awaitsCorrection
+                && (isComplete || state.leader() != PartitionState.NONE)) {
             presence = Presence.STORED;
         }
     }
@@ -75,11 +85,23 @@ final class LocalCopy {
 
     /** Returns true if the image relies on data that the application has not declared. */
     boolean checkMissing() {
-        awaitsCorrection = presence == Presence.ABSENT && isComplete && state != null && state.leaderEpoch() > 0;
+        awaitsCorrection = presence == Presence.ABSENT && expectsFiles && state != null && state.leaderEpoch() > 0;
         if (awaitsCorrection) {
             presence = Presence.MISSING;
         }
         return awaitsCorrection;
+    }
+
+    /** The application has opened an empty log. The image may have changed since it was asked. */
+    void foundEmpty() {
+        isEmptyLog = true;
+        awaitsCorrection = isComplete && state != null && state.isWritten();
+        presence = Presence.MISSING;
+    }
+
+    /** The metadata waits for this replica's files to return. */
+    boolean awaitsFiles() {
+        return awaitsFiles;
     }
 
     void stopAwaitingCorrection() {
@@ -120,7 +142,9 @@ final class LocalCopy {
     /** True if an election may depend on this replica's report. */
     boolean isInQuestion() {
         return awaitsCorrection
-                || (state != null && state.leader() == PartitionState.NONE && (isUnconfirmed || !mayHaveData()));
+                || (state != null
+                        && state.leader() == PartitionState.NONE
+                        && (isUnconfirmed || awaitsFiles || !mayHaveData()));
     }
 
     CopyReport report(Partition partition) {

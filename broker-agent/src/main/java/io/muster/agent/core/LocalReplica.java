@@ -215,6 +215,9 @@ final class LocalReplica {
         if (validity != ReplicaValidity.CURRENT) {
             return onlyIf(mayPrepare(standing), CallbackKind.PREPARE);
         }
+        if (awaitsCorrection()) {
+            return Optional.empty();
+        }
         if (owesView(standing, nowNs)) {
             return Optional.of(CallbackKind.REPLICAS_CHANGED);
         }
@@ -252,17 +255,24 @@ final class LocalReplica {
      * which it would have to be repeated, unless the application may need it to become ready or healthy.
      *
      * <p>That of a replicated partition only opens the data, which is needed to report its position. But while the image relies on missing
-     * data, no {@code prepare} may create an empty copy: after a crash, the application would declare it as stored.
+     * data, no {@code prepare} may create an empty copy: after a crash, the application would declare it as stored. Without positions,
+     * the same holds while the metadata waits for the files to return.
      */
     private boolean mayPrepare(Standing standing) {
         boolean wouldBeRepeated = target.copiesInPrepare() && !target.isReady() && standing.awaitsUnfencing();
         boolean onlyOpens = replication != null && copy != null && copy.mayHaveData();
-        boolean hidesLoss = validity == ReplicaValidity.LOST || (copy != null && copy.awaitsCorrection());
+        boolean hidesLoss = validity == ReplicaValidity.LOST
+                || awaitsCorrection()
+                || (replication == null && copy != null && copy.awaitsFiles());
         return standing.registered()
                 && !standing.leaving()
                 && (!target.unconfirmed() || onlyOpens)
                 && !hidesLoss
                 && !wouldBeRepeated;
+    }
+
+    private boolean awaitsCorrection() {
+        return copy != null && copy.awaitsCorrection();
     }
 
     private boolean owesView(Standing standing, long nowNs) {
@@ -299,7 +309,7 @@ final class LocalReplica {
         preparedAtEpoch = target.leaderEpoch();
         noteProperties();
         if (replication != null) {
-            replication.outdateView();
+            replication.reopen();
         }
     }
 
@@ -326,7 +336,11 @@ final class LocalReplica {
             case LEAD -> enter(failure == null ? ReplicaPhase.LEADING : ReplicaPhase.STANDBY);
             case RELEASE -> enter(ReplicaPhase.STANDBY);
             case DROP -> enter(ReplicaPhase.EMPTY);
-            case REPLICAS_CHANGED -> Objects.requireNonNull(replication).told(failure);
+            case REPLICAS_CHANGED -> {
+                if (Objects.requireNonNull(replication).told(failure)) {
+                    Objects.requireNonNull(copy).foundEmpty();
+                }
+            }
             case BEFORE_RELEASE -> Objects.requireNonNull(ownership()).close();
             case PROPERTIES_CHANGED -> {}
         }
@@ -434,7 +448,11 @@ final class LocalReplica {
 
     /** The application has prepared the replica or declared it as stored, and has not failed to open it since. */
     boolean hasCopy() {
-        return isAssigned() && phase.hasData() && validity == ReplicaValidity.CURRENT && !failsToPrepare();
+        return isAssigned()
+                && phase.hasData()
+                && validity == ReplicaValidity.CURRENT
+                && !failsToPrepare()
+                && !awaitsCorrection();
     }
 
     boolean isPrepared() {

@@ -108,6 +108,7 @@ final class LocalReplicas {
             replicas.values().forEach(LocalReplica::distrustImage);
         }
         logWentBack = false;
+        inventory.follow(image);
         brokerWasAway(); // the batches in between may have removed a replica and added it again
         followedOffset = image.nextOffset();
         Set<LocalReplica> missing = new LinkedHashSet<>(replicas.values());
@@ -126,8 +127,11 @@ final class LocalReplicas {
         steps.makeRoom(nowNs);
         followedOffset = applied.after().nextOffset();
         List<Assignment> changes = assignments.changes(applied);
+        if (inventory.follow(applied.after())) {
+            changes.addAll(assignments.all(applied.after()));
+        }
         replicated
-                .withChangedBrokers(applied)
+                .indirectlyChanged(applied)
                 .forEach(state -> changes.add(AssignmentReader.read(state, applied.after())));
         stand(now, followAll(changes, nowNs), nowNs);
     }

@@ -236,6 +236,10 @@ final class PositionTracker implements ReplicationTracker {
         } else if (lowest > highWatermark) {
             checkNs = Math.min(checkNs, nowNs + SUSPENDED_CHECK_NS);
         }
+        if (highWatermark > 0 && !proposals.hasAcknowledged()) {
+            proposals.acknowledged();
+            wakeAgent.run();
+        }
         checkAt(checkNs);
     }
 

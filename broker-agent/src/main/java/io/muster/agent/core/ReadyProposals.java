@@ -67,6 +67,7 @@ public final class ReadyProposals {
     private ReadyState state;
     private volatile Required required = new Required(List.of(), false);
     private boolean hasChanged;
+    private volatile boolean hasAcknowledged;
     private @Nullable Supplier<RuntimeException> ended;
 
     /** Runs under the monitor after the image or the required replicas have changed. */
@@ -115,6 +116,11 @@ public final class ReadyProposals {
             evictions.clear();
         }
         deliverLater();
+    }
+
+    /** True if the high watermark has been above zero in this epoch. */
+    boolean hasAcknowledged() {
+        return hasAcknowledged;
     }
 
     /** True if there is something to send. */
@@ -250,6 +256,10 @@ public final class ReadyProposals {
 
     ReadyState state() {
         return state;
+    }
+
+    void acknowledged() {
+        hasAcknowledged = true;
     }
 
     boolean isEvicting(int id) {

@@ -26,6 +26,9 @@ final class ReplicaSteps {
     /** With more steps waiting, the next batch waits as well, or a fast feed would fill the memory. */
     private static final int MAX_DUE_STEPS = 10_000;
 
+    private static final String OVERWRITES_FORGOTTEN =
+            "prepare would overwrite a copy from lost history or another metadata log; stop the broker and move that data away";
+
     private final int me;
     private final Map<Partition, LocalReplica> replicas = new LinkedHashMap<>();
     private final Ownerships ownerships;
@@ -205,6 +208,9 @@ final class ReplicaSteps {
             calls.cancelPrepare(replica);
         }
         replica.resetIfFailed();
+        if (!replica.isAssigned() && inventory.forgotten().contains(replica)) {
+            replica.distrustImage();
+        }
         if (replica.forgetInsteadOfDrop()) {
             LOG.warn(
                     "Broker {}: {} is not assigned to this broker since the quorum was restored or recovered. Its"
@@ -214,7 +220,10 @@ final class ReplicaSteps {
         }
         calls.skipUnwanted(replica);
         CallbackKind next = admittedCall(replica, nowNs);
-        if (next == CallbackKind.PREPARE && calls.skipPrepare(replica)) {
+        if (next == CallbackKind.PREPARE && inventory.forgotten().blocks(replica)) {
+            retries.replicaFailed(replica, OVERWRITES_FORGOTTEN, nowNs);
+            next = null;
+        } else if (next == CallbackKind.PREPARE && calls.skipPrepare(replica)) {
             retries.succeeded(replica);
             next = admittedCall(replica, nowNs);
         }

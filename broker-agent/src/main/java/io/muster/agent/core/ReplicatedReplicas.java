@@ -10,6 +10,7 @@ import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.record.Feature;
 import io.muster.routes.Routes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -75,6 +77,10 @@ final class ReplicatedReplicas {
                 && state.leader() != PartitionState.NONE
                 && !state.isBelowMinReady()
                 && !state.isReady(host.nodeId()));
+        replication.awaitsFirstWrite(state != null
+                && !state.isWritten()
+                && !replica.target().unconfirmed()
+                && Feature.MISSING_FILES.isIn(host.image().formatLevel()));
         if (replica.isAssigned()) {
             all.add(replica);
         } else {
@@ -103,11 +109,12 @@ final class ReplicatedReplicas {
         }
     }
 
-    /** The partitions that have a replica on a broker whose process, state or endpoints the batch has changed. */
-    List<PartitionState> withChangedBrokers(Applied applied) {
+    /** The partitions that have a replica on a broker whose process, state or endpoints the batch has changed; all at a new format level. */
+    List<PartitionState> indirectlyChanged(Applied applied) {
         if (all.isEmpty()) {
             return List.of();
         }
+        boolean isNewLevel = applied.before().formatLevel() != applied.after().formatLevel();
         Set<Integer> changed = new HashSet<>();
         for (ImageDelta.BrokerChange change : applied.delta().brokers()) {
             Broker was = change.before();
@@ -120,11 +127,12 @@ final class ReplicatedReplicas {
                 changed.add(is.id());
             }
         }
-        return changed.isEmpty()
+        return changed.isEmpty() && !isNewLevel
                 ? List.of()
                 : all.stream()
                         .flatMap(replica -> stateOf(replica, applied.after()).stream())
-                        .filter(state -> Arrays.stream(state.replicas()).anyMatch(changed::contains))
+                        .filter(state ->
+                                isNewLevel || Arrays.stream(state.replicas()).anyMatch(changed::contains))
                         .toList();
     }
 
@@ -152,7 +160,10 @@ final class ReplicatedReplicas {
                 routes.leaderOf(resource, state.partition()).orElse(null),
                 routes.replicasOf(resource, state.partition()),
                 state.minReady());
-        return new ViewDelivery(view, mayNeedUncleanElection(image, state));
+        boolean expectsData = state.isWritten()
+                && state.isComplete(host.nodeId())
+                && Objects.requireNonNull(replica.replication()).isAsOpened();
+        return new ViewDelivery(view, mayNeedUncleanElection(image, state), expectsData);
     }
 
     private static boolean mayNeedUncleanElection(MetadataImage image, PartitionState state) {

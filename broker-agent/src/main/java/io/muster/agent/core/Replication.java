@@ -13,6 +13,12 @@ final class Replication {
     private final Partition partition;
     private boolean owesView;
     private boolean isDispensable;
+    private boolean isAsOpened;
+    private boolean awaitsFirstWrite;
+
+    /** The last ended leadership that acknowledged a write. */
+    private long writtenEpoch = LocalReplica.NONE;
+
     private String viewFailure = "";
     private @Nullable ViewDelivery telling;
     private @Nullable ReplicaPosition position;
@@ -32,6 +38,31 @@ final class Replication {
         position = null;
     }
 
+    /** A {@code prepare} begins. */
+    void reopen() {
+        outdateView();
+        isAsOpened = true;
+    }
+
+    /** True while the log has only what {@code prepare} found on the disk. */
+    boolean isAsOpened() {
+        return isAsOpened;
+    }
+
+    /** Whether the log can record the partition's first write, and has not. */
+    void awaitsFirstWrite(boolean awaits) {
+        awaitsFirstWrite = awaits;
+    }
+
+    /** True if this broker has acknowledged a write at {@code leaderEpoch} that the log should record. */
+    boolean owesFirstWrite(long leaderEpoch) {
+        return awaitsFirstWrite && writtenEpoch() == leaderEpoch;
+    }
+
+    private long writtenEpoch() {
+        return proposals != null && proposals.hasAcknowledged() ? proposalsEpoch : writtenEpoch;
+    }
+
     /** The image lets this broker lead at {@code epoch}. */
     void lead(int me, long epoch, ReadyState state, Executor completions) {
         if (proposals != null && epoch == proposalsEpoch) {
@@ -44,6 +75,7 @@ final class Replication {
     }
 
     void stopLeading() {
+        writtenEpoch = writtenEpoch();
         Ownership last = owner;
         if (proposals != null && last != null) {
             proposals.end(() -> ReadySetHandle.released(last));
@@ -80,10 +112,15 @@ final class Replication {
         telling = delivery;
     }
 
-    void told(@Nullable Throwable failure) {
+    /** Returns true if the log was found empty, so that the view is still owed. */
+    boolean told(@Nullable Throwable failure) {
+        ViewDelivery delivery = Objects.requireNonNull(telling);
+        isAsOpened &= !delivery.toldOfLeader();
+        owesView |= delivery.foundEmpty();
         viewFailure = failure == null ? "" : failure.toString();
-        position = owesView ? null : Objects.requireNonNull(telling).report();
+        position = owesView ? null : delivery.report();
         telling = null;
+        return delivery.foundEmpty();
     }
 
     /** What to report for an unclean election; null if none can be needed. */

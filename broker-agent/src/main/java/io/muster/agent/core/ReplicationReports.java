@@ -1,11 +1,14 @@
 package io.muster.agent.core;
 
 import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.ReadyChange;
 import io.muster.rpc.v1.ReplicaPosition;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 
-/** What heartbeats report about replicated partitions: a leader's proposals, and positions for an unclean election. Not thread-safe. */
+/** What heartbeats report about replicated partitions: a leader's proposals and first writes, and positions for an unclean election. Not thread-safe. */
 final class ReplicationReports {
     /** No further changes are added to a heartbeat beyond this; their reasons are the application's and may be long. */
     private static final int CHANGE_BYTES_MAX = 1 << 19;
@@ -15,6 +18,7 @@ final class ReplicationReports {
 
     private final ReportList proposals = new ReportList();
     private final ReportList positions = new ReportList();
+    private final ReportList written = new ReportList();
 
     void update(LocalReplica replica, Standing standing) {
         Replication replication = replica.replication();
@@ -27,15 +31,22 @@ final class ReplicationReports {
         }
         proposals.update(replica, standing.mayLead() && wanted != null && wanted.hasProposal());
         positions.update(replica, standing.registered() && replica.isAssigned() && replication.position() != null);
+        written.update(replica, standing.registered() && owesFirstWrite(replica));
+    }
+
+    private static boolean owesFirstWrite(LocalReplica replica) {
+        return Objects.requireNonNull(replica.replication())
+                .owesFirstWrite(replica.target().leaderEpoch());
     }
 
     boolean hasUnsent() {
-        return proposals.hasUnsent() || positions.hasUnsent();
+        return proposals.hasUnsent() || positions.hasUnsent() || written.hasUnsent();
     }
 
     void repeatAll() {
         proposals.repeatAll();
         positions.repeatAll();
+        written.repeatAll();
     }
 
     void fill(Heartbeat.Builder heartbeat, long nowNs) {
@@ -51,6 +62,14 @@ final class ReplicationReports {
                 }
             }
         } while (proposals.hasUnsent() && bytes < CHANGE_BYTES_MAX);
+        Map<Long, PartitionRefs.Builder> byResource = new LinkedHashMap<>();
+        for (LocalReplica replica : written.take(POSITIONS_MAX, nowNs)) {
+            if (owesFirstWrite(replica)) { // the list may be behind the image
+                Reports.add(replica.partition(), byResource)
+                        .addLeaderEpochs(replica.target().leaderEpoch());
+            }
+        }
+        byResource.values().forEach(heartbeat::addWritten);
         for (LocalReplica replica : positions.take(POSITIONS_MAX, nowNs)) {
             ReplicaPosition position =
                     Objects.requireNonNull(replica.replication()).position();

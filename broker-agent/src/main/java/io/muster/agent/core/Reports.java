@@ -205,7 +205,7 @@ final class Reports {
         byResource.values().forEach(refs -> out.accept(refs.build()));
     }
 
-    private static PartitionRefs.Builder add(Partition partition, Map<Long, PartitionRefs.Builder> byResource) {
+    static PartitionRefs.Builder add(Partition partition, Map<Long, PartitionRefs.Builder> byResource) {
         return byResource
                 .computeIfAbsent(
                         partition.resourceId(), id -> PartitionRefs.newBuilder().setResourceId(id))

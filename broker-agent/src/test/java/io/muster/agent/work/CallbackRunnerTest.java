@@ -167,7 +167,8 @@ class CallbackRunnerTest {
         PreparationHandle preparation =
                 kind == CallbackKind.PREPARE ? new PreparationHandle(partition, Map.of(), each -> {}) : null;
         ViewDelivery view = kind == CallbackKind.REPLICAS_CHANGED
-                ? new ViewDelivery(new ReplicaView(partition, new Follower(1, 1, 1, 1), null, List.of(), 1), false)
+                ? new ViewDelivery(
+                        new ReplicaView(partition, new Follower(1, 1, 1, 1), null, List.of(), 1), false, false)
                 : null;
         Callback callback = new Callback(
                 nextId++, kind, partition, new Named(partition), Duration.ofSeconds(5), preparation, view, Map.of());
