@@ -42,9 +42,6 @@ class ProseTest {
     private static final List<Exemption> EXEMPTIONS = List.of(
             new Exemption("MigrateOperatorFences", 1, "a released log format marks these fences only in the reason"),
             new Exemption("Plan", 1, "plan files and controllers of released versions state problems only as text"),
-            new Exemption("Circumstances", 1, "it checks that the history tells people of each unclean election"),
-            new Exemption(
-                    "MoveInvariants", 1, "it checks that the history tells people when a hold passes over a broker"),
             new Exemption("RestartPlan", 1, "it removes the final period of a quoted reason"),
             new Exemption("CallFailure", 8, "messages of gRPC and the JDK"),
             new Exemption("Refusals", 1, "a message of the JDK"),

@@ -2,7 +2,6 @@ package io.muster.testkit.invariant;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.controller.decide.FencingHold;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
@@ -11,6 +10,7 @@ import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.record.Feature;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,11 +37,18 @@ final class MoveInvariants {
      */
     private final Map<Integer, Map<String, Integer>> places = new HashMap<>();
 
-    private BiPredicate<Applied, Integer> wasSilent =
-            (applied, broker) -> applied.batch().getCause().getSentence().contains(FencingHold.PASSED_OVER);
+    private BiPredicate<Applied, Integer> wasSilent = MoveInvariants::mayBePassedOver;
 
     MoveInvariants(Tally tally) {
         this.tally = tally;
+    }
+
+    /** Below format level 7, the log does not record it. */
+    private static boolean mayBePassedOver(Applied applied, int broker) {
+        return !Feature.ELECTION_RECORDS.isIn(applied.before().formatLevel())
+                || applied.batch().getRecordsList().stream()
+                        .anyMatch(record ->
+                                record.getPassedOver().getBrokersList().contains(broker));
     }
 
     void confirmSilenceWith(BiPredicate<Applied, Integer> observed) {

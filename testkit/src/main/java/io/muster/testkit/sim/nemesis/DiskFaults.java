@@ -80,6 +80,33 @@ final class DiskFaults {
         return true;
     }
 
+    /** Sometimes the brokers restart once more before the files return. */
+    boolean hideFiles() {
+        List<Integer> ids = random.nextBoolean() ? List.of(victims.anyBroker()) : List.copyOf(cluster.liveBrokers());
+        if (cluster.isRehearsal()
+                || ids.stream()
+                        .allMatch(id -> cluster.data().files().hideable(id).isEmpty())) {
+            return false;
+        }
+        // If all brokers restart, those without files may have the last ready replicas.
+        for (int stopped : random.nextBoolean() ? cluster.liveBrokers() : Set.<Integer>of()) {
+            restart(stopped);
+        }
+        for (int id : ids) {
+            restart(id);
+            cluster.trace(() -> "broker " + id + " does not see its files");
+            cluster.data().files().hide(id);
+            if (random.nextInt(3) == 0) {
+                round.within(15_000, () -> restart(id));
+            }
+            round.within(30_000, () -> {
+                cluster.returnFiles(id);
+                cluster.start(id);
+            });
+        }
+        return true;
+    }
+
     /** Only if the log has the broker's data id; nothing else reveals this loss. */
     boolean loseUnflushedWrites() {
         int id = victims.anyBroker();

@@ -87,10 +87,12 @@ public enum FaultKind {
     RESTORE,
     /** The majority of the voters is lost, and the quorum is recovered from one that was behind. */
     RECOVERY,
-    /** The voters are formatted again with the same cluster id. The brokers restart twice before a backup is restored. */
+    /** The voters are formatted again with the same cluster id. The brokers restart twice, and resources are created again, before a backup is restored. */
     REFORMAT,
     /** A broker restarts without the file of one partition, and with its old data id. */
     MISSING_PARTITION,
+    /** One broker, or all, restart without seeing their files, and with their old data ids. The files return at a later restart. */
+    UNSEEN_FILES,
     /** A broker restarts without its last writes, and with a new data id. */
     UNFLUSHED_WRITES,
     /** The links of a node go down for about a lease, again and again. */

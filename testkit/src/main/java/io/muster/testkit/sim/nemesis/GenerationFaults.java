@@ -1,10 +1,18 @@
 package io.muster.testkit.sim.nemesis;
 
+import io.muster.agent.Partition;
+import io.muster.controller.decide.request.AdminChange;
+import io.muster.controller.decide.resource.CreateResource;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.ChangeOptions;
+import io.muster.rpc.v1.CreateResourceReply;
+import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.world.DiskState;
+import io.muster.testkit.sim.world.SimDisk;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.StreamSupport;
@@ -69,29 +77,50 @@ final class GenerationFaults {
                 random.nextBoolean() ? backup : cluster.invariants().image();
         return random.nextInt(ONE_IN) == 0
                 && stopQuorum(() -> {
+                    MetadataImage lost = cluster.invariants().image();
+                    // A broker that declares no partitions may join any log.
+                    cluster.nodeIds().forEach(cluster::returnFiles);
                     cluster.reformat();
-                    restartBrokers(
-                            2,
-                            left,
-                            cluster.nodeIds().stream()
-                                    .filter(id -> cluster.node(id)
-                                            .machine()
-                                            .disk()
-                                            .dataLogId()
-                                            .isEmpty())
-                                    .toList());
+                    restartBrokers(2, left, lost);
                 });
     }
 
-    /** @param neverJoined the nodes without a log id; any data under their names was written by a clone */
-    private void restartBrokers(int times, MetadataImage left, List<Integer> neverJoined) {
+    /** An application declares its durable resources in the empty log. */
+    private void createAgain(MetadataImage lost) {
+        SimVoter controller = cluster.controller();
+        List<Resource> durable = StreamSupport.stream(lost.resources().spliterator(), false)
+                .filter(resource -> resource.stateKind() == StateKind.STATE_DURABLE)
+                .toList();
+        if (controller == null || durable.isEmpty()) {
+            return;
+        }
+        Resource old = victims.any(durable);
+        long offset = controller.image().nextOffset();
+        CreateResourceRequest request = CreateResourceRequest.newBuilder()
+                .setName(old.name())
+                .setPartitions(old.partitions())
+                .setReplicas(1)
+                .setStateKind(StateKind.STATE_DURABLE)
+                .setOptions(ChangeOptions.newBuilder().setExpectedOffset(offset))
+                .build();
+        // The simulated disks tell the two resources apart by their ids.
+        if (offset > 0 && !cluster.data().isKnown(new Partition(old.name(), offset, 0))) {
+            var unused = controller
+                    .unit()
+                    .submit(new AdminChange<>(
+                            new CreateResource(request), request.getOptions(), CreateResourceReply.class));
+        }
+    }
+
+    private void restartBrokers(int times, MetadataImage left, MetadataImage lost) {
         cluster.queue().after(RESTART_EVERY_NS, () -> {
             List<Integer> brokers =
                     cluster.nodeIds().stream().filter(cluster.shape()::isBroker).toList();
             if (times > 0) {
                 brokers.forEach(cluster::killWithCopies);
                 brokers.forEach(cluster::start);
-                restartBrokers(times - 1, left, neverJoined);
+                cluster.queue().after(RESTART_EVERY_NS / 2, () -> createAgain(lost));
+                restartBrokers(times - 1, left, lost);
                 return;
             }
             cluster.loseQuorum();
@@ -100,8 +129,9 @@ final class GenerationFaults {
                 // A broker without data may have joined the empty log. The operator resets it, as its error message
                 // says.
                 brokers.stream()
-                        .filter(id -> cluster.data().stored(id).isEmpty() || neverJoined.contains(id))
-                        .forEach(id -> cluster.node(id).machine().disk().clearDataLogId());
+                        .map(id -> cluster.node(id).machine().disk())
+                        .filter(disk -> disk.dataLogId().orElse(disk.durableLogId()) != lost.logId())
+                        .forEach(SimDisk::unbind);
                 cluster.beginGeneration(left);
                 brokers.forEach(cluster::start);
             });

@@ -180,6 +180,7 @@ public final class Nemesis {
             case FLAPPING_LINK -> links.flap();
             case MASS_ISOLATION -> links.isolateMany();
             case MISSING_PARTITION -> disks.loseFile();
+            case UNSEEN_FILES -> disks.hideFiles();
             case UNFLUSHED_WRITES -> disks.loseUnflushedWrites();
             case REFORMAT -> generations.reformat();
             case LOST_DATA_DISK -> disks.loseData();
@@ -240,6 +241,7 @@ public final class Nemesis {
             cluster.kill(node.id());
         }
         disks.heal(node.id());
+        cluster.returnFiles(node.id());
         SimProcess process = machine.process();
         if (process != null && process.isPaused()) {
             process.resume();

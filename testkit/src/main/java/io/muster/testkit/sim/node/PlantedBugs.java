@@ -31,6 +31,11 @@ public interface PlantedBugs extends QuorumBugs, WorkBugs {
         return clock;
     }
 
+    /** Whether a broker without a data directory remembers the log in which it has held durable replicas. */
+    default boolean remembersLog() {
+        return true;
+    }
+
     /** The clock of a controller. */
     default LongSupplier controllerClock(LongSupplier clock) {
         return clock;

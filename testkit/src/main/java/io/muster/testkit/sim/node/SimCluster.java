@@ -2,6 +2,7 @@ package io.muster.testkit.sim.node;
 
 import io.muster.agent.core.AgentSettings;
 import io.muster.agent.core.AgentSettingsBuilder;
+import io.muster.agent.core.LogMemory;
 import io.muster.agent.core.UnfinishedLead;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
@@ -96,8 +97,8 @@ public final class SimCluster {
         };
         checks.invariants().observe(application == null ? observer : observer.andThen(application::committed));
         checks.invariants()
-                .confirmSilenceWith(
-                        (applied, id) -> shared.decisions().wasSilent(applied, id) || isDead(applied.before(), id));
+                .confirmSilenceWith((applied, id) -> shared.decisions().wasDuringHold(applied)
+                        && (shared.decisions().wasSilent(applied, id) || isDead(applied.before(), id)));
         this.view = new ClusterView(world.queue(), checks.invariants(), nodes);
         for (int id = 1; id <= shape.nodes(); id++) {
             addNode(id);
@@ -376,6 +377,15 @@ public final class SimCluster {
         }
     }
 
+    /** Kills a broker that has started without its files. Its next process sees them again. */
+    public void returnFiles(int id) {
+        if (data().files().isHiding(id)) {
+            killWithCopies(id);
+            trace(() -> "the files of broker " + id + " return");
+            data().files().show(id);
+        }
+    }
+
     /** Kills all voters. None starts until {@link #beginGeneration}. */
     public void loseQuorum() {
         quorumLost = true;
@@ -399,7 +409,7 @@ public final class SimCluster {
             reformatted = false;
             nodes.changeLog();
         }
-        data().countRestore();
+        data().restored(left);
         startVoters(Generation.begin(generation, left, settings.clusterId()));
     }
 
@@ -407,6 +417,7 @@ public final class SimCluster {
     public void reformat() {
         trace(() -> "the voters are formatted again");
         reformatted = true;
+        data().reformatted();
         nodes.changeLog();
         startVoters(MetadataImage.EMPTY);
     }
@@ -449,6 +460,10 @@ public final class SimCluster {
                 .bootstrapServers(
                         nodes.ids().stream().map(SimCluster::endpointOf).toList())
                 .replicaLimit(node.replicaLimit())
+                .logMemory(
+                        bugs.remembersLog()
+                                ? new SimLogMemory(machine.disk(), features().has(SimFeature.DATA_IDS))
+                                : LogMemory.NONE)
                 .configured(node.version().isEmpty() ? configured : configured.with(BrokerKeys.VERSION, node.version()))
                 .diedLeading(List.copyOf(node.leadsUnderWay));
     }

@@ -79,6 +79,10 @@ final class SimDecisions {
         return brokers;
     }
 
+    boolean wasDuringHold(Applied applied) {
+        return unsteady.containsKey(Position.of(applied));
+    }
+
     boolean wasSilent(Applied applied, int broker) {
         return unsteady.getOrDefault(Position.of(applied), Set.of()).contains(broker);
     }

@@ -52,6 +52,7 @@ record Mix(
     private static final Set<SimFeature> INCIDENTAL = Set.of(
             SimFeature.TOKEN_FENCED,
             SimFeature.ORPHANS,
+            SimFeature.FORGOTTEN_COPIES,
             SimFeature.FORGOTTEN_BROKERS,
             SimFeature.GRACE,
             SimFeature.DECISIONS_IN_PIECES,

@@ -1,9 +1,11 @@
 package io.muster.testkit.sim.run;
 
+import io.muster.agent.Partition;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.decide.operation.FreeBrokerId;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.suspicion.ReleasePartition;
+import io.muster.log.v1.ResourceCopies;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
@@ -21,7 +23,10 @@ import io.muster.rpc.v1.FreeBrokerIdRequest;
 import io.muster.rpc.v1.ReleasePartitionRequest;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimVoter;
+import io.muster.testkit.sim.work.SimData;
+import io.muster.testkit.sim.work.SimFiles;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,11 +39,14 @@ import java.util.stream.StreamSupport;
 
 /**
  * An operator who follows the runbooks in the situations that Muster leaves to people: a restore, a durable partition without a ready
- * replica, and a broker that was removed. It skips their manual checks until Muster refuses to go on. Not thread-safe.
+ * replica, forgotten copies, and a broker that was removed. It skips their manual checks until Muster refuses to go on. Not thread-safe.
  */
 final class Runbook {
     private static final long EVERY_NS = 2_000_000_000L;
     private static final int UNCHECKED_RESUMES = 5;
+
+    /** Forgotten copies stay for a few inspections, so that other requests meet them. */
+    private static final int MOVES_AWAY_ONE_IN = 4;
 
     private final SimCluster cluster;
     private final SplittableRandom random;
@@ -88,7 +96,12 @@ final class Runbook {
                 confirm(image, resource);
             }
         }
-        withoutReadyReplica(image).forEach(state -> elect(image, state));
+        withoutReadyReplica(image).stream()
+                .filter(state -> !resumesByItself(state))
+                .forEach(state -> elect(image, state));
+        withForgottenCopies(image)
+                .filter(broker -> random.nextInt(MOVES_AWAY_ONE_IN) == 0)
+                .forEach(this::moveAway);
         for (int id : cluster.nodeIds()) {
             if (image.broker(id).isEmpty()) {
                 image.removedBroker(id).ifPresent(this::rebuild);
@@ -104,7 +117,46 @@ final class Runbook {
                 return Optional.of("resource " + resource.name() + " is still paused after a restore");
             }
         }
-        return withoutReadyReplica(image).stream().findFirst().map(state -> "no operator's election helps " + state);
+        return withoutReadyReplica(image).stream()
+                .findFirst()
+                .map(state -> (resumesByItself(state)
+                                ? "its files are back, and nobody leads "
+                                : "no operator's election helps ")
+                        + state)
+                .or(() -> withForgottenCopies(image)
+                        .findFirst()
+                        .map(broker -> "broker " + broker.id() + " has forgotten copies"));
+    }
+
+    /** The operator looks for missing files before accepting a loss, and expects no election to be needed once they are back. */
+    private boolean resumesByItself(PartitionState state) {
+        Partition partition = SimData.name(state);
+        SimFiles files = cluster.data().files();
+        return Arrays.stream(state.replicas()).anyMatch(id -> files.isHidden(partition, id))
+                || Arrays.stream(state.brokersIn(state.missingMask() & ~state.unflushedMask()))
+                        .anyMatch(id -> files.hasData(partition, id)
+                                && (state.resource().isReplicated() || files.isDeclared(partition, id)));
+    }
+
+    private static Stream<Broker> withForgottenCopies(MetadataImage image) {
+        return StreamSupport.stream(image.brokers().spliterator(), false)
+                .filter(broker -> broker.inventory().getForgottenCount() > 0);
+    }
+
+    private void moveAway(Broker broker) {
+        if (Generation.lacksInventory(cluster.invariants().image(), broker)) {
+            return;
+        }
+        int id = broker.id();
+        cluster.killWithCopies(id);
+        cluster.trace(() -> "the operator moves the forgotten copies of broker " + id + " away");
+        for (ResourceCopies copies : broker.inventory().getForgottenList()) {
+            copies.getPartitionsList()
+                    .forEach(number -> cluster.data()
+                            .files()
+                            .erase(new Partition(copies.getResource(), copies.getResourceId(), number), id));
+        }
+        cluster.start(id);
     }
 
     /** True if the resource is paused since a restore or a recovery, or a partition still has no chosen copy. */

@@ -179,6 +179,7 @@ public final class Simulation {
 
         cluster.invariants().checkAll();
         quiet(QUIET_SECONDS);
+        cluster.data().idle();
         if (application != null) {
             application.converged(cluster.view());
         }

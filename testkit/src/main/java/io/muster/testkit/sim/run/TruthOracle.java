@@ -9,6 +9,7 @@ import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.observed.Observation;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -24,6 +25,7 @@ import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.run.GroundTruth.BrokerFacts;
 import io.muster.testkit.sim.run.GroundTruth.PartitionFacts;
+import io.muster.testkit.sim.work.DataEvent;
 import io.muster.testkit.sim.work.SimFeature;
 import java.util.List;
 import java.util.Objects;
@@ -90,10 +92,16 @@ final class TruthOracle {
         boolean isOverQuota =
                 controller.image().sizeBytes() >= controller.unit().quota().bytes();
         require(!isOverQuota || has(report, "MusterMetadataQuota"), () -> "health omits the exhausted metadata quota");
-        // A full broker justifies the shortage; every other finding needs its own cause.
-        StatusReport others = status.getReplicaShortage().isEmpty() || !isAnyFull(controller.image())
-                ? report
-                : judge(status.toBuilder().clearReplicaShortage().build());
+        // A full broker justifies the shortage, and a restore the forgotten copies; every other finding needs its own
+        // cause.
+        ClusterStatus.Builder unexplained = status.toBuilder();
+        if (!status.getReplicaShortage().isEmpty() && isAnyFull(controller.image())) {
+            unexplained.clearReplicaShortage();
+        }
+        if (Generation.of(controller.image().nextOffset()) != Generation.FIRST) {
+            unexplained.clearForgottenCopies();
+        }
+        StatusReport others = judge(unexplained.build());
         for (Finding finding : others.getFindingsList()) {
             require(
                     hasCause(finding, world, isOverQuota),
@@ -251,6 +259,9 @@ final class TruthOracle {
                         .replication();
                 yield log.logEndIndex() > log.commitIndex();
             }
+            case "MusterUncleanElection" ->
+                cluster.data().events().containsKey(DataEvent.UNCLEAN_ELECTIONS)
+                        || cluster.data().events().containsKey(DataEvent.RESTORES);
             case "MusterMetadataQuota" -> isOverQuota;
             case "MusterOwnershipOverlap", "MusterDiskFull" -> false;
             default -> partitions.anyMatch(facts -> !facts.isHealthy() || facts.state.isMoving());

@@ -1,13 +1,12 @@
 package io.muster.testkit.sim.work;
 
 import com.google.protobuf.Message;
-import io.muster.log.v1.Cause;
-import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.ReassignPartitionRequest;
@@ -26,27 +25,41 @@ import org.jspecify.annotations.Nullable;
 public record Circumstances(@Nullable Message request, Set<Integer> silent) {
     public static final Circumstances NONE = new Circumstances(null, Set.of());
 
-    /** True if the batch says that it gives the partition to a replica that is not known to have the data. */
-    static boolean isUncleanElection(Applied applied, PartitionState before, PartitionState after) {
-        Cause cause = applied.batch().getCause();
-        boolean byOperator = !cause.getRequestId().isEmpty() || cause.getKind() == CauseKind.OPERATOR;
-        return cause.getSentence().contains("unclean election")
-                && ((after.leader() != PartitionState.NONE && !before.isComplete(after.leader()))
-                        || (byOperator && !Arrays.equals(before.readyBrokers(), after.readyBrokers())));
+    /** True if the partition is granted to a replica that was not complete, and no complete one remains. */
+    static boolean isElectionWithoutReady(Applied applied, PartitionState before, PartitionState after) {
+        return after.leaderEpoch() > before.leaderEpoch()
+                && before.leaderEpoch() > 0
+                && !Generation.isUnconfirmed(before, applied.offset())
+                && !before.isComplete(after.leader())
+                && Arrays.stream(before.readyBrokers()).noneMatch(after::isReady)
+                && (before.isMissing(after.leader()) || mayBeUnclean(applied, after));
+    }
+
+    /** Below format level 7, the log does not record it. */
+    private static boolean mayBeUnclean(Applied applied, PartitionState state) {
+        return !Feature.ELECTION_RECORDS.isIn(applied.before().formatLevel())
+                || applied.batch().getRecordsList().stream()
+                        .anyMatch(record ->
+                                record.getUncleanElection().getSlotsList().contains(state.slot()));
     }
 
     /** True if an operator has explicitly accepted that this change of a partition loses writes. */
     boolean acceptsLoss(Applied applied, PartitionState before, PartitionState after) {
         boolean isRequested = request instanceof ElectLeaderRequest election && election.getUnclean();
-        if (Generation.isUnconfirmed(before, applied.offset())
-                && (isRequested || request instanceof ReassignPartitionRequest)) {
-            return true;
+        if (Generation.isUnconfirmed(before, applied.offset())) {
+            return isRequested;
         }
-        return isUncleanElection(applied, before, after)
+        return isElectionWithoutReady(applied, before, after)
+                && mayBeUnclean(applied, after)
                 && (isRequested
                         || after.resource().policy().failures().getUncleanElection()
                         || Arrays.stream(before.replicas())
                                 .anyMatch(id -> isGivenUp(applied.before(), id) || isGivenUp(applied.after(), id)));
+    }
+
+    /** True if an operator names the replicas of a restored partition. */
+    boolean relocates(Applied applied, PartitionState before) {
+        return request instanceof ReassignPartitionRequest && Generation.isUnconfirmed(before, applied.offset());
     }
 
     /** True if the broker is being removed with {@code --accept-loss}. */

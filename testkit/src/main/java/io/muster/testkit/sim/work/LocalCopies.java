@@ -7,6 +7,7 @@ import io.muster.agent.Partition;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.testkit.invariant.Invariants;
@@ -80,6 +81,16 @@ final class LocalCopies {
 
     void beganPrepare(Partition partition) {
         prepared.put(partition.toString(), partition);
+        checkUntouched(partition, "prepares");
+    }
+
+    /** A process that has not heard of the new log yet still acts on the old one. */
+    private void checkUntouched(Partition partition, String verb) {
+        MetadataImage current = invariants.image();
+        if (host.image().logId() == current.logId()
+                && Generation.of(host.image().nextOffset()) == Generation.of(current.nextOffset())) {
+            cluster.checkUntouched(process.node(), partition, verb);
+        }
     }
 
     /**
@@ -207,6 +218,7 @@ final class LocalCopies {
 
     /** Deletes the copy. */
     void drop(Partition partition) {
+        checkUntouched(partition, "drops");
         Partition latest = prepared.remove(partition.toString());
         invariants.judge(
                 15,

@@ -113,9 +113,11 @@ public final class LocalLogs implements Workload {
 
     private void poll() {
         views.values().forEach(this::fetch);
-        if (!bugs.scriptsReplication() && polls++ / POLLS_PER_PERIOD % 3 != 2) {
+        if (!bugs.scriptsReplication()) {
+            boolean isIdle = polls++ / POLLS_PER_PERIOD % 3 == 2;
             for (Term term : terms.values()) {
-                if (term.ownership.readySet().hasMinimum()) {
+                // The first write causes a log entry, so it must not wait until the cluster is expected to be quiet.
+                if (term.ownership.readySet().hasMinimum() && (!isIdle || term.log.isEmpty())) {
                     term.write();
                 }
             }
@@ -231,7 +233,7 @@ public final class LocalLogs implements Workload {
             if (from < log.size()) {
                 cluster.of(view.partition()).truncate(machine(), from);
             }
-            log.addAll(more);
+            cluster.of(view.partition()).copy(machine(), more);
             fetch(view);
         }
     }

@@ -6,13 +6,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * The data of one durable partition: the last acknowledged write, and the copies on the brokers' disks. A copy is the number of the last
  * write that it contains. Not thread-safe.
  */
-final class PartitionData {
+final class PartitionData implements StoredPartition {
     private final SimWorld world;
     private final String file;
     /** Brokers that have a copy, or had one on a disk that was lost. */
@@ -26,6 +27,7 @@ final class PartitionData {
     /** Brokers that have lost the last acknowledged write in an unclean stop. */
     private final Set<Integer> unflushed = new HashSet<>();
 
+    private final Map<Integer, Long> hidden = new TreeMap<>();
     private long joinedEpoch;
     private long writes;
     /** The last acknowledged write; 0 if there is none, or an operator has given the data up. */
@@ -41,19 +43,60 @@ final class PartitionData {
 
     PartitionData(SimWorld world, Partition partition) {
         this.world = world;
-        this.file = partition.resourceId() + "/" + partition.number();
+        this.file = partition + "/" + partition.resourceId();
     }
 
     private Map<String, Long> disk(int broker) {
         return world.machine(broker).disk().files();
     }
 
-    boolean hasCopy(int broker) {
+    @Override
+    public boolean hasCopy(int broker) {
         return disk(broker).containsKey(file);
     }
 
-    /** True if there is an acknowledged write that must not be lost. */
-    boolean isWritten() {
+    @Override
+    public boolean hasData(int broker) {
+        return disk(broker).getOrDefault(file, 0L) > 0;
+    }
+
+    @Override
+    public void hide(int broker) {
+        hidden.put(broker, disk(broker).getOrDefault(file, 0L));
+        loseFile(broker);
+    }
+
+    @Override
+    public boolean isHidden(int broker) {
+        return hidden.containsKey(broker);
+    }
+
+    @Override
+    public void show(int broker) {
+        Long last = hidden.remove(broker);
+        if (last != null) {
+            brokers.add(broker);
+            missing.remove(broker);
+            disk(broker).put(file, last);
+        }
+    }
+
+    @Override
+    public void erase(int broker) {
+        hidden.remove(broker);
+        losing(broker);
+        delete(broker);
+    }
+
+    /** The brokers whose hidden files have every acknowledged write. */
+    List<Integer> hiddenCompleteCopies() {
+        return hidden.keySet().stream()
+                .filter(id -> isWritten() && hidden.getOrDefault(id, 0L) == acknowledged)
+                .toList();
+    }
+
+    @Override
+    public boolean isWritten() {
         return acknowledged != 0;
     }
 
@@ -114,6 +157,7 @@ final class PartitionData {
     void join(int follower, long leaderEpoch) {
         brokers.add(follower);
         missing.remove(follower);
+        hidden.remove(follower);
         unflushed.remove(follower);
         disk(follower).put(file, acknowledged);
         joined(leaderEpoch).add(follower);
@@ -135,6 +179,7 @@ final class PartitionData {
         unflushed.clear();
         brokers.addAll(replicas);
         missing.removeAll(replicas);
+        hidden.keySet().removeAll(replicas);
         replicas.forEach(id -> disk(id).put(file, acknowledged));
     }
 

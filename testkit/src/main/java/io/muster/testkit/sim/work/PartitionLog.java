@@ -9,9 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The logs of one replicated partition on all disks, by machine, and its acknowledged writes. Not thread-safe. */
-final class PartitionLog {
+final class PartitionLog implements StoredPartition {
     /** One write. All of its copies are the same object. */
     static final class Write {
         final long epoch;
@@ -37,6 +38,10 @@ final class PartitionLog {
     private final Partition partition;
     private final Invariants invariants;
     private final Map<Integer, List<Write>> logs = new TreeMap<>();
+    private final Map<Integer, List<Write>> hidden = new TreeMap<>();
+
+    /** The log has had time to record that there is an acknowledged write. */
+    private boolean isKnownWritten;
     /** The acknowledged writes that no later one covers. There is more than one only if two leaders have diverged. */
     private final List<Write> latest = new ArrayList<>();
 
@@ -62,8 +67,63 @@ final class PartitionLog {
         return logs.computeIfAbsent(machine, unused -> new ArrayList<>());
     }
 
-    boolean hasCopy(int machine) {
+    @Override
+    public boolean hasCopy(int machine) {
         return logs.containsKey(machine);
+    }
+
+    @Override
+    public boolean hasData(int machine) {
+        return !read(machine).isEmpty();
+    }
+
+    @Override
+    public boolean isWritten() {
+        return !latest.isEmpty();
+    }
+
+    void expectRecorded() {
+        isKnownWritten = isWritten();
+    }
+
+    void forgetRecorded() {
+        isKnownWritten = false;
+    }
+
+    boolean isKnownWritten() {
+        return isKnownWritten;
+    }
+
+    @Override
+    public void hide(int machine) {
+        hidden.put(machine, read(machine));
+        lose(machine);
+    }
+
+    @Override
+    public boolean isHidden(int machine) {
+        return hidden.containsKey(machine);
+    }
+
+    @Override
+    public void show(int machine) {
+        List<Write> log = hidden.remove(machine);
+        if (log != null) {
+            logs.put(machine, log);
+        }
+    }
+
+    @Override
+    public void erase(int machine) {
+        hidden.remove(machine);
+        lose(machine);
+    }
+
+    /** A follower appends the leader's entries. */
+    void copy(int machine, List<Write> more) {
+        if (open(machine).addAll(more)) {
+            hidden.remove(machine);
+        }
     }
 
     private List<Write> read(int machine) {
@@ -73,6 +133,7 @@ final class PartitionLog {
     void append(int machine, long epoch) {
         List<Write> log = open(machine);
         log.add(new Write(epoch, log.size()));
+        hidden.remove(machine);
     }
 
     /** The leader of this epoch acknowledges its writes below {@code end}. */
@@ -110,15 +171,17 @@ final class PartitionLog {
 
     /** The machines that hold an acknowledged write which this one lacks. */
     List<Integer> betterThan(int machine) {
-        return logs.keySet().stream()
+        return Stream.concat(logs.entrySet().stream(), hidden.entrySet().stream())
                 .filter(other ->
-                        read(other).stream().anyMatch(write -> mustSurvive(write) && !write.isIn(read(machine))))
+                        other.getValue().stream().anyMatch(write -> mustSurvive(write) && !write.isIn(read(machine))))
+                .map(Map.Entry::getKey)
                 .toList();
     }
 
     void giveUp(long belowEpoch) {
         givenUpBelow = belowEpoch;
         latest.clear();
+        isKnownWritten = false;
     }
 
     /** Invariant 22: a follower truncates its log to agree with its leader. */
@@ -151,6 +214,7 @@ final class PartitionLog {
     /** A fault destroys the last writes on a disk. */
     void loseTail(int machine, int writes) {
         List<Write> log = logs.get(machine);
+        lostTail |= isHidden(machine);
         if (log != null) {
             damaged = true;
             lostTail = true;

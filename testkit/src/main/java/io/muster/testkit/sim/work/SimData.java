@@ -14,6 +14,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.metadata.record.Feature;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.world.SimDisk;
 import io.muster.testkit.sim.world.SimMachine;
@@ -30,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,16 @@ public final class SimData {
 
     private final SimFeatures features;
     private final SimLogs logs;
+
+    /** Durable and replicated partitions. */
+    private final Map<Partition, StoredPartition> all = new LinkedHashMap<>();
+
+    private final SimFiles files;
+    private final LostHistory lostHistory;
+
+    /** The partitions of the old log while the voters have a reformatted one; otherwise null. */
+    private @Nullable Set<Partition> beforeReformat;
+
     private final Map<Map.Entry<Integer, Partition>, Integer> discards = new HashMap<>();
     private final ReplicaFaults faults = new ReplicaFaults();
     /** The brokers of which a clone has started with another data id. */
@@ -59,13 +71,27 @@ public final class SimData {
 
     public SimData(SimWorld world, Invariants invariants, SimFeatures features) {
         this.features = features;
-        this.logs = new SimLogs(invariants, this::count);
+        this.logs = new SimLogs(invariants, features, this::count, all::put, this::isAssumed);
+        this.files = new SimFiles(all, features, invariants::image, logs);
+        this.lostHistory = new LostHistory(invariants);
         this.world = world;
         this.invariants = invariants;
     }
 
     public SimLogs logs() {
         return logs;
+    }
+
+    public SimFiles files() {
+        return files;
+    }
+
+    private boolean isAssumed(Partition partition, int broker) {
+        return files.isAssumed(partition, broker);
+    }
+
+    public boolean isKnown(Partition partition) {
+        return all.containsKey(partition);
     }
 
     public ReplicaFaults faults() {
@@ -83,7 +109,11 @@ public final class SimData {
     }
 
     private PartitionData of(PartitionState state) {
-        return partitions.computeIfAbsent(name(state), partition -> new PartitionData(world, partition));
+        return partitions.computeIfAbsent(name(state), partition -> {
+            PartitionData data = new PartitionData(world, partition);
+            all.put(partition, data);
+            return data;
+        });
     }
 
     void serve(int broker, SimProcess process) {
@@ -119,7 +149,10 @@ public final class SimData {
             cloned.add(broker);
         }
         boolean declares = features.has(SimFeature.STORED_PARTITIONS) && machine.id() == broker;
-        List<Partition> stored = declares ? stored(broker) : List.of();
+        List<Partition> stored = declares ? files.declare(broker) : List.of();
+        if (features.has(SimFeature.STORED_PARTITIONS)) {
+            lostHistory.retain(broker, stored);
+        }
         for (Partition partition : stored) {
             features.use(SimFeature.STORED_PARTITIONS);
             features.useIf(
@@ -149,12 +182,7 @@ public final class SimData {
 
     /** The durable and replicated partitions on a broker's disk. */
     public List<Partition> stored(int broker) {
-        return Stream.concat(
-                        partitions.entrySet().stream()
-                                .filter(entry -> entry.getValue().hasCopy(broker))
-                                .map(Map.Entry::getKey),
-                        logs.stored(broker))
-                .toList();
+        return files.visible(broker);
     }
 
     /** True if a broker that runs on this machine lacks no acknowledged write of the partition. */
@@ -176,7 +204,8 @@ public final class SimData {
 
     /** Replaces the disk of a stopped broker with an empty one. */
     public void replaceDisk(int broker) {
-        partitions.values().forEach(data -> data.losing(broker));
+        all.values().forEach(stored -> stored.erase(broker));
+        lostHistory.retain(broker, List.of());
         loseLogs(broker);
         world.machine(broker).disk().replace();
     }
@@ -226,9 +255,67 @@ public final class SimData {
         return discards.getOrDefault(Map.entry(broker, partition), 0);
     }
 
-    /** The metadata was restored or recovered. */
-    public void countRestore() {
+    /** The metadata was restored or recovered from {@code image}. */
+    public void restored(MetadataImage image) {
         count(DataEvent.RESTORES);
+        Set<Partition> old = beforeReformat;
+        if (old != null) {
+            world.machineIds()
+                    .forEach(id -> partitions.keySet().stream()
+                            .filter(each -> !old.contains(each))
+                            .forEach(each -> files.erase(each, id)));
+            partitions.keySet().retainAll(old);
+            all.keySet().retainAll(old);
+            beforeReformat = null;
+        }
+        logs.restored();
+        lostHistory.clear();
+        forEachWrittenCopy((partition, id) -> {
+            if (image.partition(partition.resourceId(), partition.number()).isEmpty()) {
+                keep(image, partition, id);
+            }
+        });
+    }
+
+    /** Only an inventory keeps a copy, and only one that its broker declares. */
+    private void keep(MetadataImage image, Partition partition, int broker) {
+        if (Feature.FORGOTTEN_COPIES.isIn(image.formatLevel())
+                && files.isDeclared(partition, broker)
+                && !cloned.contains(broker)) {
+            lostHistory.add(broker, partition);
+        }
+    }
+
+    /** The voters are about to start with an empty log. Only a log id or a data directory tells the brokers that it is another one. */
+    public void reformatted() {
+        beforeReformat = Set.copyOf(all.keySet());
+        lostHistory.clear();
+        boolean isBound =
+                features.has(SimFeature.DATA_IDS) || invariants.image().logId() != 0;
+        forEachWrittenCopy((partition, id) -> {
+            if (isBound && !cloned.contains(id) && files.isAssumed(partition, id)) {
+                lostHistory.add(id, partition);
+            }
+        });
+    }
+
+    private void forEachWrittenCopy(BiConsumer<Partition, Integer> action) {
+        all.forEach((partition, stored) -> world.machineIds()
+                .filter(id -> stored.isWritten() && stored.hasData(id))
+                .forEach(id -> action.accept(partition, id)));
+    }
+
+    /** The cluster has been idle for a while. */
+    public void idle() {
+        if (Feature.MISSING_FILES.isIn(invariants.image().formatLevel())) {
+            logs.expectRecorded();
+        }
+    }
+
+    void checkUntouched(int machine, Partition partition, String verb) {
+        if (isKnown(partition)) {
+            lostHistory.checkUntouched(machine, partition, verb);
+        }
     }
 
     // ---- the log
@@ -238,6 +325,9 @@ public final class SimData {
         for (ImageDelta.BrokerChange change : applied.delta().brokers()) {
             Optional.ofNullable(change.after()).filter(Broker::isUnfenced).ifPresent(logs::unfenced);
         }
+        applied.delta().created().stream()
+                .filter(resource -> resource.stateKind() != StateKind.STATE_DURABLE)
+                .forEach(resource -> lostHistory.removeNamed(resource.name()));
         for (PartitionState state : circumstances.resumedWithLoss(applied)) {
             if (state.resource().isReplicated() || !isReadySetComplete(state)) {
                 giveUp(state, applied.offset());
@@ -250,8 +340,12 @@ public final class SimData {
             if (either.resource().stateKind() != StateKind.STATE_DURABLE) {
                 continue;
             }
+            if (before == null && beforeReformat == null) {
+                lostHistory.checkCreation(
+                        name(either), id -> applied.before().broker(id).isPresent());
+            }
             if (before == null || after == null) {
-                // A deletion; or a creation, which after a restore may repeat that of a forgotten partition.
+                // A deletion; or a creation, which after a restore may repeat that of a partition on an unknown broker.
                 giveUp(either, applied.offset());
             } else {
                 changed(before, after, applied, circumstances);
@@ -275,16 +369,44 @@ public final class SimData {
     }
 
     private void changed(PartitionState before, PartitionState after, Applied applied, Circumstances circumstances) {
-        if (Circumstances.isUncleanElection(applied, before, after)) {
+        if (Circumstances.isElectionWithoutReady(applied, before, after)) {
             count(DataEvent.UNCLEAN_ELECTIONS);
         } else if (!Generation.isUnconfirmed(before, applied.offset())) {
             checkRemoval(before, after, applied, circumstances);
         }
+        if (circumstances.relocates(applied, before)) {
+            checkRelocation(after, applied);
+        }
+        Arrays.stream(after.readyBrokers()).forEach(id -> lostHistory.remove(id, name(after)));
         if (after.resource().isReplicated()) {
             logs.changed(before, after, applied, circumstances);
         } else {
             copiesChanged(before, after, applied, circumstances);
         }
+    }
+
+    /** A reassignment may pass over a newer copy only on a broker that has not returned since the restore, and then keeps that copy. */
+    private void checkRelocation(PartitionState after, Applied applied) {
+        MetadataImage image = applied.before();
+        Partition partition = name(after);
+        int holder = after.target();
+        if (isComplete(partition, holder, holder)) {
+            return;
+        }
+        List<Integer> better = (after.resource().isReplicated()
+                        ? logs.of(partition).betterThan(holder)
+                        : completeCopies(after))
+                .stream()
+                        .filter(id ->
+                                files.isAssumed(partition, id) && !cloned.contains(id) && !cloned.contains(holder))
+                        .toList();
+        IntPredicate isAway = id -> !after.hasReplica(id)
+                && image.broker(id)
+                        .filter(broker -> broker.inventory().getGeneration() == Generation.of(image.nextOffset()))
+                        .isEmpty();
+        invariants.judge(22, better.stream().allMatch(isAway::test), () -> staleElection(after, better));
+        better.forEach(id -> keep(image, partition, id));
+        giveUp(after, applied.offset());
     }
 
     private void copiesChanged(
@@ -293,18 +415,23 @@ public final class SimData {
         boolean isUnconfirmed = Generation.isUnconfirmed(before, applied.offset());
         if (circumstances.acceptsLoss(applied, before, after) && !(isUnconfirmed && isReadySetComplete(after))) {
             data.giveUp();
-        } else if (isUnconfirmed || Circumstances.isUncleanElection(applied, before, after)) {
+        } else if (isUnconfirmed || Circumstances.isElectionWithoutReady(applied, before, after)) {
             // An application that buffers its writes accepts the loss of those that only a dropped replica has flushed.
             boolean isRestart = !isUnconfirmed && data.hasLostTail(after.leader());
-            List<Integer> complete = data.completeCopies().stream()
-                    .filter(id -> !isRestart || before.hasReplica(id))
+            // Without positions, only a list shows that the chosen replica is worse than another.
+            boolean needsList = isUnconfirmed || isRestart || data.isMissing(after.leader());
+            List<Integer> complete = Stream.concat(data.completeCopies().stream(), data.hiddenCompleteCopies().stream())
+                    .filter(id -> !needsList
+                            || (files.isAssumed(name(after), id)
+                                    && data.isComplete(id)
+                                    && (isUnconfirmed || before.hasReplica(id))))
                     .toList();
             if (after.leader() != NONE
                     && !data.isComplete(after.leader())
                     && !hasLostCopy(applied, data, after.leader())) {
                 invariants.judge(22, complete.isEmpty(), () -> staleElection(after, complete));
             }
-            if (after.leader() != NONE && complete.isEmpty()) {
+            if (after.leader() != NONE && complete.isEmpty() && !data.isComplete(after.leader())) {
                 data.giveUp();
             }
         } else if (data.isWritten()) {
@@ -340,11 +467,16 @@ public final class SimData {
         }
     }
 
-    /** While the ready set is empty, any replica may be the one with the data. */
+    /** While the ready set is empty, any replica may be the one with the data. The log also remembers one that is not declared. */
     private void checkRemembered(PartitionData data, PartitionState before, PartitionState after, Applied applied) {
         boolean anyReady = before.readyCount() > 0;
         int[] known = anyReady ? before.readyBrokers() : before.replicas();
-        int[] kept = anyReady ? after.readyBrokers() : after.replicas();
+        int[] kept = Arrays.stream(after.replicas())
+                .filter(id -> !anyReady
+                        || after.isReady(id)
+                        || after.isMissing(id)
+                        || (after.leader() == NONE && after.target() == id))
+                .toArray();
         // A resource that allows unclean elections leaves a last replica whose prepare fails; the election follows its
         // release.
         boolean beginsElection = before.resource().policy().failures().getUncleanElection()

@@ -22,7 +22,13 @@ public enum SimFeature {
     DATA_IDS,
     /** A broker has declared stored partitions at its start. */
     STORED_PARTITIONS,
-    /** One of them was not assigned to it. */
+    /** It has left out a partition that it stores, as release c770419e allowed. */
+    PARTIAL_LISTS,
+    /** It has left out an empty partition, because it creates files at the first write. */
+    LAZY_FILES,
+    /** A broker has kept a copy that a restore has forgotten. */
+    FORGOTTEN_COPIES,
+    /** One of the declared partitions was not assigned to its broker. */
     ORPHANS,
     /** A broker has registered with an id that the controller assigned. */
     AUTOMATIC_IDS,

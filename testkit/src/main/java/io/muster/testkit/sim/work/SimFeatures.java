@@ -53,6 +53,7 @@ public final class SimFeatures {
             Broker broker = change.after();
             if (broker != null) {
                 useIf(!broker.dataId().isEmpty(), SimFeature.DATA_IDS);
+                useIf(broker.inventory().getForgottenCount() > 0, SimFeature.FORGOTTEN_COPIES);
                 useIf(broker.id() >= NodeId.FIRST_ASSIGNED, SimFeature.AUTOMATIC_IDS);
             }
         }

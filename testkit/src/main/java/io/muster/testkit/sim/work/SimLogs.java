@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimLogs {
     private final Invariants invariants;
+    private final SimFeatures features;
     private final Consumer<DataEvent> events;
+    private final BiConsumer<Partition, PartitionLog> onCreated;
+    private final BiPredicate<Partition, Integer> isAssumed;
     private final Map<Partition, PartitionLog> partitions = new LinkedHashMap<>();
     /** By incarnation, the processes that have not been unfenced yet. */
     private final Map<String, LocalLogs> joining = new HashMap<>();
@@ -37,7 +40,19 @@ public final class SimLogs {
     /** The last state in which each partition had a leader. */
     private final Map<Partition, PartitionState> lastLed = new HashMap<>();
 
-    SimLogs(Invariants invariants, Consumer<DataEvent> events) {
+    /**
+     * @param onCreated hears of each new partition
+     * @param isAssumed see {@link SimFiles#isAssumed}
+     */
+    SimLogs(
+            Invariants invariants,
+            SimFeatures features,
+            Consumer<DataEvent> events,
+            BiConsumer<Partition, PartitionLog> onCreated,
+            BiPredicate<Partition, Integer> isAssumed) {
+        this.features = features;
+        this.onCreated = onCreated;
+        this.isAssumed = isAssumed;
         this.invariants = invariants;
         this.events = events;
     }
@@ -49,7 +64,25 @@ public final class SimLogs {
     }
 
     PartitionLog of(Partition partition) {
-        return partitions.computeIfAbsent(partition, unused -> new PartitionLog(partition, invariants));
+        return partitions.computeIfAbsent(partition, unused -> {
+            PartitionLog log = new PartitionLog(partition, invariants);
+            onCreated.accept(partition, log);
+            return log;
+        });
+    }
+
+    /** From now on the log must know which of the led partitions have been written. */
+    void expectRecorded() {
+        partitions.forEach((partition, log) -> invariants
+                .image()
+                .partition(partition.resourceId(), partition.number())
+                .filter(state -> state.leader() != PartitionState.NONE)
+                .ifPresent(state -> log.expectRecorded()));
+    }
+
+    /** The backup may be older than the first writes. */
+    void restored() {
+        partitions.values().forEach(PartitionLog::forgetRecorded);
     }
 
     void started(String incarnation, LocalLogs process) {
@@ -70,10 +103,6 @@ public final class SimLogs {
     /** The process that answers for a broker, dead or alive. */
     public @Nullable LocalLogs server(int broker) {
         return servers.get(broker);
-    }
-
-    Stream<Partition> stored(int machine) {
-        return partitions.keySet().stream().filter(partition -> of(partition).hasCopy(machine));
     }
 
     /** Applies a fault to each log of a stopped machine. */
@@ -101,7 +130,7 @@ public final class SimLogs {
 
     void changed(PartitionState before, PartitionState after, Applied applied, Circumstances circumstances) {
         PartitionLog log = of(SimData.name(after));
-        boolean isUnclean = Circumstances.isUncleanElection(applied, before, after);
+        boolean isUnclean = Circumstances.isElectionWithoutReady(applied, before, after);
         checkMinimum(before, after);
         boolean isGranted = after.leaderEpoch() > before.leaderEpoch();
         if (before.leader() != PartitionState.NONE) {
@@ -117,9 +146,13 @@ public final class SimLogs {
             checkBestCopy(
                     log,
                     after,
-                    id -> !isRestart
-                            || led.isComplete(id)
-                            || (before.hasReplica(id) && !circumstances.silent().contains(id)));
+                    id -> (!isRestart
+                                    || led.isComplete(id)
+                                    || (before.hasReplica(id)
+                                            && !circumstances.silent().contains(id)))
+                            && (Generation.isUnconfirmed(before, applied.offset())
+                                    ? !log.isHidden(id) && isAssumed.test(SimData.name(after), id)
+                                    : !log.isHidden(id) || showsHiddenFiles(log, before, after.leader())));
         } else if (isGranted && before.leaderEpoch() > 0) {
             invariants.judge(
                     20, before.isComplete(after.leader()), () -> after + " was granted without an unclean election");
@@ -128,6 +161,14 @@ public final class SimLogs {
             }
         }
         checkReadySet(after);
+    }
+
+    /** True if Muster can tell that a file is missing, and not unwritten or unflushed. */
+    private boolean showsHiddenFiles(PartitionLog log, PartitionState state, int elected) {
+        boolean isWritten = state.isWritten() || log.isKnownWritten();
+        return log.hasData(elected)
+                ? !log.hasLostTail()
+                : isWritten && (!log.hasLostTail() || features.has(SimFeature.STORED_PARTITIONS));
     }
 
     /** Only an operator may lower the number of copies that a write needs. */
@@ -173,7 +214,8 @@ public final class SimLogs {
         PartitionLog log = of(SimData.name(state));
         for (int id : state.brokersIn(state.readyMask() | state.eligibleMask())) {
             LocalLogs process = registered(id, log);
-            if (process != null) {
+            // Without a list, missing files show only when the log is opened.
+            if (process != null && (!log.isHidden(id) || features.has(SimFeature.STORED_PARTITIONS))) {
                 Optional<PartitionLog.Write> lacking = log.lacking(process.machine(), Long.MAX_VALUE);
                 invariants.judge(
                         20,

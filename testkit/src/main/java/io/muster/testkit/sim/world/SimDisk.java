@@ -16,6 +16,7 @@ public final class SimDisk {
     private int replacements;
     private int uncleanStops;
     private OptionalLong dataLogId = OptionalLong.empty();
+    private long durableLogId;
     private int held;
     /** Its contents before the latest start. */
     private int heldBefore;
@@ -33,6 +34,7 @@ public final class SimDisk {
         SimDisk copy = new SimDisk(id);
         // Numbered like a wall clock: a later start has a higher number.
         copy.starts = ++starts;
+        copy.durableLogId = durableLogId;
         return copy;
     }
 
@@ -64,7 +66,7 @@ public final class SimDisk {
     public void replace() {
         id += "+";
         files.clear();
-        dataLogId = OptionalLong.empty();
+        unbind();
         replacements++;
         uncleanStops = 0;
     }
@@ -87,8 +89,19 @@ public final class SimDisk {
         return dataLogId;
     }
 
-    public void clearDataLogId() {
+    /** Lets the broker join any log. */
+    public void unbind() {
         dataLogId = OptionalLong.empty();
+        durableLogId = 0;
+    }
+
+    /** The metadata log in which the broker has held a durable replica; 0 if none, or if that log has no id. */
+    public long durableLogId() {
+        return durableLogId;
+    }
+
+    public void setDurableLogId(long logId) {
+        durableLogId = logId;
     }
 
     public void setDataLogId(long logId) {

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The environment of the programs in one run: time, machines and the network. Not thread-safe. */
@@ -45,6 +46,11 @@ public final class SimWorld {
         SimMachine machine = new SimMachine(queue, id, clock, disk);
         machines.put(id, machine);
         return machine;
+    }
+
+    /** The ids of all machines, ascending. */
+    public Stream<Integer> machineIds() {
+        return machines.keySet().stream().sorted();
     }
 
     public SimMachine machine(int id) {
