@@ -32,6 +32,7 @@ admin() { "$muster" "$@" --bootstrap $bootstrap; }
 anonymize() { sed "s#$work#/srv/muster#g"; }
 unfenced() { [[ $(admin brokers list -o json | grep -c '"state": "UNFENCED"') == "$1" ]]; }
 is_forgotten() { [[ $(admin brokers list -o json) != *"\"id\": $1,"* ]]; }
+has_history() { [[ $(admin history --limit 50) == *"$1"* ]]; }
 has_new_snapshot() { [[ -n $(find node-1 -name 'snapshot.*[0-9]' -newer changed) ]]; }
 
 await() {
@@ -56,6 +57,11 @@ start() {
         "$muster" node -c "$1.properties" >>"$1.log" 2>&1 &
     fi
     pids[$1]=$!
+}
+
+start_log_broker() { # LENGTH
+    java -XX:TieredStopAtLevel=1 -cp "$home/lib/*" "$here/programs/LogBroker.java" 5.properties data-5 "$1" >>5.log 2>&1 &
+    pids[5]=$!
 }
 
 start_broker() {
@@ -133,6 +139,24 @@ if ((level >= 6)); then
     kill -CONT "${pids[3]}"
     await unfenced 2
 fi
+if ((level >= 7)); then
+    # A written partition has an unclean election, and then waits for its files. Its broker has a forgotten copy.
+    format 5 process.roles=broker broker.tags=store=log
+    sed -i 's/:14705$/:14704/' 5.properties
+    start_log_broker 1
+    await unfenced 3
+    admin resources create journal --partitions 1 --replicas 1 --state replicated --min-ready 1 --tags store=log
+    await has_history "first write"
+    kill -9 "${pids[5]}"
+    start_log_broker 1
+    await has_history "unclean election"
+    kill -9 "${pids[5]}"
+    sed -i 's/^log.dir.id=.*/log.dir.id=another/' data-5/muster-data.properties
+    start_log_broker 0
+    await has_history "has no files"
+    await has_history "keeps forgotten copies"
+    stop 5
+fi
 touch changed
 if ((level >= 6)); then
     java -XX:TieredStopAtLevel=1 -cp "$home/lib/*" "$here/programs/StrictReader.java" $bootstrap 110
@@ -140,6 +164,10 @@ fi
 await has_new_snapshot
 
 # These follow the snapshot. Without brokers the state no longer changes, so the answers describe the files exactly.
+if ((level >= 7)); then
+    admin resources delete journal
+    await is_forgotten 5
+fi
 admin resources create late --partitions 1 --replicas 1
 stop 3
 stop 2
