@@ -88,6 +88,7 @@ final class LocalCopies {
     private void checkUntouched(Partition partition, String verb) {
         MetadataImage current = invariants.image();
         if (host.image().logId() == current.logId()
+                && host.image().nextOffset() <= current.nextOffset()
                 && Generation.of(host.image().nextOffset()) == Generation.of(current.nextOffset())) {
             cluster.checkUntouched(process.node(), partition, verb);
         }
