@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The brokers have stopped, the highest id first. Of three replicated copies, 1 and 2 were the last ready ones; otherwise only 1. */
+@SuppressWarnings("NullAway.Init") // each test begins with stop()
 class MissingFilesTest {
     private final List<PartitionState> unclean = new ArrayList<>();
     private DurableCluster cluster;
