@@ -69,11 +69,15 @@ final class StatusReports {
         refresh(entry, standing, nowNs);
     }
 
-    /** Null if the replica is serving, is unassigned and released, or its {@code prepare} waits for a thread. */
+    /** Null if the replica is serving, or its {@code prepare} waits for a thread. A {@code drop} is timed because the replica may return. */
     private static @Nullable AwaitedCall awaitedCall(LocalReplica replica) {
         PreparationHandle preparation = replica.preparation();
-        boolean waits = replica.isReleasing() || (replica.isAssigned() && replica.phase() != ReplicaPhase.LEADING);
-        return waits && (preparation == null || preparation.hasStarted()) ? AwaitedCall.of(replica) : null;
+        boolean isTimed = waits(replica) || replica.phase() == ReplicaPhase.DROPPING;
+        return isTimed && (preparation == null || preparation.hasStarted()) ? AwaitedCall.of(replica) : null;
+    }
+
+    private static boolean waits(LocalReplica replica) {
+        return replica.isReleasing() || (replica.isAssigned() && replica.phase() != ReplicaPhase.LEADING);
     }
 
     private void refresh(Entry entry, Standing standing, long nowNs) {
@@ -83,7 +87,7 @@ final class StatusReports {
             entry.call = call;
             entry.progressNs = nowNs;
         }
-        boolean isStuck = call != null && nowNs - entry.progressNs >= STUCK_AFTER_NS;
+        boolean isStuck = call != null && waits(replica) && nowNs - entry.progressNs >= STUCK_AFTER_NS;
         ReplicaCondition condition = isStuck
                 ? new ReplicaCondition(State.STUCK, Objects.requireNonNull(call).problem(), !replica.hasCopy())
                 : ReplicaCondition.of(replica, standing);

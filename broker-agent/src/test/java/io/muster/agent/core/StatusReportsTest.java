@@ -135,6 +135,25 @@ class StatusReportsTest {
     }
 
     @Test
+    void aHungDropIsStuckAsSoonAsItsReplicaReturns() {
+        rig.leading(1, ME, 2);
+        revoke();
+        rig.returnAll();
+        rig.apply(rig.log.change(
+                "orders",
+                edit -> edit.releasing(PartitionState.NONE)
+                        .ready(2, true)
+                        .leader(2)
+                        .dropReplica(ME)));
+        assertThat(rig.callKinds()).containsExactly(CallbackKind.DROP);
+        rig.passWithLease(11_000);
+        assertThat(reported()).isEmpty();
+
+        rig.apply(rig.log.change("orders", edit -> edit.addReplica(ME)));
+        assertReported(State.STUCK, "drop has not returned");
+    }
+
+    @Test
     void aGuardedActionThatOutlastsItsOwnershipIsStuck() throws Exception {
         rig.leading(1, ME).owned().guard(() -> {
             revoke();
