@@ -44,7 +44,7 @@ final class CopyInventory {
         this.me = me;
         this.data = data;
         this.logBinding = logBinding;
-        this.forgotten = new ForgottenCopies(me, !data.dropsOrphans());
+        this.forgotten = new ForgottenCopies(me, data);
         this.isExhaustive = data.isDeclared();
     }
 
@@ -210,7 +210,7 @@ final class CopyInventory {
     /** @param offset of the image that all replicas have followed; 0 if some have not */
     CopyUpdate takeUpdate(long offset) {
         CopyUpdate.Builder update =
-                CopyUpdate.newBuilder().setExhaustive(isExhaustive).setOtherLogDir(!data.dropsOrphans());
+                CopyUpdate.newBuilder().setExhaustive(isExhaustive).setOtherLogDir(forgotten.mayBeOfOtherLog());
         Iterator<Partition> next = unsent.iterator();
         while (next.hasNext() && update.getReportsCount() < REPORTS_PER_HEARTBEAT) {
             Partition partition = next.next();

@@ -18,7 +18,7 @@ final class ForgottenCopies {
     private static final SafeLogger LOG = SafeLogger.of(ForgottenCopies.class);
 
     private final int me;
-    private final boolean hasOtherLogDir;
+    private final LocalData data;
 
     /** By partition name: those that the metadata lists as forgotten. */
     private final Map<String, Partition> recorded = new HashMap<>();
@@ -29,9 +29,9 @@ final class ForgottenCopies {
     private Inventory inventory = Inventory.getDefaultInstance();
     private boolean lacksInventory;
 
-    ForgottenCopies(int me, boolean hasOtherLogDir) {
+    ForgottenCopies(int me, LocalData data) {
         this.me = me;
-        this.hasOtherLogDir = hasOtherLogDir;
+        this.data = data;
     }
 
     /** Returns true if the answers of this object may have changed. */
@@ -60,6 +60,12 @@ final class ForgottenCopies {
         return true;
     }
 
+    /** True if the data was written with another {@code log.dir}, and no log id shows that it belongs to this log. */
+    boolean mayBeOfOtherLog() {
+        // The log id is stored at the first join, so afterwards only the inventory remembers.
+        return !data.dropsOrphans() && (data.logId().isEmpty() || !recorded.isEmpty());
+    }
+
     void addUnlisted(Partition partition) {
         unlisted.put(partition.toString(), partition);
     }
@@ -80,7 +86,7 @@ final class ForgottenCopies {
         return replica.target().isDurable()
                 && (contains(replica)
                         || hasNamesake(recorded, replica)
-                        || ((lacksInventory || hasOtherLogDir) && hasNamesake(unlisted, replica)));
+                        || ((lacksInventory || mayBeOfOtherLog()) && hasNamesake(unlisted, replica)));
     }
 
     private static boolean hasNamesake(Map<String, Partition> copies, LocalReplica replica) {

@@ -42,7 +42,7 @@ final class ForgottenData {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,
                     refused.apply(
-                            "the metadata has lost partitions of this name, and new ones would overwrite their data on "
+                            "the metadata does not list earlier partitions of this name, and new ones would overwrite their data on "
                                     + Sentences.brokers(holders)
                                     + "; stop each of these brokers, move that data away, and start it again"));
         }
