@@ -77,7 +77,8 @@ public interface Workload {
     /**
      * For a replicated resource: the end of this replica's log, for an election by position. Called right after {@link #replicasChanged} when no
      * ready replica can lead, and after a restore or a recovery of the quorum. For a complete replica of a written partition, it is also called
-     * between {@link #prepare} and {@code replicasChanged}: position 0 then means that the files are missing.
+     * between {@link #prepare} and {@code replicasChanged}: position 0 then means that the files are missing, so return null while
+     * the log is still loading.
      *
      * @return null (the default) if unknown; replicas with a position are preferred
      * @throws Exception is logged, and counts as null

@@ -95,7 +95,7 @@ final class LocalCopy {
     /** The application has opened an empty log. The image may have changed since it was asked. */
     void foundEmpty() {
         isEmptyLog = true;
-        awaitsCorrection = isComplete && state != null && state.isWritten();
+        awaitsCorrection = expectsFiles && state != null && state.isWritten();
         presence = Presence.MISSING;
     }
 

@@ -235,7 +235,7 @@ final class ReplicaSteps {
         } else {
             awaitingLease.remove(replica);
         }
-        replicated.schedule(replica);
+        replicated.schedule(replica, nowNs);
         deadlines.update(replica, nowNs);
         reports.update(replica, standing, nowNs);
         inventory.update(replica);

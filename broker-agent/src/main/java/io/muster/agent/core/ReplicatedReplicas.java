@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicas of replicated resources on this broker: makes their views and ready sets from the image, and times the lag checks. Not thread-safe. */
 final class ReplicatedReplicas {
+    private static final long EMPTY_LOG_CHECK_NS = 2_000_000_000L;
+
     private record Check(long atNs, LocalReplica replica) {}
 
     private final OwnershipHandle.Host host;
@@ -160,8 +162,12 @@ final class ReplicatedReplicas {
                 routes.leaderOf(resource, state.partition()).orElse(null),
                 routes.replicasOf(resource, state.partition()),
                 state.minReady());
+        // An unclean stop explains an empty log only if the application lists its file.
+        boolean mustHaveEntries = state.isComplete(host.nodeId())
+                || (state.expectsFiles(host.nodeId())
+                        && !Objects.requireNonNull(replica.copy()).isStored());
         boolean expectsData = state.isWritten()
-                && state.isComplete(host.nodeId())
+                && mustHaveEntries
                 && Objects.requireNonNull(replica.replication()).isAsOpened();
         return new ViewDelivery(view, mayNeedUncleanElection(image, state), expectsData);
     }
@@ -183,16 +189,25 @@ final class ReplicatedReplicas {
         }
     }
 
-    /** Schedules the lag check that the replica's tracker asks for. */
-    void schedule(LocalReplica replica) {
+    /** Schedules the lag check that the replica's tracker asks for, or the next check of an empty log. */
+    void schedule(LocalReplica replica, long nowNs) {
         ReadySetHandle readySet = readySetOf(replica);
-        long atNs = readySet == null ? Nanos.NEVER : readySet.nextCheckNs();
+        long atNs = readySet != null
+                ? readySet.nextCheckNs()
+                : awaitsEntries(replica) ? nowNs + EMPTY_LOG_CHECK_NS : Nanos.NEVER;
         Check last = atNs == Nanos.NEVER ? null : scheduled.get(replica);
         if (atNs != Nanos.NEVER && (last == null || atNs < last.atNs())) {
             Check check = new Check(atNs, replica);
             scheduled.put(replica, check);
             checks.add(check);
         }
+    }
+
+    /** The partition waits for a log that was empty. Its application may still be loading it. */
+    private static boolean awaitsEntries(LocalReplica replica) {
+        Replication replication = replica.replication();
+        LocalCopy copy = replica.copy();
+        return replication != null && copy != null && copy.awaitsFiles() && replication.reportsEmptyLog();
     }
 
     static @Nullable ReadySetHandle readySetOf(LocalReplica replica) {
@@ -206,14 +221,20 @@ final class ReplicatedReplicas {
         return first == null ? Nanos.NEVER : first.atNs();
     }
 
-    /** Makes the lag checks that are due, and returns their replicas, which may have proposals now. */
+    /** Makes the checks that are due, and returns their replicas, which may have proposals or owe a view now. */
     List<LocalReplica> tick(long nowNs) {
         List<LocalReplica> checked = new ArrayList<>();
         while (nextNs() <= nowNs) {
             Check check = checks.remove();
             ReadySetHandle readySet = readySetOf(check.replica());
-            if (scheduled.remove(check.replica(), check) && readySet != null) {
+            if (!scheduled.remove(check.replica(), check)) {
+                continue;
+            }
+            if (readySet != null) {
                 readySet.check(nowNs);
+                checked.add(check.replica());
+            } else if (awaitsEntries(check.replica())) {
+                Objects.requireNonNull(check.replica().replication()).outdateView();
                 checked.add(check.replica());
             }
         }

@@ -123,6 +123,10 @@ final class Replication {
         return delivery.foundEmpty();
     }
 
+    boolean reportsEmptyLog() {
+        return position != null && position.hasPosition() && position.getPosition() == 0;
+    }
+
     /** What to report for an unclean election; null if none can be needed. */
     @Nullable
     ReplicaPosition position() {

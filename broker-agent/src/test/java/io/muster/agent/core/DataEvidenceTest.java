@@ -11,6 +11,7 @@ import io.muster.agent.Workload;
 import io.muster.config.Settings;
 import io.muster.log.v1.BrokerInventoryRecord;
 import io.muster.log.v1.BrokerState;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.FormatLevelRecord;
 import io.muster.log.v1.Inventory;
 import io.muster.log.v1.Record;
@@ -18,13 +19,19 @@ import io.muster.log.v1.ResourceCopies;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.CopyReport;
+import io.muster.rpc.v1.Heartbeat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The agent's part in first writes, empty logs, missing files and forgotten copies. */
 class DataEvidenceTest {
@@ -124,6 +131,62 @@ class DataEvidenceTest {
         assertThat(work(rig, () -> new LogPosition(0, 0)))
                 .as("only an unused log is checked")
                 .containsExactly("view");
+    }
+
+    /** The image waits for the log of this broker, which has restarted. */
+    private static AgentRig restarted(LocalData data, UnaryOperator<PartitionEdit> last) {
+        AgentRig rig = new AgentRig(Settings.DEFAULTS, data);
+        rig.log.register(ME, "earlier");
+        rig.log.setState(ME, BrokerState.UNFENCED);
+        rig.log.failures =
+                FailurePolicy.newBuilder().setReplicated(true).setMinReady(1).build();
+        rig.log.create("log", StateKind.STATE_DURABLE, 1, ME, ME);
+        rig.log.change(
+                "log",
+                edit -> last.apply(edit.leader(NONE).ready(ME, false).written(true)),
+                rig.log.state(ME, BrokerState.FENCED));
+        return rig.active();
+    }
+
+    @Test
+    void anUncleanStopExplainsAnEmptyLogOnlyIfItIsListed() throws Exception {
+        AgentRig unlisted = restarted(LocalData.UNKNOWN, edit -> edit.unflushed(ME, true));
+        assertThat(work(unlisted, () -> new LogPosition(0, 0))).containsExactly("PREPARE");
+        assertThat(reports(unlisted)).singleElement().matches(CopyReport::getAwaitsCorrection);
+
+        Partition log =
+                new Partition("log", unlisted.log.at("log", 0).resource().id(), 0);
+        AgentRig listed = restarted(new LocalData("data", List.of(log)), edit -> edit.unflushed(ME, true));
+        assertThat(work(listed, () -> new LogPosition(0, 0))).containsExactly("PREPARE", "view");
+        assertThat(reports(listed)).isEmpty();
+    }
+
+    @Test
+    void anAwaitedLogIsAskedAgainUntilItHasEntries() throws Exception {
+        AgentRig rig = restarted(LocalData.UNKNOWN, edit -> edit.missing(ME, true));
+        work(rig, () -> new LogPosition(0, 0));
+        rig.passWithLease(2500);
+        assertThat(work(rig, () -> new LogPosition(3, 7))).containsExactly("view");
+
+        assertThat(rig.heartbeatsDuring(5000))
+                .flatMap(Heartbeat::getPositionsList)
+                .last()
+                .matches(end -> end.getPosition() == 7);
+        assertThat(rig.calls).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLogIdShowsThatDataOfAnotherLogDirBelongsToThisLog(boolean hasLogId) {
+        OptionalLong logId = hasLogId ? OptionalLong.of(0) : OptionalLong.empty();
+        AgentRig rig = new AgentRig(
+                Settings.DEFAULTS,
+                new LocalData("data", List.of(new Partition("gone", 0, 0)), true, false, logId, id -> {}));
+
+        assertThat(rig.active().heartbeats())
+                .filteredOn(Heartbeat::hasCopies)
+                .isNotEmpty()
+                .allMatch(heartbeat -> heartbeat.getCopies().getOtherLogDir() != hasLogId);
     }
 
     @Test

@@ -166,9 +166,7 @@ public final class SimLogs {
     /** True if Muster can tell that a file is missing, and not unwritten or unflushed. */
     private boolean showsHiddenFiles(PartitionLog log, PartitionState state, int elected) {
         boolean isWritten = state.isWritten() || log.isKnownWritten();
-        return log.hasData(elected)
-                ? !log.hasLostTail()
-                : isWritten && (!log.hasLostTail() || features.has(SimFeature.STORED_PARTITIONS));
+        return log.hasData(elected) ? !log.hasLostTail() : isWritten;
     }
 
     /** Only an operator may lower the number of copies that a write needs. */
