@@ -56,6 +56,7 @@ final class Runbook {
 
     private boolean started;
     private boolean stopped;
+    private boolean mayRestartBrokers = true;
 
     Runbook(SimCluster cluster, SplittableRandom random, OperatorRequests requests) {
         this.cluster = cluster;
@@ -74,6 +75,11 @@ final class Runbook {
     /** Ends the inspections for the rest of the run. */
     void stop() {
         stopped = true;
+    }
+
+    /** A trial that counts lost leases needs the brokers to keep running. */
+    void mayRestartBrokers(boolean may) {
+        mayRestartBrokers = may;
     }
 
     private void inspect() {
@@ -100,7 +106,7 @@ final class Runbook {
                 .filter(state -> !resumesByItself(state))
                 .forEach(state -> elect(image, state));
         withForgottenCopies(image)
-                .filter(broker -> random.nextInt(MOVES_AWAY_ONE_IN) == 0)
+                .filter(broker -> mayRestartBrokers && random.nextInt(MOVES_AWAY_ONE_IN) == 0)
                 .forEach(this::moveAway);
         for (int id : cluster.nodeIds()) {
             if (image.broker(id).isEmpty()) {

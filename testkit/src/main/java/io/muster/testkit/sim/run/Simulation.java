@@ -214,6 +214,7 @@ public final class Simulation {
     private void contain() {
         awaitReverts();
         ContainmentTrials trials = new ContainmentTrials(cluster, nemesis, random);
+        operator.runbook().mayRestartBrokers(false);
         if (!cluster.hasMajorityLeases() && plan.mix().has(OperatorCommand.FINALIZE_LEVEL)) {
             trials.finalizeLevel(operator.orders());
         } else if (cluster.hasMajorityLeases() && random.nextBoolean()) {
@@ -223,6 +224,7 @@ public final class Simulation {
         } else {
             trials.overload();
         }
+        operator.runbook().mayRestartBrokers(true);
         converge("after a single fault");
     }
 
