@@ -11,13 +11,16 @@ import io.muster.log.v1.BrokerStateRecord;
 import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.ClusterRecord;
+import io.muster.log.v1.FormatLevelRecord;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.PartitionChangesRecord;
+import io.muster.log.v1.PassedOverRecord;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.RequestRecord;
 import io.muster.log.v1.ResourceRecord;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
 import io.muster.quorum.files.RatisLogReader.Item;
 import java.io.PrintWriter;
@@ -100,7 +103,7 @@ class LogVerifierTest {
 
     private static Item.Entry entry(long index, long term, Batch batch) {
         byte[] bytes =
-                LogCodec.encode(LogCodec.entry(LogCodec.FIRST_LEVEL, batch.getControllerEpoch(), List.of(batch)));
+                LogCodec.encode(LogCodec.entry(LogCodec.NEWEST_LEVEL, batch.getControllerEpoch(), List.of(batch)));
         return new Item.Entry(index, term, LogCodec.decode(ByteBuffer.wrap(bytes)));
     }
 
@@ -184,9 +187,20 @@ class LogVerifierTest {
     void aFenceThatLeavesWorkLyingIsFound() {
         goodLog();
         batches.subList(6, 8).clear();
+        add(
+                CauseKind.OPERATOR,
+                Record.newBuilder()
+                        .setFormatLevel(FormatLevelRecord.newBuilder().setLevel(Feature.ELECTION_RECORDS.level())));
         add(CauseKind.SESSION_TIMEOUT, leader(0, -1), state(1, 1, BrokerState.FENCED));
+        assertViolation(verified(), 8, 7, "could take it");
 
-        assertViolation(verified(), 8, 6, "could take it");
+        batches.remove(7);
+        add(
+                CauseKind.SESSION_TIMEOUT,
+                leader(0, -1),
+                state(1, 1, BrokerState.FENCED),
+                Record.newBuilder().setPassedOver(PassedOverRecord.newBuilder().addBrokers(2)));
+        assertThat(verified().holds()).as("the other broker was silent").isTrue();
     }
 
     @Test
