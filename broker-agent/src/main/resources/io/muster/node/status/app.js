@@ -47,7 +47,9 @@ function verdict(report) {
   }
   if (!report && live.hasNoController) return ['warn', 'No controller', html`<p>Node ${live.node} has no contact with a controller. Querying the other nodes…</p>`];
   if (!report) return ['', 'Connecting…', ''];
-  if (report.health === 'HEALTHY' && report.nodes.length === 0) return ['', 'Checking…', html`<p>The controller reports no problem. Querying the nodes…</p>`];
+  if (report.health === 'HEALTHY' && report.nodes.length === 0) {
+    return ['', 'Checking…', report.findings.length === 0 ? html`<p>The controller reports no problem. Querying the nodes…</p>` : report.findings.map(finding)];
+  }
   const mayBeCutOff = report.stale && report.nodes.some(node => node.failure);
   return [...HEALTH[report.health], report.findings.length === 0
     ? html`<p>No problems. ${count(report.cluster.brokers.length, 'broker')}, ${count(report.cluster.partitions, 'partition')}. ${unknownService(report.cluster)}</p>`

@@ -77,7 +77,10 @@ public final class PartitionPrinter {
             case READY_REPORT ->
                 "waiting for broker " + awaited(p) + " to report its replica ready; no replica is ready";
             case UNCLEAN_ELECTION ->
-                "no replica is known to have its data; choose one with 'muster partitions elect --unclean --to'";
+                p.getMissingFilesCount() > 0
+                        ? "its files are missing on broker " + joined(p.getMissingFilesList(), " and ")
+                                + "; 'muster health' says how to resume"
+                        : "no replica is known to have its data; choose one with 'muster partitions elect --unclean --to'";
             case NEW_HOST -> "waiting for an eligible broker to join";
             case PLACEMENT -> "waiting a few seconds for broker " + awaited(p) + ", then moving to another broker";
             case RESUMPTION -> "its resource is paused";

@@ -39,8 +39,8 @@ public final class DataProblems {
         return count == 0
                 ? ""
                 : "The files of " + Sentences.some(names, count) + " are missing on " + named(brokers)
-                        + ", which had every write. Check the data paths and mounts there, restart, and start any other replica that is down: service then"
-                        + " resumes automatically. If the files are lost, run an unclean election.";
+                        + ", where the last complete replicas were. Check the data paths and mounts there, and restart. Start the brokers that are"
+                        + " down, or remove those that are retired. Service then resumes automatically; if the files are lost, run an unclean election.";
     }
 
     /** Empty unless a broker keeps forgotten copies. */

@@ -108,7 +108,7 @@ public enum Blocker {
     private static String withoutReadyReplica(PartitionState state) {
         if (state.missingMask() != 0) {
             return "its files are missing on brokers " + Arrays.toString(state.brokersIn(state.missingMask()))
-                    + ", which had every write; it resumes when they start with the files and its other replicas are up. If the files are lost, ";
+                    + ", where the last complete replicas were; restart them with the files, and start or remove the brokers that are down. If the files are lost, ";
         }
         return (state.unflushedMask() != 0 || state.hasReplica(state.target()))
                         && state.resource().isReplicated()

@@ -34,6 +34,7 @@ final class WaitReasons {
             Arrays.stream(hasReadyReplica ? state.readyBrokers() : state.replicas())
                     .sorted()
                     .forEach(info::addWaitsForBrokers);
+            Arrays.stream(state.brokersIn(state.missingMask())).sorted().forEach(info::addMissingFiles);
         } else if (!anyBrokerMayHost(image, state)) {
             info.setWaitsFor(WaitsFor.NEW_HOST);
         } else {

@@ -6,6 +6,7 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.WaitsFor;
@@ -35,6 +36,14 @@ class WaitReasonsTest {
         decider.fence(2, CauseKind.SESSION_TIMEOUT);
         assertThat(only().getWaitsFor()).isEqualTo(WaitsFor.READY_REPLICA);
         assertThat(only().getWaitsForBrokersList()).containsExactly(2);
+
+        PartitionState waiting = decider.partition("r", 0)
+                .edit()
+                .ready(2, false)
+                .missing(2, true)
+                .build();
+        assertThat(View.assignment(decider.image(), waiting).getMissingFilesList())
+                .containsExactly(2);
     }
 
     @Test

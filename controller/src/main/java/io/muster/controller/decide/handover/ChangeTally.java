@@ -26,6 +26,7 @@ public final class ChangeTally {
     private final List<String> uncleanNames = new ArrayList<>();
 
     private int recovered;
+    private int withoutFiles;
     private final List<String> recoveredCopies = new ArrayList<>();
 
     /** The newest copy of a partition is elected; {@code copies} describes all of them. */
@@ -33,6 +34,11 @@ public final class ChangeTally {
         if (recovered++ < NAMED) {
             recoveredCopies.add(copies.get());
         }
+    }
+
+    /** A last complete replica is elected, although it does not list the partition and has no position. */
+    void electedWithoutFiles() {
+        withoutFiles++;
     }
 
     /** @param broker who leads it now, as an index */
@@ -108,6 +114,10 @@ public final class ChangeTally {
         }
         if (ownerless > 0) {
             parts.add(Sentences.count(ownerless, "partition") + " left without a leader");
+        }
+        if (withoutFiles > 0) {
+            parts.add(Sentences.count(withoutFiles, "partition")
+                    + " resumed without listed files, with possible loss of all data if the lists are complete");
         }
         String recoveries = recovered == 0
                 ? ""

@@ -146,6 +146,9 @@ final class LostCopies {
         }
         transitions.tally().recovered(() -> s.name() + ": " + election.describeReplicas(s));
         if (winners.isClean()) {
+            if (!transitions.reportedCopy(s, next).mayHaveData()) {
+                transitions.tally().electedWithoutFiles();
+            }
             transitions.putUnprotected(s.edit().ready(next, true).build());
             transitions.grants().grantTo(transitions.now(s.slot()), next);
         } else {

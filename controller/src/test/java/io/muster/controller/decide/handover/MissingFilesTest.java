@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("NullAway.Init") // each test begins with stop()
 class MissingFilesTest {
     private final List<PartitionState> unclean = new ArrayList<>();
+    private final List<String> history = new ArrayList<>();
     private DurableCluster cluster;
     private FakeReports reports;
     private int starts;
@@ -35,7 +36,10 @@ class MissingFilesTest {
 
     private void stop(DurableCluster running) {
         cluster = running;
-        cluster.decider.onApplied(applied -> unclean.addAll(UncleanElections.ofWritten(applied)));
+        cluster.decider.onApplied(applied -> {
+            unclean.addAll(UncleanElections.ofWritten(applied));
+            history.add(applied.batch().getCause().getSentence());
+        });
         for (int id = cluster.at(0).replicaCount(); id > 0; id--) {
             cluster.decider.run(new RecordDataId(id, cluster.decider.epoch(id), "data"));
             cluster.kill(id);
@@ -182,6 +186,7 @@ class MissingFilesTest {
 
         assertThat(leader()).isEqualTo(last);
         assertThat(unclean).isEmpty();
+        assertThat(history).anyMatch(sentence -> sentence.contains("1 partition resumed without listed files"));
     }
 
     @Test
