@@ -13,7 +13,9 @@ import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.world.DiskState;
 import io.muster.testkit.sim.world.SimDisk;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.StreamSupport;
 
@@ -31,6 +33,7 @@ final class GenerationFaults {
     private final SplittableRandom random;
     private final Victims victims;
     private final FaultRound round;
+    private final Set<Partition> createdAgain = new HashSet<>();
     private MetadataImage backup = MetadataImage.EMPTY;
 
     GenerationFaults(SimCluster cluster, SplittableRandom random, Victims victims, FaultRound round) {
@@ -103,8 +106,9 @@ final class GenerationFaults {
                 .setStateKind(StateKind.STATE_DURABLE)
                 .setOptions(ChangeOptions.newBuilder().setExpectedOffset(offset))
                 .build();
-        // The simulated disks tell the two resources apart by their ids.
-        if (offset > 0 && !cluster.data().isKnown(new Partition(old.name(), offset, 0))) {
+        // The simulated disks and the oracles tell resources apart by their ids.
+        Partition first = new Partition(old.name(), offset, 0);
+        if (offset > 0 && !cluster.data().isKnown(first) && createdAgain.add(first)) {
             var unused = controller
                     .unit()
                     .submit(new AdminChange<>(

@@ -425,10 +425,11 @@ public final class SimData {
                             || (files.isAssumed(name(after), id)
                                     && data.isComplete(id)
                                     && (isUnconfirmed || before.hasReplica(id))))
+                    .filter(id -> !before.isMissing(after.leader()) || !isRegistering(applied.before(), id))
                     .toList();
             if (after.leader() != NONE
                     && !data.isComplete(after.leader())
-                    && !hasLostCopy(applied, data, after.leader())) {
+                    && (before.isMissing(after.leader()) || !hasLostCopy(applied, data, after.leader()))) {
                 invariants.judge(22, complete.isEmpty(), () -> staleElection(after, complete));
             }
             if (after.leader() != NONE && complete.isEmpty() && !data.isComplete(after.leader())) {
@@ -515,6 +516,14 @@ public final class SimData {
                 || (cloned.contains(broker) && applied.batch().getCause().getKind() == CauseKind.BROKER_REGISTERED)
                 || hasLostDisk(applied.before(), broker)
                 || hasLostDisk(applied.after(), broker);
+    }
+
+    /** True if the broker's reports come from a process before its latest one, whose list may differ. */
+    private boolean isRegistering(MetadataImage image, int broker) {
+        return image.broker(broker)
+                .filter(known ->
+                        known.startNumber() < world.machine(broker).disk().starts())
+                .isPresent();
     }
 
     /** True if the image names a disk or a data id that the broker no longer has. */
