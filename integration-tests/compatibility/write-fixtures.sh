@@ -151,7 +151,7 @@ if ((level >= 7)); then
     start_log_broker 1
     await has_history "unclean election"
     kill -9 "${pids[5]}"
-    sed -i 's/^log.dir.id=.*/log.dir.id=another/' data-5/muster-data.properties
+    sed -i 's/^log.dir.id=.*/log.dir.id=another/; /^log.id=/d' data-5/muster-data.properties
     start_log_broker 0
     await has_history "has no files"
     await has_history "keeps forgotten copies"
