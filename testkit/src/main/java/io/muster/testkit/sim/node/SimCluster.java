@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.node;
 
+import io.muster.agent.Partition;
 import io.muster.agent.core.AgentSettings;
 import io.muster.agent.core.AgentSettingsBuilder;
 import io.muster.agent.core.LogMemory;
@@ -409,8 +410,13 @@ public final class SimCluster {
             reformatted = false;
             nodes.changeLog();
         }
-        data().restored(left);
+        data().restored(left, this::awaitsPrepare);
         startVoters(Generation.begin(generation, left, settings.clusterId()));
+    }
+
+    private boolean awaitsPrepare(Partition partition, int id) {
+        SimBroker broker = nodeIds().contains(id) ? node(id).broker() : null;
+        return broker != null && broker.journal().of(partition).awaitsPrepare();
     }
 
     /** Starts the voters with an empty log and the same cluster id. All leases must have expired. */

@@ -18,6 +18,8 @@ public final class CallJournal {
         private @Nullable Callback running;
         private @Nullable Ownership led;
         private boolean prepared;
+        private boolean hasBegunPrepare;
+        private boolean wasPrepared;
         private @Nullable Callback failed;
         private int actions;
         private long changes;
@@ -34,6 +36,11 @@ public final class CallJournal {
 
         public boolean isPrepared() {
             return prepared;
+        }
+
+        /** True if a {@code prepare} has begun in this process, and none has succeeded. */
+        public boolean awaitsPrepare() {
+            return hasBegunPrepare && !wasPrepared;
         }
 
         /** True if the last call was a {@code prepare} that failed, or a {@code lead} at this epoch that did. */
@@ -80,6 +87,7 @@ public final class CallJournal {
     void began(Callback callback) {
         Entry entry = of(callback.partition());
         entry.running = callback;
+        entry.hasBegunPrepare |= callback.kind() == CallbackKind.PREPARE;
         switch (callback.kind()) {
             case PREPARE, DROP -> entry.prepared = false;
             case RELEASE -> entry.led = null;
@@ -102,6 +110,7 @@ public final class CallJournal {
         if (failure == null) {
             entry.changes++;
             entry.prepared |= kind == CallbackKind.PREPARE;
+            entry.wasPrepared |= entry.prepared;
             entry.led = kind == CallbackKind.LEAD ? callback.ownership() : null;
         }
     }

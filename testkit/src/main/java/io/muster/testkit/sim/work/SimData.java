@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -255,8 +256,12 @@ public final class SimData {
         return discards.getOrDefault(Map.entry(broker, partition), 0);
     }
 
-    /** The metadata was restored or recovered from {@code image}. */
-    public void restored(MetadataImage image) {
+    /**
+     * The metadata was restored or recovered from {@code image}.
+     *
+     * @param awaitsPrepare whether a running broker has yet to complete its first {@code prepare} of a partition
+     */
+    public void restored(MetadataImage image, BiPredicate<Partition, Integer> awaitsPrepare) {
         count(DataEvent.RESTORES);
         Set<Partition> old = beforeReformat;
         if (old != null) {
@@ -271,7 +276,8 @@ public final class SimData {
         logs.restored();
         lostHistory.clear();
         forEachWrittenCopy((partition, id) -> {
-            if (image.partition(partition.resourceId(), partition.number()).isEmpty()) {
+            if (image.partition(partition.resourceId(), partition.number()).isEmpty()
+                    && !awaitsPrepare.test(partition, id)) {
                 keep(image, partition, id);
             }
         });
