@@ -20,7 +20,6 @@ import io.muster.controller.placement.PlacementRule;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Question;
 import io.muster.log.v1.Batch;
-import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
@@ -101,10 +100,10 @@ final class DecisionBugs {
             if (!(command instanceof AdminChange<?> admin && admin.change() instanceof ElectLeader)) {
                 return decision;
             }
-            Cause cause = decision.cause().toBuilder()
-                    .setSentence("A leader was elected")
-                    .build();
-            return new Decision<>(cause, decision.records(), decision.reply(), decision.rest());
+            List<Record> records = decision.records().stream()
+                    .filter(record -> !record.hasUncleanElection())
+                    .toList();
+            return new Decision<>(decision.cause(), records, decision.reply(), decision.rest());
         }
     };
 

@@ -512,7 +512,7 @@ class MutantSimulationTest {
                         }),
                 Arguments.of(
                         "a prepare under an earlier leader still counts",
-                        from(4).only(
+                        from(24).only(
                                         SimFeature.DURABLE,
                                         FaultKind.SLOW_NETWORK,
                                         FaultKind.LAGGING_VOTER,
