@@ -12,6 +12,7 @@ import io.muster.testkit.sim.node.SimSettings;
 import io.muster.testkit.sim.work.CallJournal;
 import io.muster.testkit.sim.work.ReplicaFaults.Defect;
 import io.muster.testkit.sim.work.SimData;
+import io.muster.testkit.sim.work.SimFiles;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -190,7 +191,16 @@ final class Survivors {
     private boolean canElectByPosition(PartitionState state) {
         return (state.resource().isReplicated() || state.replicaCount() == 1)
                 && lastComplete(state).allMatch(copy -> isBack(state, copy))
+                && !looksMissing(state)
                 && Arrays.stream(state.replicas()).noneMatch(id -> cannotOpen(state, id));
+    }
+
+    /** The last complete copies have lost all their writes, and one is not listed. Unmounted files look the same. */
+    private boolean looksMissing(PartitionState state) {
+        SimFiles files = cluster.data().files();
+        return state.isWritten()
+                && lastComplete(state).noneMatch(copy -> files.hasData(SimData.name(state), copy.broker()))
+                && !lastComplete(state).allMatch(copy -> files.isDeclared(SimData.name(state), copy.broker()));
     }
 
     /** Such a replica reports no position. Its broker runs, so the data oracle forbids discarding its writes. */
