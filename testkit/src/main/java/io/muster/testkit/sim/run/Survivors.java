@@ -3,6 +3,7 @@ package io.muster.testkit.sim.run;
 import io.muster.agent.Ownership;
 import io.muster.controller.placement.Colocation;
 import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.DataIds;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -192,7 +193,17 @@ final class Survivors {
         return (state.resource().isReplicated() || state.replicaCount() == 1)
                 && lastComplete(state).allMatch(copy -> isBack(state, copy))
                 && !looksMissing(state)
-                && Arrays.stream(state.replicas()).noneMatch(id -> cannotOpen(state, id));
+                && Arrays.stream(state.replicas())
+                        .noneMatch(id -> cannotOpen(state, id) || isLostAfterReturn(state, id));
+    }
+
+    /** It left the ready set by returning from an unclean stop, and is down again. It may have writes that the others have lost. */
+    private boolean isLostAfterReturn(PartitionState state, int id) {
+        return !cluster.node(id).runs()
+                && image().broker(id)
+                        .filter(broker ->
+                                broker.epoch() > state.leaderEpoch() && DataIds.hasStoppedUncleanly(broker.dataId()))
+                        .isPresent();
     }
 
     /** The last complete copies have lost all their writes, and one is not listed. Unmounted files look the same. */
