@@ -32,7 +32,12 @@ public record Circumstances(@Nullable Message request, Set<Integer> silent) {
                 && !Generation.isUnconfirmed(before, applied.offset())
                 && !before.isComplete(after.leader())
                 && Arrays.stream(before.readyBrokers()).noneMatch(after::isReady)
-                && (before.isMissing(after.leader()) || mayBeUnclean(applied, after));
+                && (wasLastComplete(before, after.leader()) || mayBeUnclean(applied, after));
+    }
+
+    /** Below format level 7 the target records it, and that mark outlasts a new level. */
+    private static boolean wasLastComplete(PartitionState state, int broker) {
+        return state.isMissing(broker) || (state.target() == broker && !state.isHandingOver());
     }
 
     /** Below format level 7, the log does not record it. */
