@@ -179,9 +179,19 @@ class OracleSimulationTest {
     @Test
     void dataIsNotBoundToItsLog() {
         assertCaught(
-                "22: broker . drops the last copy",
+                "22: broker . drops .* over acknowledged writes that the log has lost",
                 mix(STORE, FaultKind.REFORMAT),
-                declarations(data -> new LocalData(data.id(), data.stored())));
+                new PlantedBugs() {
+                    @Override
+                    public LocalData declared(LocalData data) {
+                        return new LocalData(data.id(), data.stored());
+                    }
+
+                    @Override
+                    public boolean remembersLog() {
+                        return false;
+                    }
+                });
     }
 
     @Test
