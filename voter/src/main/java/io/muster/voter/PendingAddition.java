@@ -22,6 +22,7 @@ final class PendingAddition {
     private final int nodeId;
     private final boolean isListed;
     private volatile boolean isWaiting;
+    private volatile boolean knowsVoters;
 
     /** The quorum still has an earlier directory of this voter. */
     private volatile boolean isReplacing;
@@ -41,6 +42,7 @@ final class PendingAddition {
             if (waitedMs % (isReplacing ? ASK_TO_REPLACE_MS : ASK_MS) == 0) {
                 Optional<List<VoterSeat>> committed = admission.checkCanBeAdded();
                 committed.ifPresent(voters -> isReplacing = voters.stream().anyMatch(self::succeeds));
+                knowsVoters |= committed.isPresent();
                 if (!isWaiting) {
                     LOG.info("Node {} does not vote yet: {}", nodeId, reason());
                 }
@@ -66,8 +68,12 @@ final class PendingAddition {
     }
 
     String reason() {
-        return isReplacing
+        String waitsForOperator = "waits for 'muster quorum add-voter " + nodeId + "'";
+        if (!isReplacing) {
+            return "it " + waitsForOperator;
+        }
+        return knowsVoters
                 ? "its directory is new, and it waits for the controller to replace voter " + nodeId + " with it"
-                : "it waits for 'muster quorum add-voter " + nodeId + "'";
+                : "it has not reached the quorum; unless that still has voter " + nodeId + ", it " + waitsForOperator;
     }
 }
