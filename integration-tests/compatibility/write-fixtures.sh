@@ -165,6 +165,7 @@ await has_new_snapshot
 
 # These follow the snapshot. Without brokers the state no longer changes, so the answers describe the files exactly.
 if ((level >= 7)); then
+    admin resources alter orders --lead-timeout 2m --prepare-timeout 1h
     admin resources delete journal
     await is_forgotten 5
 fi

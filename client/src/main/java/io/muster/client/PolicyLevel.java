@@ -13,7 +13,11 @@ final class PolicyLevel {
 
     /** Returns {@code stub} if the cluster's format level can hold {@code policy}; fails like a refused call otherwise. */
     static AdminServiceBlockingStub checked(AdminServiceBlockingStub stub, FailurePolicy policy) {
-        if (policy.hasReleaseTimeoutMs() || policy.hasServeWithoutQuorum() || policy.hasReplicated()) {
+        if (policy.hasReleaseTimeoutMs()
+                || policy.hasServeWithoutQuorum()
+                || policy.hasReplicated()
+                || policy.hasLeadTimeoutMs()
+                || policy.hasPrepareTimeoutMs()) {
             int level = stub.describeFeatures(DescribeFeaturesRequest.getDefaultInstance())
                     .getFormatLevel();
             try {

@@ -101,6 +101,16 @@ final class ResourceChange {
                 wanted.hasReleaseTimeoutMs() ? wanted.getReleaseTimeoutMs() : UNSET,
                 ms -> policy.getFailuresBuilder().setReleaseTimeoutMs(ms));
         compare(
+                "lead timeout in ms",
+                found.hasLeadTimeoutMs() ? found.getLeadTimeoutMs() : UNSET,
+                wanted.hasLeadTimeoutMs() ? wanted.getLeadTimeoutMs() : UNSET,
+                ms -> policy.getFailuresBuilder().setLeadTimeoutMs(ms));
+        compare(
+                "prepare timeout in ms",
+                found.hasPrepareTimeoutMs() ? found.getPrepareTimeoutMs() : UNSET,
+                wanted.hasPrepareTimeoutMs() ? wanted.getPrepareTimeoutMs() : UNSET,
+                ms -> policy.getFailuresBuilder().setPrepareTimeoutMs(ms));
+        compare(
                 "unclean election",
                 found.getUncleanElection(),
                 wanted.getUncleanElection(),

@@ -141,6 +141,16 @@ public record ResourceSpec(
         return failing(failures.toBuilder().setReleaseTimeoutMs(millis(timeout)));
     }
 
+    /** How long {@code lead} may run before another broker is tried. Overrides {@code broker.lead.timeout.ms}. Requires format level 7. */
+    public ResourceSpec leadTimeout(Duration timeout) {
+        return failing(failures.toBuilder().setLeadTimeoutMs(millis(timeout)));
+    }
+
+    /** How long {@code prepare} may run without progress. Overrides {@code broker.prepare.timeout.ms}. Requires format level 7. */
+    public ResourceSpec prepareTimeout(Duration timeout) {
+        return failing(failures.toBuilder().setPrepareTimeoutMs(millis(timeout)));
+    }
+
     /** The weight of each partition relative to those of other resources, in hundredths: 100 is normal. */
     public ResourceSpec weighing(int hundredths) {
         return with(request -> request.setWeight(hundredths));

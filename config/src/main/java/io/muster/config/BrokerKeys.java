@@ -10,6 +10,7 @@ import java.util.Map;
 /** What a broker offers, and the timing between brokers and the controller. */
 public final class BrokerKeys {
     private static final long HOUR_MS = 3_600_000;
+    private static final long DAY_MS = 24 * HOUR_MS;
 
     public static final ConfigKey<String> RACK = optional(
             "broker.rack",
@@ -126,6 +127,32 @@ public final class BrokerKeys {
             "How long the application may take to release a partition in a planned hand-over. A resource can override "
                     + "this timeout (`muster resources create --release-timeout`).");
 
+    public static final ConfigKey<Long> LEAD_TIMEOUT_MS = withDefault(
+            "broker.lead.timeout.ms",
+            KeyTypes.millis(1_000, DAY_MS),
+            "30000",
+            Role.BROKERS,
+            "How long `lead` may run before another broker is tried. Time spent waiting for a thread does not count, and "
+                    + "each miss doubles the timeout. A resource can override it (`muster resources create --lead-timeout`).");
+
+    public static final ConfigKey<Integer> LEAD_CONCURRENCY = withDefault(
+            "broker.lead.concurrency",
+            KeyTypes.integer(1, 1_024),
+            "16",
+            Role.BROKERS,
+            "How many calls of `lead` run at once. A failover takes about the partitions per broker, divided by this, times "
+                    + "the duration of one call. Raise it if `lead` blocks and your connection pool allows it. Calls that have run "
+                    + "for over a second do not count, up to eight times this value or 128 calls, whichever is less.");
+
+    public static final ConfigKey<Long> PREPARE_TIMEOUT_MS = withDefault(
+            "broker.prepare.timeout.ms",
+            KeyTypes.millis(1_000, DAY_MS),
+            "300000",
+            Role.BROKERS,
+            "How long `prepare` may run without reporting progress before another broker is tried. Time spent waiting for a "
+                    + "thread does not count, and each miss doubles the timeout. A resource can override it "
+                    + "(`muster resources create --prepare-timeout`).");
+
     public static final ConfigKey<Boolean> PREPARE_INTERRUPT = withDefault(
             "broker.prepare.interrupt.enabled",
             KeyTypes.bool(),
@@ -139,8 +166,9 @@ public final class BrokerKeys {
             KeyTypes.millis(0, HOUR_MS),
             "10000",
             Role.ALL,
-            "The maximum time that a node spends handing over its partitions at shutdown. If the application is still "
-                    + "working under a lease after this timeout, the node waits for that lease to expire.");
+            "The maximum time that a node spends handing over its partitions at shutdown. It keeps its lease meanwhile, so "
+                    + "set this above your longest guarded action. If the application is still working after this timeout, the "
+                    + "node waits for its lease to expire.");
 
     public static final ConfigKey<Boolean> LEAVE_ON_SHUTDOWN = withDefault(
             "broker.leave.on.shutdown",
@@ -182,6 +210,9 @@ public final class BrokerKeys {
             SESSION_TIMEOUT_MS,
             DRIFT_MARGIN_MS,
             RELEASE_TIMEOUT_MS,
+            LEAD_TIMEOUT_MS,
+            LEAD_CONCURRENCY,
+            PREPARE_TIMEOUT_MS,
             PREPARE_INTERRUPT,
             SHUTDOWN_TIMEOUT_MS,
             LEAVE_ON_SHUTDOWN,

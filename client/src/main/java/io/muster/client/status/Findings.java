@@ -80,11 +80,9 @@ public final class Findings {
             findings.commits(report.getCluster());
             findings.quota(report.getCluster());
             findings.data(report.getCluster());
+            findings.waitingMoves(report.getCluster());
             findings.paused(report.getCluster().getPausedDurableResourcesList());
-            report.getCluster()
-                    .getTroublesList()
-                    .forEach(trouble ->
-                            findings.partitions(trouble, report.getCluster().getNowMs()));
+            report.getCluster().getTroublesList().forEach(trouble -> findings.partitions(trouble, report.getCluster()));
         }
         findings.nodes(report.getNodesList(), nowMs);
         findings.found.sort(Comparator.comparing(Finding::getSeverity).reversed());
@@ -252,6 +250,13 @@ public final class Findings {
         }
     }
 
+    /** A long job is no fault, so this does not change the health. */
+    private void waitingMoves(ClusterStatus cluster) {
+        if (!cluster.getWaitingMoves().isEmpty()) {
+            add(HEALTHY, cluster.getWaitingMoves(), "muster balance status", "MusterPartitionsUnsettled");
+        }
+    }
+
     private void paused(List<String> resources) {
         if (!resources.isEmpty()) {
             add(
@@ -264,7 +269,8 @@ public final class Findings {
         }
     }
 
-    private void partitions(PartitionTrouble trouble, long nowMs) {
+    private void partitions(PartitionTrouble trouble, ClusterStatus cluster) {
+        long nowMs = cluster.getNowMs();
         if (trouble.getCount() == 0) {
             return;
         }
@@ -304,7 +310,8 @@ public final class Findings {
                 }
             }
             default -> {
-                if (nowMs - trouble.getSinceMs() > UNSETTLED_MS_MAX) {
+                if (nowMs - trouble.getSinceMs() > UNSETTLED_MS_MAX
+                        && trouble.getCount() > cluster.getMovesAwaitingOwner()) {
                     add(
                             WARNING,
                             "Partitions have been moving for more than 15 minutes.",

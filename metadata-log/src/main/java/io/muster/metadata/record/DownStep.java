@@ -117,7 +117,7 @@ enum DownStep {
             }
         }
     },
-    /** The evidence about partition data does not affect routes. */
+    /** Neither the evidence about partition data nor the timeouts of calls affect routes. */
     FROM_7 {
         @Override
         void record(Record.Builder record) {
@@ -125,7 +125,7 @@ enum DownStep {
                 case UNCLEAN_ELECTION, BROKER_INVENTORY, PASSED_OVER -> record.clear();
                 case BROKER -> record.getBrokerBuilder().clearInventory();
                 case PARTITION_CHANGES -> partitions(record.getPartitionChangesBuilder());
-                default -> {}
+                default -> failures(record).ifPresent(this::policy);
             }
         }
 
@@ -134,8 +134,12 @@ enum DownStep {
             switch (chunk.getContentCase()) {
                 case BROKER -> chunk.getBrokerBuilder().clearInventory();
                 case PARTITIONS -> partitions(chunk.getPartitionsBuilder());
-                default -> {}
+                default -> failures(chunk).ifPresent(this::policy);
             }
+        }
+
+        private void policy(FailurePolicy.Builder policy) {
+            policy.clearLeadTimeoutMs().clearPrepareTimeoutMs();
         }
 
         private void partitions(PartitionChangesRecord.Builder rows) {

@@ -30,7 +30,9 @@ public enum Feature {
     MAJORITY_LEASES(6, "a majority of the voters renews leases, without the controller or a disk"),
     MISSING_FILES(7, "a written partition waits for files that are missing, and resumes when they return"),
     FORGOTTEN_COPIES(7, "brokers keep and report the copies that a restore has forgotten"),
-    ELECTION_RECORDS(7, "unclean elections appear in the metrics and in 'muster health'");
+    ELECTION_RECORDS(7, "unclean elections appear in the metrics and in 'muster health'"),
+    CALL_TIMEOUTS(
+            7, "a resource can have its own timeouts for lead and prepare ('muster resources alter --lead-timeout')");
 
     private final int level;
     private final String meaning;
@@ -65,6 +67,9 @@ public enum Feature {
         }
         if (policy.hasReplicated()) {
             REPLICATION.require(formatLevel);
+        }
+        if (policy.hasLeadTimeoutMs() || policy.hasPrepareTimeoutMs()) {
+            CALL_TIMEOUTS.require(formatLevel);
         }
     }
 

@@ -57,6 +57,24 @@ final class FailureArguments {
     private @Nullable Long releaseTimeoutMs;
 
     @Option(
+            names = "--lead-timeout",
+            paramLabel = "TIME|cluster",
+            converter = Delay.class,
+            description =
+                    "How long 'lead' may run before another broker is tried: 90s, 5m; 1s to 24h. cluster: follow each "
+                            + "broker's broker.lead.timeout.ms.")
+    private @Nullable Long leadTimeoutMs;
+
+    @Option(
+            names = "--prepare-timeout",
+            paramLabel = "TIME|cluster",
+            converter = Delay.class,
+            description =
+                    "How long 'prepare' may run without progress before another broker is tried: 30m, 2h; 1s to 24h. "
+                            + "cluster: follow each broker's broker.prepare.timeout.ms.")
+    private @Nullable Long prepareTimeoutMs;
+
+    @Option(
             names = "--serve-without-quorum",
             paramLabel = "on|off",
             description =
@@ -104,6 +122,12 @@ final class FailureArguments {
         if (releaseTimeoutMs != null) {
             policy.setReleaseTimeoutMs(releaseTimeoutMs);
         }
+        if (leadTimeoutMs != null) {
+            policy.setLeadTimeoutMs(leadTimeoutMs);
+        }
+        if (prepareTimeoutMs != null) {
+            policy.setPrepareTimeoutMs(prepareTimeoutMs);
+        }
         if (withoutQuorum != null) {
             policy.setServeWithoutQuorum(withoutQuorum == Switch.on);
         }
@@ -126,6 +150,16 @@ final class FailureArguments {
                         policy.hasReleaseTimeoutMs()
                                 ? Lengths.words(Duration.ofMillis(policy.getReleaseTimeoutMs()))
                                 : "cluster default (broker.release.timeout.ms)")
+                .add(
+                        "LeadTimeout",
+                        policy.hasLeadTimeoutMs()
+                                ? Lengths.words(Duration.ofMillis(policy.getLeadTimeoutMs()))
+                                : "broker default (broker.lead.timeout.ms)")
+                .add(
+                        "PrepareTimeout",
+                        policy.hasPrepareTimeoutMs()
+                                ? Lengths.words(Duration.ofMillis(policy.getPrepareTimeoutMs()))
+                                : "broker default (broker.prepare.timeout.ms)")
                 .add("ServeWithoutQuorum", policy.getServeWithoutQuorum() ? "on" : "off");
     }
 }

@@ -57,6 +57,16 @@ public record Resource(
         return policy.failures().hasReleaseTimeoutMs() ? policy.failures().getReleaseTimeoutMs() : clusterMs;
     }
 
+    /** How long {@code lead} may run on a node with this setting. */
+    public long leadTimeoutMs(long nodeMs) {
+        return policy.failures().hasLeadTimeoutMs() ? policy.failures().getLeadTimeoutMs() : nodeMs;
+    }
+
+    /** How long {@code prepare} may run without progress on a node with this setting. */
+    public long prepareTimeoutMs(long nodeMs) {
+        return policy.failures().hasPrepareTimeoutMs() ? policy.failures().getPrepareTimeoutMs() : nodeMs;
+    }
+
     /** Whether an owner keeps serving after its lease has expired. */
     public boolean servesWithoutQuorum() {
         return ownership() == OwnershipMode.TOKEN_FENCED && policy.failures().getServeWithoutQuorum();
