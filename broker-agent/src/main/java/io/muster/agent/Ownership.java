@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 
 /**
- * The right to act as leader of one partition at one leader epoch, while the broker's lease is valid. Thread-safe; only {@link #awaitValid}
- * blocks.
+ * The right to act as leader of one partition at one leader epoch, while the broker's lease is valid. Thread-safe. {@link #awaitValid}
+ * blocks, and a guard may wait briefly while balancing takes the partition.
  *
  * <p>Leases guarantee that no two brokers have a valid ownership of one partition at the same time, if the rates of their clocks differ by no
  * more than the drift margin. But a thread that is paused between the check and its effect can still act late. Where that matters, let the
@@ -55,7 +55,8 @@ public interface Ownership {
 
     /**
      * Runs {@code action} on this thread if the ownership is valid now. A hand-over waits for running guarded actions, up to the release
-     * timeout; balancing waits until they end, or gives up its move. An expired lease does not wait, so an action that is longer than the lease can overlap with
+     * timeout; a stopping node waits up to its shutdown timeout. Balancing leaves the partition here until no action runs, and may delay a new one
+     * for up to two seconds to find that moment. An expired lease does not wait, so an action that is longer than the lease can overlap with
      * the next owner after a failure.
      *
      * @return the action's result

@@ -10,12 +10,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Calls for one partition never overlap and come in this order: {@link #prepare}, then any number of ({@link #lead}, {@link #release}), then
  * {@link #drop}. In a planned hand-over, {@link #beforeRelease} precedes {@code release}. If a resource is deleted and created again, the new partition's first call on a broker follows the old one's last. Calls for
- * different partitions run concurrently. A method that is slow or hangs delays its own partition only. If {@code prepare} or {@code lead}
+ * different partitions run concurrently, on a limited number of threads for each method ({@code broker.lead.concurrency} for {@code lead}). A call
+ * that hangs delays its own partition only, but many slow calls queue. If {@code prepare} or {@code lead}
  * throws anything, including an {@code Error}, the call is retried with increasing backoff (one second to one minute), and other partitions are
  * not affected. After each call Muster clears the thread's interrupt status and restores its name and its context class loader. Reasons and
  * messages are truncated to one line of 300 characters.
  *
- * <p>If a call keeps a leader from starting for 20 seconds without {@linkplain Preparation#reportProgress progress}, another broker is tried.
+ * <p>Another broker is tried if {@code lead} runs for longer than {@code broker.lead.timeout.ms} (30 seconds), or {@code prepare} for longer than
+ * {@code broker.prepare.timeout.ms} (five minutes) without {@linkplain Preparation#reportProgress progress}. A resource can override both.
  *
  * <p>Any of these methods may call {@code Muster.close()}, which starts the close and returns immediately. None may call {@code awaitExit()}:
  * it would wait for itself, so it throws an exception. {@link System#exit} in one of these methods hands over all other partitions first. This
@@ -125,8 +127,8 @@ public interface Workload {
      * Called when this broker no longer leads the partition. The ownership is already invalid. Stop the work and return.
      *
      * <p>The next leader starts when this method has returned and the last guarded action has finished. It waits up to the resource's release
-     * timeout ({@code broker.release.timeout.ms} unless set), and then for at most one lease. Balancing does not start another
-     * broker while a guarded action runs: after a further minute, this broker gets {@link #lead} again instead. Other partitions are not affected.
+     * timeout ({@code broker.release.timeout.ms} unless set), and then for at most one lease. A stopping node waits for a guarded
+     * action up to {@code shutdown.timeout.ms}, and balancing waits for it before it calls this method. Other partitions are not affected.
      *
      * @param ownership the one given to {@link #lead}
      * @param timeLeft how long the cluster waits for this call; zero if the lease or the release timeout has expired

@@ -35,6 +35,16 @@ public interface AgentOutputs {
     /** Make this call into the application and answer with {@link AgentCore#callbackReturned}. */
     void run(Callback callback);
 
+    /** True while the call waits for a thread. */
+    default boolean isQueued(Callback callback) {
+        return false;
+    }
+
+    /** True if the application's threads are not the core's, so that a guard may block while a hand-over is agreed. */
+    default boolean canDelayActions() {
+        return false;
+    }
+
     /** A call of {@code prepare} was cancelled: end it early if possible. It is still answered with {@link AgentCore#callbackReturned}. */
     void cancel(Callback callback);
 

@@ -33,12 +33,16 @@ import java.util.OptionalLong;
  * @param leaseGraceMs how long ownerships are suspended instead of released after the lease has expired; milliseconds
  * @param releaseTimeoutMs how long the application has for {@link io.muster.agent.Workload#release} in an orderly hand-over, until the
  *     controller names another time; milliseconds
+ * @param leadTimeoutMs how long {@code lead} may run, unless its resource says otherwise; milliseconds
+ * @param prepareTimeoutMs the same for {@code prepare} without progress
+ * @param shutdownTimeoutMs how long an orderly stop may take; milliseconds
  * @param loadIntervalMs how long the loads that the application reports are averaged; milliseconds
  * @param refusalGraceMs how long a refusal that time may heal ("a live process has this node id") is retried; milliseconds
  * @param diedLeading what the last process on this storage was about to lead when it ended without having stopped
  * @param data the application's data, as found at the start
  * @param logMemory remembers the metadata log across restarts
  * @param maxCallbackThreads most threads for each {@link io.muster.agent.Workload} method while calls are quick
+ * @param leadConcurrency the same for {@code lead}
  * @param interruptsPrepare whether the thread of a cancelled {@code prepare} is interrupted
  * @param minFormatLevel lowest log level this software reads
  * @param maxFormatLevel highest log level this software reads
@@ -66,12 +70,16 @@ public record AgentSettings(
         long leaseMs,
         long leaseGraceMs,
         long releaseTimeoutMs,
+        long leadTimeoutMs,
+        long prepareTimeoutMs,
+        long shutdownTimeoutMs,
         long loadIntervalMs,
         long refusalGraceMs,
         List<UnfinishedLead> diedLeading,
         LocalData data,
         LogMemory logMemory,
         int maxCallbackThreads,
+        int leadConcurrency,
         boolean interruptsPrepare,
         int minFormatLevel,
         int maxFormatLevel,

@@ -1,6 +1,7 @@
 package io.muster.agent.core;
 
 import io.muster.logging.SafeLogger;
+import io.muster.rpc.v1.LeadReport;
 import io.muster.rpc.v1.Registered;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,31 +23,44 @@ import org.jspecify.annotations.Nullable;
 final class CallDeadlines {
     private static final SafeLogger LOG = SafeLogger.of(CallDeadlines.class);
     private static final long CHECK_INTERVAL_NS = 1_000_000_000L;
-    private static final long START_SECONDS = 20;
     /** Added to the release timeout for anything that runs under a closed ownership. */
     private static final long RELEASE_GRACE_SECONDS = 5;
 
     private static final class Wait {
         private @Nullable AwaitedCall call;
         private long seconds;
+        private boolean isQueued;
         private boolean isOverdue;
+        /** Null unless it is overdue because of its own timeout. */
+        private @Nullable Miss miss;
     }
+
+    /** A call has missed its timeout, which was {@code inForceMs} then. */
+    private record Miss(CallTimeouts.Timeout timeout, long inForceMs) {}
 
     /** The calls of one queue get their threads in order. */
     private record CallQueue(long resourceId, @Nullable CallbackKind kind) {}
 
     private final int me;
     private final Function<LocalReplica, @Nullable LocalReplica> predecessors;
+    private final CallTimeouts timeouts;
+    private final Predicate<Callback> isQueued;
     private final Map<LocalReplica, Wait> waits = new LinkedHashMap<>();
     /** The lowest id of the calls that have returned since the last check. */
     private final Map<CallQueue, Long> returned = new HashMap<>();
 
     private boolean controllerRetries;
+    private boolean hasSucceededLate;
     private long nextNs = Nanos.NEVER;
 
     /** @param predecessors finds the deleted replica of the same name that must be dropped first */
-    CallDeadlines(int me, Function<LocalReplica, @Nullable LocalReplica> predecessors) {
-        this.me = me;
+    CallDeadlines(
+            AgentSettings settings,
+            Predicate<Callback> isQueued,
+            Function<LocalReplica, @Nullable LocalReplica> predecessors) {
+        this.me = settings.nodeId();
+        this.timeouts = new CallTimeouts(settings);
+        this.isQueued = isQueued;
         this.predecessors = predecessors;
     }
 
@@ -87,13 +102,35 @@ final class CallDeadlines {
             wait.call = call;
             wait.seconds = 0;
             wait.isOverdue = false;
+            wait.miss = null;
         }
     }
 
-    void returned(Callback call) {
-        if (!waits.isEmpty()) {
-            returned.merge(new CallQueue(call.partition().resourceId(), call.kind()), call.id(), Math::min);
+    void returned(LocalReplica replica, Callback call, boolean hasSucceeded) {
+        if (waits.isEmpty()) {
+            return;
         }
+        returned.merge(new CallQueue(call.partition().resourceId(), call.kind()), call.id(), Math::min);
+        Wait wait = waits.get(replica);
+        Miss miss = wait == null || !hasSucceeded ? null : wait.miss;
+        hasSucceededLate |= miss != null;
+        if (miss != null && timeouts.succeededLate(miss.timeout(), miss.inForceMs())) {
+            LOG.warn(
+                    "Broker {}: {} of {} has succeeded after its timeout of {} ms. This process now allows that resource {} ms; raise {}.",
+                    me,
+                    call.kind(),
+                    call.partition(),
+                    miss.inForceMs(),
+                    timeouts.inForceMs(miss.timeout()),
+                    miss.timeout().setting());
+        }
+    }
+
+    /** True if a call has succeeded after its timeout since the last time that this was asked. */
+    boolean takeLateSuccess() {
+        boolean had = hasSucceededLate;
+        hasSucceededLate = false;
+        return had;
     }
 
     /** Returns the replicas that have become overdue, or no longer are. */
@@ -115,27 +152,61 @@ final class CallDeadlines {
 
     private void count(LocalReplica replica, Wait wait, Duration releaseTime) {
         AwaitedCall call = wait.call;
-        if (call == null || wait.isOverdue) {
+        if (call == null) {
             return;
         }
-        // While earlier calls return, this one may only be waiting for a thread.
-        boolean queueAdvances =
-                returned.getOrDefault(new CallQueue(call.resourceId(), call.kind()), Long.MAX_VALUE) < call.id();
+        Callback own = replica.call();
+        boolean wasQueued = wait.isQueued;
+        wait.isQueued = own != null && isQueued.test(own);
+        // While earlier calls return, this one may only be waiting for a thread or a connection.
+        boolean queueAdvances = (wasQueued && !wait.isQueued)
+                || returned.getOrDefault(new CallQueue(call.resourceId(), call.kind()), Long.MAX_VALUE) < call.id();
         Grant grant = replica.grant();
-        wait.seconds = queueAdvances || (grant != null && grant.outwaitsTimeout()) ? 0 : wait.seconds + 1;
-        wait.isOverdue = replica.isReleasing()
-                ? wait.seconds > replica.target().releaseTimeout(releaseTime).toSeconds() + RELEASE_GRACE_SECONDS
-                : controllerRetries && wait.seconds > START_SECONDS;
+        boolean restarts = !wait.isOverdue && (queueAdvances || (grant != null && grant.outwaitsTimeout()));
+        wait.seconds = restarts ? 0 : wait.seconds + 1;
+        if (wait.isOverdue) {
+            return;
+        }
+        if (replica.isReleasing()) {
+            wait.isOverdue =
+                    wait.seconds > replica.target().releaseTimeout(releaseTime).toSeconds() + RELEASE_GRACE_SECONDS;
+        } else if (controllerRetries) {
+            CallTimeouts.Timeout timeout = timeouts.of(replica, call);
+            wait.isOverdue = stalledMs(wait) >= timeouts.inForceMs(timeout);
+            wait.miss = wait.isOverdue ? new Miss(timeout, timeouts.inForceMs(timeout)) : null;
+        }
+    }
+
+    /** The first check comes less than a second after the call. */
+    private static long stalledMs(Wait wait) {
+        return (wait.seconds - 1) * 1_000;
     }
 
     private void warn(List<LocalReplica> late) {
-        if (!late.isEmpty()) {
-            LOG.warn(
-                    "Broker {} cannot serve {}{}: {} within its deadline",
-                    me,
-                    late.get(0).partition(),
-                    late.size() > 1 ? " and " + (late.size() - 1) + " more" : "",
-                    Objects.requireNonNull(overdue(late.get(0))).problem());
+        if (late.isEmpty()) {
+            return;
+        }
+        Wait first = Objects.requireNonNull(waits.get(late.get(0)));
+        Miss miss = first.miss;
+        LOG.warn(
+                "Broker {} cannot serve {}{}: {} within {}",
+                me,
+                late.get(0).partition(),
+                late.size() > 1 ? " and " + (late.size() - 1) + " more" : "",
+                Objects.requireNonNull(first.call).problem(),
+                miss == null
+                        ? "the release timeout"
+                        : miss.inForceMs() + " ms. If the call is only slow, raise "
+                                + miss.timeout().setting() + ".");
+    }
+
+    /** Adds to the report of an overdue call by how much it has missed its own timeout, if it has. */
+    void describeMiss(LocalReplica replica, LeadReport.Builder report) {
+        Wait wait = waits.get(replica);
+        if (wait != null && wait.miss != null) {
+            report.setTimedOut(true)
+                    .setTimeoutMs(wait.miss.timeout().declaredMs())
+                    .setStalledMs(stalledMs(wait));
         }
     }
 

@@ -56,6 +56,7 @@ final class Grant {
         revokeOffset = offset;
         if (staysOpen) {
             state = State.FINISHING;
+            ownership.beginFinishing();
         }
     }
 
@@ -101,7 +102,7 @@ final class Grant {
         return revokeOffset;
     }
 
-    /** True while an optional hand-over waits for a guarded action beyond the release timeout. */
+    /** True while an optional hand-over or a stop waits for a guarded action beyond the release timeout. */
     boolean outwaitsTimeout() {
         return outwaitsTimeout;
     }

@@ -7,11 +7,21 @@ package io.muster.agent.core;
  */
 final class Leaving {
     private boolean asked;
+    private boolean hurries;
     private boolean leaving;
     private long harmlessNs = Nanos.NEVER;
 
     void ask() {
         asked = true;
+    }
+
+    /** The hand-overs no longer wait for room on their targets. */
+    void hurry() {
+        hurries = true;
+    }
+
+    boolean isPaced() {
+        return asked && !hurries && !leaving;
     }
 
     void leave() {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Keeps the replicas of this broker in line with the image, and passes those that a change concerns to {@link ReplicaSteps}. Not thread-safe. */
@@ -169,13 +170,28 @@ final class LocalReplicas {
     }
 
     /** The changes to the observed status since the last heartbeat. */
-    StatusUpdate.Builder statusUpdate(long nowNs) {
+    StatusUpdate.Builder statusUpdate(boolean pacesStop, long nowNs) {
         StatusUpdate.Builder update = StatusUpdate.newBuilder();
         reports.vitals().fill(update, nowNs);
         if (reports.status().fill(update, steps.standing(), nowNs) && steps.isCaughtUp()) {
             update.setOffset(host.image().nextOffset());
         }
+        if (steps.isCaughtUp()) {
+            reports.starting().count(host.image().work(me).leaders(), nowNs);
+        }
+        reports.starting().fill(update, pacesStop, nowNs);
         return update;
+    }
+
+    /** Checks the controller's hand-over requests, if that is due. */
+    void answerRequests(long nowNs) {
+        HandOverConsent consent = reports.consent();
+        if (nowNs >= consent.nextNs()) {
+            consent.takeDue(host.image(), nowNs).stream()
+                    .map(replicas::get)
+                    .filter(Objects::nonNull)
+                    .forEach(consent::update);
+        }
     }
 
     /** The changes to the copy reports since the last heartbeat. */

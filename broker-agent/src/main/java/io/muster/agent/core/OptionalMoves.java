@@ -10,15 +10,9 @@ import java.util.Set;
 
 /** Which of this broker's hand-overs are optional, according to the controller's latest answer. Not thread-safe. */
 final class OptionalMoves {
-    private record Key(long resourceId, int number) {
-        static Key of(Partition partition) {
-            return new Key(partition.resourceId(), partition.number());
-        }
-    }
-
-    private final Set<Key> optional = new HashSet<>();
+    private final Set<PartitionKey> optional = new HashSet<>();
     /** A hand-over that leaves the list may have been cancelled. Only an image with the offset of that answer tells. */
-    private final Map<Key, Long> unlistedAt = new HashMap<>();
+    private final Map<PartitionKey, Long> unlistedAt = new HashMap<>();
     /** The answer covers every revoke below this offset. A controller of an earlier release has no optional hand-overs at any offset. */
     private long offset = Long.MAX_VALUE;
 
@@ -29,7 +23,7 @@ final class OptionalMoves {
         unlistedAt.values().removeIf(at -> at <= appliedOffset || !renewal.hasOptionalReleases());
         optional.clear();
         for (PartitionRefs refs : renewal.getOptionalReleases().getPartitionsList()) {
-            refs.getPartitionsList().forEach(number -> optional.add(new Key(refs.getResourceId(), number)));
+            refs.getPartitionsList().forEach(number -> optional.add(new PartitionKey(refs.getResourceId(), number)));
         }
     }
 
@@ -39,10 +33,10 @@ final class OptionalMoves {
      * @param revokeOffset the next offset of an image that shows the revoke
      */
     boolean mayBeOptional(Partition partition, long revokeOffset) {
-        return offset < revokeOffset || isListed(partition) || unlistedAt.containsKey(Key.of(partition));
+        return offset < revokeOffset || isListed(partition) || unlistedAt.containsKey(PartitionKey.of(partition));
     }
 
     boolean isListed(Partition partition) {
-        return optional.contains(Key.of(partition));
+        return optional.contains(PartitionKey.of(partition));
     }
 }

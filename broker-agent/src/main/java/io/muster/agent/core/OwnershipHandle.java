@@ -11,15 +11,18 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ownership within one {@link Tenure}. Thread-safe; guards take no lock. One word holds "closed" and the number of guarded actions in
+ * An ownership within one {@link Tenure}. Thread-safe; guards take no lock unless an optional move has asked for the partition ({@link HandOverGate}). One word holds "closed" and the number of guarded actions in
  * flight. It counts them in two generations, so that {@link LongActions} can tell one long action from many short ones.
  *
  * <p>Why nothing slips through: an action first counts itself in and only then looks at the closed bit (in the same atomic
@@ -57,6 +60,8 @@ public final class OwnershipHandle implements Ownership {
     private volatile @Nullable String givenUpFor;
     private volatile double load = Double.NaN;
     private volatile @Nullable ReadySetHandle readySet;
+    /** Null until an optional move asks for the partition. */
+    private volatile @Nullable HandOverGate gate;
 
     /** The agent that the ownership belongs to. Its methods are called from any thread. */
     interface Host {
@@ -66,7 +71,7 @@ public final class OwnershipHandle implements Ownership {
         /** The newest image. */
         MetadataImage image();
 
-        /** The application has given the ownership up or wants its ready set changed, or it is closed and nothing will ever run under it again. */
+        /** The application has given the ownership up or wants its ready set changed, it can be handed over now, or it is closed and nothing will ever run under it again. */
         void changed(OwnershipHandle ownership);
 
         /** The application has reported a load for the first time. */
@@ -145,11 +150,12 @@ public final class OwnershipHandle implements Ownership {
 
     @Override
     public <T> T guard(Callable<T> action) throws Exception {
-        long counted = begin();
+        long counted = generation;
+        HandOverGate.Pass pass = begin(counted);
         try {
             return action.call();
         } finally {
-            end(counted);
+            end(counted, pass);
         }
     }
 
@@ -166,11 +172,12 @@ public final class OwnershipHandle implements Ownership {
 
     @Override
     public Hold hold() {
-        long counted = begin();
+        long counted = generation;
+        HandOverGate.Pass pass = begin(counted);
         AtomicBoolean isOpen = new AtomicBoolean(true);
         return () -> {
             if (isOpen.getAndSet(false)) {
-                end(counted);
+                end(counted, pass);
             }
         };
     }
@@ -229,26 +236,72 @@ public final class OwnershipHandle implements Ownership {
      *
      * @throws NotOwnerException if it may not begin; then {@link #end} must not be called
      */
-    private long begin() {
-        long counted = generation;
-        long before = word.getAndAdd(counted);
-        String refusal = (before & CLOSED) != 0 ? "it was released" : isCovered() ? "" : "the lease has expired";
+    private HandOverGate.@Nullable Pass begin(long counted) {
+        boolean isClosed = (word.getAndAdd(counted) & CLOSED) != 0;
+        HandOverGate asked = gate;
+        HandOverGate.Pass pass = asked == null ? null : asked.enter();
+        boolean isReleased = isClosed || (asked != null && isClosed()) || (pass != null && pass.isRefused());
+        String refusal = isReleased ? "it was released" : isCovered() ? "" : "the lease has expired";
         if (!refusal.isEmpty()) {
-            end(counted);
+            end(counted, pass);
             throw new NotOwnerException(this, refusal);
         }
         if (!isWatched.get() && !isWatched.getAndSet(true)) {
             host.acts(this);
         }
-        return counted;
+        return pass;
     }
 
     /** A guarded action has ended. */
-    private void end(long counted) {
+    private void end(long counted, HandOverGate.@Nullable Pass pass) {
+        if (pass != null) {
+            Objects.requireNonNull(gate).leave(pass);
+        }
         if (word.addAndGet(-counted) == CLOSED) {
             host.changed(this);
             releaseSuccessor();
         }
+        HandOverGate asked = gate;
+        if (asked != null) {
+            asked.actionEnded();
+        }
+    }
+
+    /** See {@link HandOverGate#request}; {@link Host#changed} announces an agreement. Only for the agent's thread. */
+    boolean requestHandOver(LongSupplier clock, boolean canDelay) {
+        HandOverGate asked = gate;
+        if (asked == null) {
+            asked = new HandOverGate(clock, this::actionCount, () -> host.changed(this), canDelay);
+            gate = asked;
+        }
+        return asked.request();
+    }
+
+    void withdrawHandOverRequest() {
+        withGate(HandOverGate::withdraw);
+    }
+
+    /** It is revoked, and stays valid for {@code beforeRelease}. */
+    void beginFinishing() {
+        withGate(HandOverGate::revoked);
+    }
+
+    private void withGate(Consumer<HandOverGate> action) {
+        HandOverGate asked = gate;
+        if (asked != null) {
+            action.accept(asked);
+        }
+    }
+
+    /** True if a guard would wait now, because of an optional move. */
+    public boolean delaysActions() {
+        HandOverGate asked = gate;
+        return asked != null && asked.delaysActions();
+    }
+
+    private long actionCount() {
+        long actions = word.get() & ~CLOSED;
+        return actions / ONE_ACTION_OF_OTHER_GENERATION + actions % ONE_ACTION_OF_OTHER_GENERATION / ONE_ACTION;
     }
 
     /** This closed ownership's actions continue under {@code next}, so whatever waits for that one also waits for them. */
@@ -263,7 +316,7 @@ public final class OwnershipHandle implements Ownership {
     private void releaseSuccessor() {
         OwnershipHandle next = successor.getAndSet(null);
         if (next != null) {
-            next.end(ONE_ACTION);
+            next.end(ONE_ACTION, null);
         }
     }
 
@@ -320,6 +373,7 @@ public final class OwnershipHandle implements Ownership {
     void close() {
         bindToLease();
         word.getAndUpdate(w -> w | CLOSED);
+        withGate(HandOverGate::closed);
         tenure.signal();
         ReadySetHandle kept = readySet;
         if (kept != null) {

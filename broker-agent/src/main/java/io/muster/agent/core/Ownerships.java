@@ -1,6 +1,8 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
+import io.muster.config.BrokerKeys;
+import io.muster.logging.SafeLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,6 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * nobody else was granted the partition, and a new lease is used only with an image that is at least as new as the lease.
  */
 final class Ownerships {
+    private static final SafeLogger LOG = SafeLogger.of(Ownerships.class);
+    private static final int NAMED_MAX = 20;
+
     private final OwnershipHandle.Host host;
     private final ReplicatedReplicas replicated;
     private final AgentOutputs outputs;
@@ -34,22 +39,27 @@ final class Ownerships {
     /** Replicas whose open ownership stays valid without a lease. */
     private final Set<LocalReplica> outliving = new HashSet<>();
 
+    private final Duration shutdownTimeout;
+    /** The longest release timeout that exceeds {@link #shutdownTimeout} and was logged. */
+    private Duration warnedOf = Duration.ZERO;
+
     private Duration releaseTime;
     private int open;
 
-    /** @param releaseTime how long the cluster waits for {@code release} while the lease holds */
     Ownerships(
             OwnershipHandle.Host host,
             ReplicatedReplicas replicated,
-            Duration releaseTime,
+            AgentSettings settings,
+            Leaving leaving,
             AgentOutputs outputs,
             AgentListener listener) {
         this.outputs = outputs;
         this.host = host;
         this.replicated = replicated;
-        this.releaseTime = releaseTime;
+        this.releaseTime = Duration.ofMillis(settings.releaseTimeoutMs());
+        this.shutdownTimeout = Duration.ofMillis(settings.shutdownTimeoutMs());
         this.listener = listener;
-        this.timeouts = new ReleaseTimeouts(host.nodeId());
+        this.timeouts = new ReleaseTimeouts(host.nodeId(), leaving);
     }
 
     /** How long the cluster waits from now on. */
@@ -126,11 +136,44 @@ final class Ownerships {
             finish(replica, ended, standing, nowNs);
         });
         Grant grant = replica.grant();
+        if (grant != null) {
+            warnOfLongReleaseTimeout(replica);
+        }
         if (grant != null && replica.target().releases() && !grant.isAbandoned()) {
             timeouts.start(
                     replica,
                     grant,
                     nowNs + replica.target().releaseTimeout(releaseTime).toNanos());
+        }
+    }
+
+    private void warnOfLongReleaseTimeout(LocalReplica replica) {
+        Duration timeout = replica.target().releaseTimeout(releaseTime);
+        if (timeout.compareTo(shutdownTimeout) > 0 && timeout.compareTo(warnedOf) > 0 && !shutdownTimeout.isZero()) {
+            warnedOf = timeout;
+            LOG.warn(
+                    "Broker {}: the release timeout of {} is {} ms, but a stopping node waits only {} ms. Raise {}.",
+                    host.nodeId(),
+                    replica.partition().resource(),
+                    timeout.toMillis(),
+                    shutdownTimeout.toMillis(),
+                    BrokerKeys.SHUTDOWN_TIMEOUT_MS.name());
+        }
+    }
+
+    /** Logs the partitions that a stop no longer waits for. */
+    void warnOfUnfinished() {
+        if (!owning.isEmpty()) {
+            LOG.warn(
+                    "Broker {}: {} has expired, and a guarded action or a callback of {}{} still runs. The next owners may start"
+                            + " before it ends.",
+                    host.nodeId(),
+                    BrokerKeys.SHUTDOWN_TIMEOUT_MS.name(),
+                    owning.stream()
+                            .limit(NAMED_MAX)
+                            .map(LocalReplica::partition)
+                            .toList(),
+                    owning.size() > NAMED_MAX ? " and " + (owning.size() - NAMED_MAX) + " more" : "");
         }
     }
 

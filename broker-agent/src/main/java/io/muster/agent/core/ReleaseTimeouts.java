@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * still runs. That is as safe as the end of the whole lease, and costs no other partition.
  *
  * <p>The timeout also ends an ownership that is still open for {@code beforeRelease}. An optional hand-over then keeps waiting for as long
- * as a guarded action runs, or until the controller cancels it. Not thread-safe.
+ * as a guarded action runs, or until the controller cancels it. So does a stopping broker, until its shutdown timeout. Not thread-safe.
  */
 final class ReleaseTimeouts {
     private static final SafeLogger LOG = SafeLogger.of(ReleaseTimeouts.class);
@@ -35,14 +35,16 @@ final class ReleaseTimeouts {
     private record Timer(LocalReplica replica, Grant grant, Awaits awaits, long dueNs, long number) {}
 
     private final int me;
+    private final Leaving leaving;
     private final Map<LocalReplica, Timer> byReplica = new HashMap<>();
     private final NavigableSet<Timer> timers =
             new TreeSet<>(Comparator.comparingLong(Timer::dueNs).thenComparingLong(Timer::number));
     private final OptionalMoves optional = new OptionalMoves();
     private long count;
 
-    ReleaseTimeouts(int me) {
+    ReleaseTimeouts(int me, Leaving leaving) {
         this.me = me;
+        this.leaving = leaving;
     }
 
     OptionalMoves optional() {
@@ -120,9 +122,9 @@ final class ReleaseTimeouts {
         if (!ownership.lease().holds() || replica.phase() == ReplicaPhase.STARTING) {
             ownership.endPlannedHandOver();
         }
-        grant.outwaitTimeout(ownership.isInPlannedHandOver()
-                && ownership.hasActions()
-                && optional.mayBeOptional(replica.partition(), grant.revokeOffset()));
+        boolean isOptional =
+                ownership.isInPlannedHandOver() && optional.mayBeOptional(replica.partition(), grant.revokeOffset());
+        grant.outwaitTimeout(ownership.hasActions() && (isOptional || isAwaitedByStop(replica, ownership)));
         if (grant.outwaitsTimeout()) {
             add(replica, grant, Awaits.GUARDED_ACTIONS, nowNs + RECHECK_NS);
         } else {
@@ -135,6 +137,15 @@ final class ReleaseTimeouts {
                     Awaits.END_OF_LEASE,
                     needsNoLease ? nowNs : ownership.lease().untilNanos());
         }
+    }
+
+    /** The shutdown timeout limits this wait, by ending the lease. The controller does not wait for a token-fenced partition. */
+    private boolean isAwaitedByStop(LocalReplica replica, OwnershipHandle ownership) {
+        return leaving.isAsked()
+                && ownership.lease().holds()
+                && ownership.givenUpFor() == null
+                && !replica.hasFailed()
+                && !replica.target().isTokenFenced();
     }
 
     /** When {@link #expire} has something to do; {@link Nanos#NEVER} for never. */

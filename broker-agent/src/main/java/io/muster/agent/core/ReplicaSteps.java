@@ -52,20 +52,24 @@ final class ReplicaSteps {
     private Standing standing;
 
     ReplicaSteps(
-            int me,
+            AgentSettings settings,
+            LeaseClock clock,
             Ownerships ownerships,
             ReplicatedReplicas replicated,
             CopyInventory inventory,
             Standing standing,
             AgentOutputs outputs,
             AgentListener listener) {
-        this.me = me;
+        this.me = settings.nodeId();
         this.ownerships = ownerships;
         this.replicated = replicated;
         this.inventory = inventory;
         this.standing = standing;
-        this.deadlines = new CallDeadlines(me, prepareAdmission::predecessorOf);
-        this.reports = new Reports(deadlines);
+        this.deadlines = new CallDeadlines(settings, outputs::isQueued, prepareAdmission::predecessorOf);
+        this.reports = new Reports(
+                deadlines,
+                new HandOverConsent(clock::getAsLong, outputs.canDelayActions()),
+                new StartingLeads(settings, outputs::isQueued));
         this.calls = new ReplicaCalls(ownerships, replicated, reports, outputs);
         this.outcomes = new CallOutcomes(me, retries, reports, listener);
     }
@@ -93,7 +97,7 @@ final class ReplicaSteps {
         }
         Callback call = Objects.requireNonNull(replica.call());
         replica.returned(failure);
-        deadlines.returned(call);
+        deadlines.returned(replica, call, failure == null);
         outcomes.returned(replica, call, failure, nowNs);
         boolean othersWaited = call.kind() == CallbackKind.LEAD && leadAdmission.ended(replica);
         converge(replica, nowNs);

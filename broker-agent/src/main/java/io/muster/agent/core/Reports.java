@@ -37,8 +37,21 @@ final class Reports {
     private final LossReports losses = new LossReports();
     private final CallDeadlines deadlines;
 
-    Reports(CallDeadlines deadlines) {
+    private final HandOverConsent consent;
+    private final StartingLeads starting;
+
+    Reports(CallDeadlines deadlines, HandOverConsent consent, StartingLeads starting) {
         this.deadlines = deadlines;
+        this.consent = consent;
+        this.starting = starting;
+    }
+
+    HandOverConsent consent() {
+        return consent;
+    }
+
+    StartingLeads starting() {
+        return starting;
     }
 
     LossReports losses() {
@@ -70,6 +83,8 @@ final class Reports {
         replication.update(replica, standing);
         losses.update(replica);
         status.update(replica, standing, nowNs);
+        starting.update(replica, nowNs);
+        consent.update(replica);
     }
 
     /** The application can lead it, and the image does not say so yet. */
@@ -95,7 +110,9 @@ final class Reports {
                         || replica.validity() == ReplicaValidity.LOST
                         || (hangs && !target.leads() && !target.isDurable());
             case ADDING -> hangs || (!replica.isPrepared() && replica.attempts().areHopeless());
-            case NOT_READY, NONE -> false;
+            // Without this report, the controller would take it for a long prepare.
+            case NOT_READY -> hangs && replica.isReleasing();
+            case NONE -> false;
         };
     }
 
@@ -110,14 +127,14 @@ final class Reports {
 
     private LeadReport.Builder failedLead(LocalReplica replica) {
         AwaitedCall overdue = deadlines.overdue(replica);
-        return overdue == null
-                ? lead(replica)
-                        .setReason(ApplicationText.line(replica.attempts().lastFailure()))
-                : lead(replica)
-                        .setReason(overdue.problem())
-                        .setTimedOut(!replica.isReleasing()
-                                && replica.call() != null
-                                && overdue.kind() != CallbackKind.DROP);
+        LeadReport.Builder report = lead(replica);
+        if (overdue == null) {
+            return report.setReason(ApplicationText.line(replica.attempts().lastFailure()));
+        }
+        if (!replica.isReleasing() && replica.call() != null && overdue.kind() != CallbackKind.DROP) {
+            deadlines.describeMiss(replica, report);
+        }
+        return report.setReason(overdue.problem());
     }
 
     /** Several owners failed while leading this partition, and this broker leads it well. */
@@ -133,6 +150,8 @@ final class Reports {
                 || led.hasUnsent()
                 || losses.hasUnsent()
                 || replication.hasUnsent()
+                || consent.hasUnsent()
+                || starting.hasNewRoom()
                 || status.hasBacklog();
     }
 
@@ -145,6 +164,8 @@ final class Reports {
         replication.repeatAll();
         status.repeatAll();
         vitals.repeatAll();
+        starting.repeatAll();
+        consent.clear();
     }
 
     /** Adds the reports that are due, releases first: the next owners wait for them. */
@@ -170,6 +191,8 @@ final class Reports {
         for (LocalReplica replica : led.take(MAX_LEADS_PER_HEARTBEAT, nowNs)) {
             heartbeat.addLed(lead(replica));
         }
+        heartbeat.setSucceededLate(deadlines.takeLateSuccess());
+        consent.fill(heartbeat);
         losses.fill(heartbeat);
         replication.fill(heartbeat, nowNs);
         progress.fill(heartbeat, nowNs);

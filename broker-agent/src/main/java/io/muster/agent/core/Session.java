@@ -141,6 +141,7 @@ final class Session {
                 .setGeneration(generation)
                 .setEnforcesReleaseTimeout(true)
                 .setReportsStatus(true)
+                .setAgreesToHandOvers(true)
                 .setBroker(record())
                 .addAllDiedLeading(diedLeading());
         if (image.nextOffset() > 0) {

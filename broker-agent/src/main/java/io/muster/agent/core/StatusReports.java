@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * that begins and ends between two heartbeats is not sent. Not thread-safe.
  */
 final class StatusReports {
-    private static final long STUCK_AFTER_NS = 10_000_000_000L;
+    static final long STUCK_AFTER_NS = 10_000_000_000L;
     private static final long SECOND_NS = 1_000_000_000L;
     /** No further group is added to an update beyond this; each may carry an error message. */
     private static final int GROUP_BYTES_MAX = 1 << 16;

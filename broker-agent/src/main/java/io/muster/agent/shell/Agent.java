@@ -119,6 +119,7 @@ public final class Agent implements AutoCloseable {
         this.runner = new CallbackRunner(
                 application,
                 settings.maxCallbackThreads(),
+                settings.leadConcurrency(),
                 settings.interruptsPrepare(),
                 System::nanoTime,
                 callbacks,
@@ -371,7 +372,11 @@ public final class Agent implements AutoCloseable {
             inbox.add((agent, nowNs) -> agent.stop(nowNs));
             // Keep enough time for release() of the partitions that the controller does not take over in time.
             long reserveNs = Math.min(Waits.nanos(timeout) / 2, releaseNs);
-            done = Waits.uninterruptibly(ended, deadlineNs - reserveNs);
+            done = Waits.uninterruptibly(ended, deadlineNs - Math.max(Waits.nanos(timeout) / 2, 2 * reserveNs));
+            if (!done) {
+                inbox.add((agent, nowNs) -> agent.hurry());
+                done = Waits.uninterruptibly(ended, deadlineNs - reserveNs);
+            }
             if (!done) {
                 inbox.add((agent, nowNs) -> agent.leave(nowNs));
                 done = Waits.uninterruptibly(ended, deadlineNs);

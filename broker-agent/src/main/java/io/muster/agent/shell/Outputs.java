@@ -64,6 +64,16 @@ record Outputs(
     }
 
     @Override
+    public boolean isQueued(Callback callback) {
+        return runner.isQueued(callback);
+    }
+
+    @Override
+    public boolean canDelayActions() {
+        return true;
+    }
+
+    @Override
     public void cancel(Callback callback) {
         runner.cancel(callback);
     }

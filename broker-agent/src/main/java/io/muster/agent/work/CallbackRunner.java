@@ -5,6 +5,7 @@ import io.muster.agent.RetryLater;
 import io.muster.agent.core.Callback;
 import io.muster.agent.core.CallbackKind;
 import io.muster.agent.core.PreparationHandle;
+import io.muster.config.BrokerKeys;
 import io.muster.logging.FlightRecording;
 import io.muster.logging.LogFields;
 import io.muster.logging.SafeLogger;
@@ -41,7 +42,10 @@ public final class CallbackRunner implements AutoCloseable {
     /** How many times its normal number of threads a lane may grow to for one resource. */
     private static final int CAP_FACTOR = 8;
 
+    private static final long WARNING_INTERVAL_NS = 60_000_000_000L;
+
     private final Application application;
+    private final int leadThreads;
     private final boolean interruptsPrepare;
     private final LongSupplier clock;
     private final PendingStages stages = new PendingStages();
@@ -53,6 +57,7 @@ public final class CallbackRunner implements AutoCloseable {
     private final AtomicBoolean looksLater = new AtomicBoolean();
     private final Map<CallbackKind, Lane> lanes = new EnumMap<>(CallbackKind.class);
     private volatile int delayed;
+    private volatile long warnFromNs = Long.MIN_VALUE;
 
     /** Told when a call has returned. Called from callback threads. */
     public interface Completion {
@@ -62,6 +67,7 @@ public final class CallbackRunner implements AutoCloseable {
 
     /**
      * @param maxThreads most threads for each method while calls are quick
+     * @param leadThreads the same for {@code lead}
      * @param interruptsPrepare whether the thread of a cancelled {@code prepare} is interrupted
      * @param marks remembers which calls of {@code lead} are running
      * @param clock monotonic nanoseconds
@@ -69,12 +75,14 @@ public final class CallbackRunner implements AutoCloseable {
     public CallbackRunner(
             Application application,
             int maxThreads,
+            int leadThreads,
             boolean interruptsPrepare,
             LongSupplier clock,
             CallbackListener listener,
             LeadMarks marks,
             Completion completion) {
         this.application = application;
+        this.leadThreads = leadThreads;
         this.interruptsPrepare = interruptsPrepare;
         this.clock = clock;
         this.listener = listener;
@@ -82,7 +90,9 @@ public final class CallbackRunner implements AutoCloseable {
         this.completion = completion;
         this.threads = Threads.elastic(Threads.numberedDaemons("muster-work-"));
         for (CallbackKind kind : CallbackKind.values()) {
-            lanes.put(kind, new Lane(maxThreads, maxThreads * CAP_FACTOR, clock, threads, this::call));
+            int limit = kind == CallbackKind.LEAD ? leadThreads : maxThreads;
+            int cap = Math.max(limit, Math.min(limit, maxThreads) * CAP_FACTOR);
+            lanes.put(kind, new Lane(limit, cap, clock, threads, this::call));
         }
     }
 
@@ -112,6 +122,11 @@ public final class CallbackRunner implements AutoCloseable {
                 LOG.warn("No thread available to run the cancel actions of {}: {}", callback.partition(), e.toString());
             }
         }
+    }
+
+    /** True while the call waits for a thread. */
+    public boolean isQueued(Callback callback) {
+        return laneOf(callback).isQueued(callback);
     }
 
     private Lane laneOf(Callback callback) {
@@ -144,6 +159,16 @@ public final class CallbackRunner implements AutoCloseable {
     void look() {
         lanes.values().forEach(Lane::pump);
         delayed = sum(lane -> lane.delayed(DELAYED_AFTER_NS));
+        int leads = Objects.requireNonNull(lanes.get(CallbackKind.LEAD)).delayed(DELAYED_AFTER_NS);
+        if (leads > 0 && clock.getAsLong() >= warnFromNs) {
+            warnFromNs = clock.getAsLong() + WARNING_INTERVAL_NS;
+            LOG.warn(
+                    "{} partitions are not served because their calls of lead wait for a thread, some for over 2 s. If the application"
+                            + " can start more at once, raise {} (now {}).",
+                    leads,
+                    BrokerKeys.LEAD_CONCURRENCY.name(),
+                    leadThreads);
+        }
     }
 
     private void call(Callback callback, long waitedNs) {

@@ -228,6 +228,11 @@ final class Lane {
         return true;
     }
 
+    synchronized boolean isQueued(Callback callback) {
+        Share share = shares.get(resourceOf(callback));
+        return share != null && share.queue.containsKey(callback.id());
+    }
+
     synchronized int running() {
         return running.size();
     }

@@ -52,6 +52,8 @@ function policy({failures = {}, ...resource}) {
     'Unclean election': failures.uncleanElection ? 'on' : 'off',
     'Replacement delay': time(failures.replacementDelayMs),
     'Release timeout': time(failures.releaseTimeoutMs),
+    'Lead timeout': time(failures.leadTimeoutMs),
+    'Prepare timeout': time(failures.prepareTimeoutMs),
     'Weight': resource.weight,
     'Required tags': tags(resource.requiredTags),
     ...resource.colocatedWith && {'Colocated with': resourceLink(resource.colocatedWith)},

@@ -52,9 +52,55 @@ class AgentDeadlineTest {
             rig.returnAll();
         }
 
-        assertReportedAfter(20_000, "has not returned", true);
+        assertReportedAfter(slow == CallbackKind.PREPARE ? 300_000 : 30_000, "has not returned", true);
         assertThat(rig.cancelled).isEmpty();
         assertServedOnceItReturns();
+    }
+
+    @Test
+    void aResourceOverridesTheTimeoutOfTheNode() {
+        rig.log.failures = FailurePolicy.newBuilder()
+                .setLeadTimeoutMs(90_000)
+                .setPrepareTimeoutMs(5_000)
+                .build();
+        rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
+        assertReportedAfter(5_000, "prepare has not returned", true);
+        rig.returnAll();
+        assertReportedAfter(90_000, "lead has not returned", true);
+        assertThat(failuresDuring(1_100))
+                .allMatch(report -> report.getTimeoutMs() == 90_000 && report.getStalledMs() > 90_000);
+    }
+
+    @Test
+    void timeInAQueueDoesNotCount() {
+        rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
+        rig.returnAll();
+        rig.queued.add(rig.call());
+        assertThat(failuresDuring(25_000)).isEmpty();
+        rig.queued.clear();
+        assertReportedAfter(31_000, "lead has not returned", true);
+    }
+
+    @Test
+    void aCallBehindHungOnesIsReported() {
+        rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
+        rig.returnAll();
+        rig.queued.add(rig.call());
+        assertReportedAfter(30_000, "lead has not returned", true);
+    }
+
+    @Test
+    void aLateSuccessIsReportedAndDoublesTheTimeoutOnce() {
+        rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, 3, ME, ME));
+        rig.returnAll();
+        assertReportedAfter(30_000, "lead has not returned", true);
+        rig.returnAll();
+        rig.passWithLease(1_000);
+        assertThat(rig.heartbeats()).filteredOn(Heartbeat::getSucceededLate).hasSize(1);
+
+        lapse();
+        rig.returnAll();
+        assertReportedAfter(60_000, "lead has not returned", true);
     }
 
     @Test
@@ -98,7 +144,7 @@ class AgentDeadlineTest {
         rig.returnAll();
         rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME, 2));
 
-        assertReportedAfter(20_000, "drop has not returned", false);
+        assertReportedAfter(30_000, "drop has not returned", false);
         assertServedOnceItReturns();
     }
 
@@ -107,11 +153,11 @@ class AgentDeadlineTest {
         PreparationHandle preparation =
                 Objects.requireNonNull(rig.replicating(ME).call().preparation());
         for (int done = 1; done < 5; done++) {
-            assertThat(failuresDuring(15_000)).isEmpty();
+            assertThat(failuresDuring(250_000)).isEmpty();
             preparation.reportProgress(done, 10);
         }
 
-        assertReportedAfter(20_000, "prepare has not returned", true);
+        assertReportedAfter(300_000, "prepare has not returned", true);
     }
 
     @Test
@@ -135,7 +181,7 @@ class AgentDeadlineTest {
         rig.tick();
         rig.renewAfterReconnect();
 
-        assertReportedAfter(19_000, "prepare has not returned", true);
+        assertReportedAfter(299_000, "prepare has not returned", true);
     }
 
     @Test
@@ -143,7 +189,7 @@ class AgentDeadlineTest {
         rig.controllerIsOlder = true;
         rig.replicating(ME);
 
-        assertThat(failuresDuring(30_000)).isEmpty();
+        assertThat(failuresDuring(310_000)).isEmpty();
     }
 
     @Test
@@ -165,7 +211,7 @@ class AgentDeadlineTest {
         rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME, 2));
         rig.apply(rig.log.change("orders", edit -> edit.ready(2, true).leader(2)));
 
-        assertThat(rig.heartbeatsDuring(19_000)).allMatch(heartbeat -> heartbeat.getBecameUnreadyCount() == 0);
+        assertThat(rig.heartbeatsDuring(299_000)).allMatch(heartbeat -> heartbeat.getBecameUnreadyCount() == 0);
         assertThat(rig.heartbeatsDuring(4_000)).anyMatch(heartbeat -> heartbeat.getBecameUnreadyCount() == 1);
     }
 }

@@ -21,10 +21,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules 5 to 7 of ADR 12. A voter is one letter, and a voter set is a word. */
 class AgentMajorityLeaseTest {
-    private final AgentRig rig = new AgentRig().leading(1, ME);
+    private final AgentRig rig = steady();
     private final Ownership ownership = rig.owned();
     private final long firstEndNs = rig.core.leaseUntilNs();
     private long sentNs;
+
+    /** Its lease requests have fallen in step with its heartbeats again, after the report of the first {@code lead}. */
+    private static AgentRig steady() {
+        AgentRig leading = new AgentRig().leading(1, ME);
+        leading.passWithLease(600);
+        return leading;
+    }
 
     @BeforeEach
     void nextRequest() {

@@ -35,6 +35,9 @@ final class AgentRig implements AgentOutputs, AgentListener {
     final List<Long> closed = new ArrayList<>();
     final List<SessionUp> sent = new ArrayList<>();
     final List<Callback> calls = new ArrayList<>();
+    /** Those of them that wait for a thread. */
+    final List<Callback> queued = new ArrayList<>();
+
     final List<OwnershipHandle> changed = new ArrayList<>();
     final List<String> reopened = new ArrayList<>();
     final List<String> feedSwitches = new ArrayList<>();
@@ -117,6 +120,11 @@ final class AgentRig implements AgentOutputs, AgentListener {
     @Override
     public void run(Callback callback) {
         calls.add(callback);
+    }
+
+    @Override
+    public boolean isQueued(Callback callback) {
+        return queued.contains(callback);
     }
 
     @Override

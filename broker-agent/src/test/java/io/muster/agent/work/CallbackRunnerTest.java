@@ -49,6 +49,7 @@ class CallbackRunnerTest {
     private final CallbackRunner runner = new CallbackRunner(
             new Application(new Slow()),
             1,
+            1,
             true,
             clock::get,
             (kind, waitedNs, ranNs, failed) -> measured.add(kind + (failed ? " failed" : "")),

@@ -1,0 +1,104 @@
+package io.muster.agent.core;
+
+import io.muster.agent.Partition;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.HandOverRequest;
+import io.muster.rpc.v1.Heartbeat;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the controller's requests to give up partitions for optional moves. Not thread-safe. */
+final class HandOverConsent {
+    /** How often the open requests are checked, because a gate has no timer for its backoff. */
+    private static final long CHECK_INTERVAL_NS = 250_000_000L;
+
+    private static final class Request {
+        private final HandOverRequest message;
+        private @Nullable OwnershipHandle asked;
+        private boolean isAgreed;
+
+        Request(HandOverRequest message) {
+            this.message = message;
+        }
+    }
+
+    private final LongSupplier clock;
+    private final boolean canDelay;
+    private final List<Long> unsent = new ArrayList<>();
+    private Map<PartitionKey, Request> requests = Map.of();
+    private long nextNs = Nanos.NEVER;
+
+    /** @param canDelay see {@link AgentOutputs#canDelayActions} */
+    HandOverConsent(LongSupplier clock, boolean canDelay) {
+        this.clock = clock;
+        this.canDelay = canDelay;
+    }
+
+    /** Replaces the requests. The next {@link #takeDue} returns their partitions. */
+    void replace(List<HandOverRequest> messages, long nowNs) {
+        Map<PartitionKey, Request> next = new LinkedHashMap<>();
+        for (HandOverRequest message : messages) {
+            PartitionKey key = new PartitionKey(message.getResourceId(), message.getPartition());
+            Request known = requests.get(key);
+            next.put(key, known != null && known.message.equals(message) ? known : new Request(message));
+        }
+        requests.forEach((key, request) -> {
+            if (request.asked != null && next.get(key) != request) {
+                request.asked.withdrawHandOverRequest();
+            }
+        });
+        requests = next;
+        nextNs = next.isEmpty() ? Nanos.NEVER : nowNs;
+    }
+
+    /** A new session has no requests, and other ids. */
+    void clear() {
+        replace(List.of(), 0);
+        unsent.clear();
+    }
+
+    /** The replica has taken a step. A running {@code lead} is awaited like an action. */
+    void update(LocalReplica replica) {
+        Request request = requests.isEmpty() ? null : requests.get(PartitionKey.of(replica.partition()));
+        if (request == null
+                || request.isAgreed
+                || replica.leadEpoch() != request.message.getLeaderEpoch()
+                || replica.phase() == ReplicaPhase.STARTING) {
+            return;
+        }
+        OwnershipHandle ownership = replica.ownership();
+        request.asked = ownership;
+        request.isAgreed = ownership == null || ownership.isClosed() || ownership.requestHandOver(clock, canDelay);
+        if (request.isAgreed) {
+            unsent.add(request.message.getId());
+        }
+    }
+
+    /** The partitions to {@link #update} now, as far as {@code image} has their resources. */
+    List<Partition> takeDue(MetadataImage image, long nowNs) {
+        List<Partition> due = new ArrayList<>();
+        requests.forEach((key, request) -> image.resource(key.resourceId())
+                .filter(resource -> !request.isAgreed)
+                .ifPresent(resource -> due.add(new Partition(resource.name(), resource.id(), key.number()))));
+        nextNs = requests.isEmpty() ? Nanos.NEVER : nowNs + CHECK_INTERVAL_NS;
+        return due;
+    }
+
+    /** When {@link #takeDue} is due; {@link Nanos#NEVER} for never. */
+    long nextNs() {
+        return nextNs;
+    }
+
+    boolean hasUnsent() {
+        return !unsent.isEmpty();
+    }
+
+    void fill(Heartbeat.Builder heartbeat) {
+        heartbeat.addAllAgreedHandOvers(unsent);
+        unsent.clear();
+    }
+}
