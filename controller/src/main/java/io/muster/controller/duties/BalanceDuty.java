@@ -30,11 +30,13 @@ final class BalanceDuty {
     /** The last round used up the budget of moves, so there is probably more to do. */
     private boolean hasMore;
 
+    private boolean isResumed;
     private long lastNs;
     private long lastTickNs;
     /** The image at this offset is balanced, until this time on the cluster's clock. */
     private long balancedOffset = -1;
 
+    private long loads;
     private long balancedUntilMs;
     private long balancedWithSetbacks;
     private Throttle balancedWithThrottle = Throttle.NONE;
@@ -53,9 +55,16 @@ final class BalanceDuty {
         this.lastTickNs = nowNs;
     }
 
-    /** The image was replaced. */
+    /** The image was replaced, or something else has changed that a round depends on. */
     void load() {
         balancedOffset = -1;
+        loads++;
+    }
+
+    /** Hand-overs that waited for room can go on. */
+    void resume() {
+        isResumed = true;
+        load();
     }
 
     void follow(ImageDelta delta) {
@@ -84,9 +93,8 @@ final class BalanceDuty {
      * are done. A round reads every partition, so in a large cluster there is a pause in between.
      */
     private boolean goesOn(MetadataImage committed, DutySettings now, long nowNs) {
-        return hasMore
-                && nowNs - lastNs >= Math.min(now.balanceIntervalNs(), shortestPauseNs(committed))
-                && moves.count(committed) <= now.movesInFlightMax() / 2;
+        return nowNs - lastNs >= Math.min(now.balanceIntervalNs(), shortestPauseNs(committed))
+                && (isResumed || (hasMore && moves.count(committed) <= now.movesInFlightMax() / 2));
     }
 
     /** Between two rounds of a duty that reads many partitions. */
@@ -100,6 +108,7 @@ final class BalanceDuty {
             return;
         }
         isAwaited = false;
+        isResumed = false;
         Setbacks recent = setbacks.get();
         Balance command = unthrottled.throttled(pace.nextRound(nowNs));
         if (offset == balancedOffset
@@ -109,6 +118,7 @@ final class BalanceDuty {
             return;
         }
         underWay = true;
+        long loadsBefore = loads;
         moves.roundBegins(committed, recent);
         commands.normal(
                 command,
@@ -116,7 +126,7 @@ final class BalanceDuty {
                 changes -> {
                     underWay = false;
                     hasMore = changes >= command.movesInFlightMax() / 2 && changes > 0;
-                    if (changes == 0) {
+                    if (changes == 0 && loads == loadsBefore) {
                         // It reads every partition: not again until something changes or falls due.
                         balancedOffset = offset;
                         balancedWithSetbacks = recent.version();
@@ -141,9 +151,11 @@ final class BalanceDuty {
         }
     }
 
-    long nextNs() {
-        return isAwaited && !underWay
-                ? lastNs
-                : Math.min(lastNs + settings.get().balanceIntervalNs(), lastTickNs + TICK_NS);
+    long nextNs(MetadataImage committed) {
+        long nextNs = Math.min(lastNs + settings.get().balanceIntervalNs(), lastTickNs + TICK_NS);
+        if (underWay || !(isAwaited || isResumed)) {
+            return nextNs;
+        }
+        return isAwaited ? lastNs : Math.min(nextNs, lastNs + shortestPauseNs(committed));
     }
 }

@@ -33,6 +33,7 @@ public final class Duties {
     private final SetbackDuty setbacks;
     private final DropDuty drops;
     private final OperationsDuty operations;
+    private final HandOverDuty handOvers;
     private final ForgetDuty forgetting;
     private final ParkingLog parking;
     /** The cluster's settings were changed last at this offset, as far as it was looked, and that was seen at this time. */
@@ -79,6 +80,7 @@ public final class Duties {
         this.setbacks = new SetbackDuty(observed, settings, nowNs);
         this.drops = new DropDuty(commands, nowNs);
         this.operations = new OperationsDuty(commands, settings, observed.setbacks()::current, nowNs);
+        this.handOvers = new HandOverDuty(commands, observed.ownerRequests(), balance, operations, nowNs);
         this.forgetting = new ForgetDuty(commands, failures, settings, nowNs);
         this.parking = new ParkingLog(settings);
         this.settingsOffset = image.settings().changedOffset();
@@ -149,6 +151,7 @@ public final class Duties {
         leaderless.run(committed, nowNs);
         resources.run(committed, nowNs);
         setbacks.run(committed, nowNs, clockMs);
+        handOvers.run(committed, nowNs);
         operations.run(committed, nowNs);
         balance.run(committed, nowNs, clockMs);
         drops.run(committed, nowNs);
@@ -162,10 +165,11 @@ public final class Duties {
 
     /** When {@link #run} is due if nothing happens before. */
     public long nextDeadlineNs(MetadataImage committed, long nowNs) {
-        long next = Math.min(balance.nextNs(), leaderless.nextNs(committed));
+        long next = Math.min(balance.nextNs(committed), leaderless.nextNs(committed));
         next = Math.min(next, Math.min(resources.nextNs(committed), operations.nextNs(committed)));
         next = Math.min(next, Math.min(fencing.nextNs(nowNs), releases.nextNs(nowNs)));
         next = Math.min(next, Math.min(drops.nextNs(committed), setbacks.nextNs(committed)));
+        next = Math.min(next, handOvers.nextNs(nowNs));
         return Math.max(Math.min(next, forgetting.nextNs()), nowNs);
     }
 

@@ -17,6 +17,7 @@ final class OperationsDuty {
     private final MovesInProgress moves = new MovesInProgress();
     private long lastNs;
     private boolean underWay;
+    private boolean isResumed;
     /** What the last round changed. */
     private int changes;
 
@@ -27,12 +28,18 @@ final class OperationsDuty {
         this.lastNs = nowNs - settings.get().balanceIntervalNs();
     }
 
+    /** Hand-overs that waited for room can go on. */
+    void resume() {
+        isResumed = true;
+    }
+
     void run(MetadataImage committed, long nowNs) {
         if (nextNs(committed) - nowNs > 0 && !goesOn(committed, nowNs)) {
             return;
         }
         lastNs = nowNs;
         underWay = true;
+        isResumed = false;
         moves.roundBegins(committed, setbacks.get());
         commands.normal(
                 new AdvanceOperations(settings.get().movesInFlightMax()),
@@ -59,8 +66,10 @@ final class OperationsDuty {
 
     /** When to look next; never while no operation is open. */
     long nextNs(MetadataImage committed) {
-        return underWay || committed.operations().open().isEmpty()
-                ? Long.MAX_VALUE
-                : lastNs + settings.get().balanceIntervalNs();
+        if (underWay || committed.operations().open().isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        long intervalNs = settings.get().balanceIntervalNs();
+        return lastNs + (isResumed ? Math.min(intervalNs, BalanceDuty.shortestPauseNs(committed)) : intervalNs);
     }
 }

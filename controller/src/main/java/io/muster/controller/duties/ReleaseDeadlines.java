@@ -5,6 +5,7 @@ import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.liveness.FailureDetector;
 import io.muster.controller.observed.OptionalHandOvers;
 import io.muster.controller.submit.Errors;
+import io.muster.log.v1.BrokerState;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
@@ -102,6 +103,11 @@ final class ReleaseDeadlines {
         String names = states.get(0).name() + (missed.size() > 1 ? " and " + (missed.size() - 1) + " more" : "");
         if (states.stream().allMatch(optional::isOptional)) {
             LOG.info("Balancing waits beyond the release timeout for broker {} to release {}", broker, names);
+        } else if (committed
+                .broker(broker)
+                .filter(known -> known.state() == BrokerState.STOPPING)
+                .isPresent()) {
+            LOG.info("Broker {} is stopping, and has not released {} within the release timeout", broker, names);
         } else {
             LOG.warn("Broker {} missed the release deadline of {}", broker, names);
         }

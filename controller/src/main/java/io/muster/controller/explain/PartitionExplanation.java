@@ -103,8 +103,8 @@ public final class PartitionExplanation {
         if (brokers.versions().keepsLeader(state.leader(), preferred)) {
             return rollout().clause() + ", so the leadership does not return to another version";
         }
-        if (isBusy()) {
-            return "the leadership does not return while a long guarded action runs";
+        if (awaitsOwner()) {
+            return "the leadership returns when no guarded action runs";
         }
         return isPaused
                 ? "balance is paused by an operator, so the leadership does not return"
@@ -116,6 +116,10 @@ public final class PartitionExplanation {
             return "A hand-over is in progress: broker " + state.releasing() + " has to release it"
                     + (state.target() == PartitionState.NONE ? "." : ", then broker " + state.target() + " leads it.")
                     + (isBusy() ? " It waits for a guarded action that has not returned." : "");
+        }
+        if (awaitsOwner()) {
+            return "A hand-over waits until no guarded action runs on broker " + state.leader()
+                    + ", which serves it meanwhile. " + WaitingMoves.remedy(state, "BROKER");
         }
         if (Blocker.blocksMoves(image, state)) {
             return "It does not move: " + Blocker.of(image, state).explain(state) + ".";
@@ -135,9 +139,6 @@ public final class PartitionExplanation {
         if (image.sets().isPinned(state.slot())) {
             return "It does not move: an operator has pinned it; 'muster partitions unpin " + state.name()
                     + "' unpins it.";
-        }
-        if (isBusy()) {
-            return "Balancing does not move it while a long guarded action runs.";
         }
         if (!isAnythingUneven()) {
             return "It does not move: all brokers have their fair share of "
@@ -167,6 +168,10 @@ public final class PartitionExplanation {
 
     private boolean isBusy() {
         return brokers.setbacks().busy().contains(state.slot());
+    }
+
+    private boolean awaitsOwner() {
+        return brokers.setbacks().awaitingOwner().contains(state.slot());
     }
 
     private Rollout rollout() {

@@ -15,7 +15,7 @@ import java.util.function.IntPredicate;
 final class AvoidedBrokers {
     private static final long FIRST_NS = 60_000_000_000L;
 
-    private record Period(long brokerEpoch, int count, long endNs) {}
+    private record Period(long brokerEpoch, int count, long endNs, boolean isForTimeouts) {}
 
     private final Map<Integer, Period> periods = new HashMap<>();
     private Set<Integer> onTrial = Set.of();
@@ -30,18 +30,25 @@ final class AvoidedBrokers {
     }
 
     /** Failures during a period have the same cause, and do not extend it. */
-    void avoid(Broker broker, long nowNs) {
+    void avoid(Broker broker, boolean isTimeout, long nowNs) {
         Period last = periods.get(broker.id());
         if (last == null || last.brokerEpoch() != broker.epoch()) {
-            begin(broker, 1, nowNs);
+            begin(broker, 1, isTimeout, nowNs);
         } else if (nowNs - last.endNs() >= 0) {
-            begin(broker, last.count() + 1, nowNs);
+            begin(broker, last.count() + 1, isTimeout, nowNs);
+        } else if (!isTimeout) {
+            periods.put(broker.id(), new Period(last.brokerEpoch(), last.count(), last.endNs(), false));
         }
     }
 
-    private void begin(Broker broker, int count, long nowNs) {
+    /** The broker was only slow, unless something else has failed on it too. */
+    void succeededLate(Broker broker) {
+        periods.computeIfPresent(broker.id(), (id, period) -> period.isForTimeouts() ? null : period);
+    }
+
+    private void begin(Broker broker, int count, boolean isTimeout, long nowNs) {
         long lengthNs = new ExponentialBackoff(FIRST_NS, longestNs).delay(count);
-        periods.put(broker.id(), new Period(broker.epoch(), count, nowNs + lengthNs));
+        periods.put(broker.id(), new Period(broker.epoch(), count, nowNs + lengthNs, isTimeout));
     }
 
     /** A hang takes longer to show than probation lasts, so a trial that begins during probation runs until its outcome is known. */

@@ -1,6 +1,7 @@
 package io.muster.controller.observed;
 
 import io.muster.metadata.image.MetadataImage;
+import io.muster.rpc.v1.BrokerPace;
 import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.StatusUpdate;
@@ -23,6 +24,7 @@ public record BrokerReport(
         long offset,
         OptionalLong leaseLostNs,
         @Nullable BrokerVitals vitals,
+        BrokerPace pace,
         BrokerConditions conditions,
         ReplicaProgress progress) {
     /** A broker's image may still have this many partitions, and a hundredth as many resources, that the controller has deleted. */
@@ -37,6 +39,7 @@ public record BrokerReport(
                 0,
                 OptionalLong.empty(),
                 null,
+                BrokerPace.getDefaultInstance(),
                 BrokerConditions.NONE,
                 ReplicaProgress.NONE);
     }
@@ -54,6 +57,7 @@ public record BrokerReport(
                 update.getOffset() > 0 ? update.getOffset() : offset,
                 heartbeat.hasStatus() ? lostNs : leaseLostNs,
                 update.hasVitals() ? update.getVitals() : vitals,
+                update.hasPace() ? update.getPace() : pace,
                 conditions.with(update.getReplicasList(), nowNs),
                 progress.with(heartbeat, nowNs));
     }

@@ -1,119 +1,113 @@
 package io.muster.controller.observed;
 
-import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.ReplicaId;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.task.ExponentialBackoff;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.function.Predicate;
 
 /**
- * Decides when the target of a move has run out of time. A {@code prepare} without progress reports may be hung or merely long, so it is
- * compared with other copies of its resource. If none has completed, one partition is redirected early as a probe. Each redirect of a
- * partition quadruples its next deadline, so a copy of any length completes in the end. Not thread-safe.
+ * Decides when the target of a move has run out of time; docs/self-healing.md has the table. Each miss doubles a partition's next timeout, so
+ * a copy of any length completes. Not thread-safe.
  */
 final class CopyDeadlines {
     static final long STALLED_NS = 30_000_000_000L;
-    private static final long SHORT_NS = 10_000_000_000L;
-    private static final long LONG_NS = 300_000_000_000L;
-    private static final int FACTOR = 4;
-    private static final int COUNTED_REDIRECTS_MAX = 8;
+
+    private static final long FAILING_NS = 10_000_000_000L;
+    private static final long FAILING_NS_MAX = 300_000_000_000L;
+    /** A repair is compared with the others once, at this age. So a wrong verdict costs no more than that of its copy. */
+    private static final long COMPARED_AT_NS = 10_000_000_000L;
+
+    private static final int COUNTED_REDIRECTS_MAX = 16;
 
     /** The verdicts. */
     enum Outcome {
         /** It has more time. */
         IN_TIME,
-        /** Its progress has stopped, but it continues as a probe: the application may just report rarely. */
-        SPARED,
+        /** It has missed its timeout, but continues: it blocks nothing, and has never shown progress that could have stopped. */
+        LATE,
+        /** Its {@code prepare} has missed its timeout, and it is redirected. */
+        TIMED_OUT,
         /** It is redirected, but nothing is known against its broker. */
         UNPROVEN,
         /** It is redirected, and its broker is avoided. */
         FAULTY
     }
 
-    private final CopyTimes times;
+    private final CopyActivity activity;
     /** By slot, the last targets that ran out of time, the most recent last. */
     private final Map<Integer, List<Integer>> triedTargets = new HashMap<>();
+    /** By slot, the missed timeouts of {@code prepare} since a copy last completed. They outlast a cancelled move. */
+    private final Map<Integer, Integer> misses = new HashMap<>();
 
-    private final Map<Long, Integer> redirectedByResource = new HashMap<>();
-    private final Map<Long, Integer> sparedByResource = new HashMap<>();
-
-    CopyDeadlines(CopyTimes times) {
-        this.times = times;
+    CopyDeadlines(CopyActivity activity) {
+        this.activity = activity;
     }
 
-    /** @param blocks true if a repair or a drain waits for the move */
-    Outcome judge(ReplicaId id, WatchedReplica copy, boolean blocks, long nowNs) {
-        int redirects = triedTargets.getOrDefault(id.slot(), List.of()).size();
-        long scale = (long) Math.pow(FACTOR, redirects);
-        long idleNs = times.idleForNs(id.broker(), copy, nowNs);
-        Outcome outcome = Outcome.IN_TIME;
-        if (copy.isReportedFailing(nowNs) && copy.failingForNs(nowNs) >= Math.min(LONG_NS, SHORT_NS * scale)) {
-            outcome = Outcome.FAULTY;
-        } else if (copy.isStalledAfter(scale) && idleNs >= STALLED_NS) {
-            outcome = Outcome.UNPROVEN;
-        } else if (Math.min(idleNs, copy.measuredForNs(nowNs)) >= STALLED_NS * scale) {
-            outcome = judgeStalled(id, copy, blocks, nowNs);
-        } else if (!copy.isMeasured() && blocks && idleNs >= SHORT_NS * scale) {
-            outcome = judgeSilent(id, copy, idleNs / scale, nowNs);
-        }
+    /**
+     * @param blocks true if a repair or a drain waits for the move
+     * @param timeoutNs the declared timeout of {@code prepare}
+     */
+    Outcome judge(ReplicaId id, WatchedReplica copy, boolean blocks, long timeoutNs, long nowNs) {
+        int redirects = redirects(id);
+        long scale = 1L << redirects;
+        long idleNs = activity.idleForNs(id.broker(), copy, nowNs);
         // A partition that no broker can copy must not get them all avoided.
-        return outcome == Outcome.FAULTY && redirects > 0 ? Outcome.UNPROVEN : outcome;
+        Outcome faulty = redirects > 0 ? Outcome.UNPROVEN : Outcome.FAULTY;
+        if (copy.isReportedFailing(nowNs) && copy.failingForNs(nowNs) >= Math.min(FAILING_NS_MAX, FAILING_NS * scale)) {
+            return faulty;
+        }
+        if (copy.isStalledAfter(scale) && idleNs >= STALLED_NS) {
+            return Outcome.UNPROVEN;
+        }
+        if (copy.isMeasured() && !copy.reportsProgress()) {
+            return Math.min(idleNs, copy.measuredForNs(nowNs)) >= STALLED_NS * scale ? faulty : Outcome.IN_TIME;
+        }
+        if (idleNs >= new ExponentialBackoff(timeoutNs, Long.MAX_VALUE).delay(misses.getOrDefault(id.slot(), 0) + 1)) {
+            return blocks || copy.reportsProgress() ? Outcome.TIMED_OUT : Outcome.LATE;
+        }
+        return blocks && redirects == 0 && isOvertaken(id, copy, nowNs) ? faulty : Outcome.IN_TIME;
     }
 
-    private Outcome judgeStalled(ReplicaId id, WatchedReplica copy, boolean blocks, long nowNs) {
-        long pausedNs = copy.pausedForNs(nowNs);
-        if (pausedNs == 0) {
-            return Outcome.FAULTY;
+    private boolean isOvertaken(ReplicaId id, WatchedReplica copy, long nowNs) {
+        if (!copy.isReplacement() || copy.isMeasured() || nowNs - copy.replacesSinceNs() < COMPARED_AT_NS) {
+            return false;
         }
-        if (pausedNs < 2 * times.longestPauseNs(copy.resourceId, nowNs) && (!blocks || pausedNs < LONG_NS)) {
-            return Outcome.IN_TIME;
-        }
-        return !blocks && isProbe(sparedByResource, id, copy) ? Outcome.SPARED : Outcome.FAULTY;
+        boolean isFirst = !copy.isCompared;
+        copy.isCompared = true;
+        return isFirst ? activity.isOvertaken(id.broker(), copy.resourceId, copy.replacesSinceNs()) : copy.isOverdue;
     }
 
-    private Outcome judgeSilent(ReplicaId id, WatchedReplica copy, long idleNs, long nowNs) {
-        OptionalLong longestNs = times.longestNs(copy.resourceId, nowNs);
-        if (longestNs.isEmpty()) {
-            return isProbe(redirectedByResource, id, copy) ? Outcome.UNPROVEN : Outcome.IN_TIME;
-        }
-        if (idleNs < FACTOR * longestNs.getAsLong()) {
-            return Outcome.IN_TIME;
-        }
-        if (!times.hasAdvancedSince(id.broker(), copy.startNs)) {
-            return Outcome.FAULTY;
-        }
-        // Its broker completes other copies, so this partition is probably just large.
-        return idleNs >= LONG_NS ? Outcome.UNPROVEN : Outcome.IN_TIME;
+    int redirects(ReplicaId id) {
+        return triedTargets.getOrDefault(id.slot(), List.of()).size();
     }
 
-    private static boolean isProbe(Map<Long, Integer> probes, ReplicaId id, WatchedReplica copy) {
-        return probes.computeIfAbsent(copy.resourceId, resource -> id.slot()) == id.slot();
-    }
-
-    void redirected(ReplicaId target) {
+    void redirected(ReplicaId target, boolean hasTimedOut) {
         List<Integer> tried = new ArrayList<>(triedTargets.getOrDefault(target.slot(), List.of()));
         tried.add(target.broker());
         triedTargets.put(
                 target.slot(),
                 List.copyOf(tried.subList(Math.max(0, tried.size() - COUNTED_REDIRECTS_MAX), tried.size())));
+        if (hasTimedOut) {
+            misses.merge(target.slot(), 1, Integer::sum);
+        }
+    }
+
+    void completed(ReplicaId target) {
+        misses.remove(target.slot());
     }
 
     Map<Integer, List<Integer>> triedTargets() {
         return Map.copyOf(triedTargets);
     }
 
-    /** Forgets the partitions that have all their replicas again, and the probes that can show nothing. */
+    /** Forgets the targets of the partitions that have all their replicas again. */
     void prune(MetadataImage image) {
-        Predicate<Integer> isDone =
-                slot -> !image.isUsed(slot) || image.partitionAt(slot).isFullyReady();
-        triedTargets.keySet().removeIf(isDone);
-        Predicate<Integer> hasEnded = isDone.or(
-                slot -> !image.partitionAt(slot).isMoving() || Blocker.blocksMoves(image, image.partitionAt(slot)));
-        redirectedByResource.values().removeIf(hasEnded);
-        sparedByResource.values().removeIf(hasEnded);
+        triedTargets
+                .keySet()
+                .removeIf(slot -> !image.isUsed(slot) || image.partitionAt(slot).isFullyReady());
+        misses.keySet().removeIf(slot -> !image.isUsed(slot));
     }
 }

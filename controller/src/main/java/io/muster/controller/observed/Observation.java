@@ -1,11 +1,13 @@
 package io.muster.controller.observed;
 
 import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.Owners;
 import io.muster.controller.placement.Setbacks;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.BrokerPace;
 import io.muster.rpc.v1.BrokerStatus;
 import io.muster.rpc.v1.PartitionStatus;
 import io.muster.rpc.v1.PartitionStatus.Service;
@@ -29,6 +31,7 @@ import org.roaringbitmap.RoaringBitmap;
  */
 public final class Observation implements Evidence {
     private static final long VITALS_EXPIRY_NS = 60_000_000_000L;
+    private static final long SLOW_RELEASE_NS = 1_000_000_000L;
 
     private final MetadataImage image;
     private final ObservedStatus source;
@@ -78,6 +81,25 @@ public final class Observation implements Evidence {
     @Override
     public Setbacks setbacks() {
         return setbacks;
+    }
+
+    @Override
+    public BrokerPace pace(int id) {
+        return broker(id).report().pace();
+    }
+
+    @Override
+    public boolean isSlowToRelease(PartitionState partition) {
+        ReplicaConditions.Detail detail = broker(partition.releasing())
+                .conditions()
+                .of(partition.resource().id())
+                .detail(partition.partition());
+        return detail != null && nowNs - detail.sinceNs() >= SLOW_RELEASE_NS;
+    }
+
+    @Override
+    public Owners owners() {
+        return source.ownerRequests().at(nowNs);
     }
 
     public boolean isUp(Broker broker) {

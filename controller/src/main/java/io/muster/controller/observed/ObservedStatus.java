@@ -36,7 +36,8 @@ public final class ObservedStatus {
     private final Map<Integer, Long> outagesNs = new ConcurrentHashMap<>();
 
     private final RefusedBrokers refused = new RefusedBrokers();
-    private final SetbackTracker setbacks = new SetbackTracker();
+    private final OwnerRequests ownerRequests = new OwnerRequests();
+    private final SetbackTracker setbacks = new SetbackTracker(ownerRequests.waiting());
     private final OptionalHandOvers optionalHandOvers = new OptionalHandOvers();
     private final ServiceHistory history = new ServiceHistory();
     private volatile long sampledNs;
@@ -73,7 +74,10 @@ public final class ObservedStatus {
 
     /** A heartbeat of the broker's current session has arrived. */
     public void publish(int broker, BrokerReport report) {
-        reports.put(broker, report);
+        BrokerReport before = reports.put(broker, report);
+        if (before == null || !before.pace().equals(report.pace())) {
+            ownerRequests.roomChanged();
+        }
         report.leaseLostNs().ifPresent(lostNs -> outagesNs.putIfAbsent(broker, Math.max(0, startNs - lostNs)));
     }
 
@@ -87,6 +91,10 @@ public final class ObservedStatus {
 
     public OptionalHandOvers optionalHandOvers() {
         return optionalHandOvers;
+    }
+
+    public OwnerRequests ownerRequests() {
+        return ownerRequests;
     }
 
     public RefusedBrokers refusals() {
@@ -110,6 +118,7 @@ public final class ObservedStatus {
             if (before != null && change.after() == null) {
                 reports.remove(before.id());
                 outagesNs.remove(before.id());
+                ownerRequests.forget(before.id());
             }
         }
     }

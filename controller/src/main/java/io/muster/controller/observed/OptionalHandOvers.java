@@ -1,11 +1,11 @@
 package io.muster.controller.observed;
 
+import io.muster.controller.decide.handover.PlannedHandOvers;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.OptionalReleases;
 import io.muster.rpc.v1.PartitionRefs;
 import java.util.Map;
@@ -16,7 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tells which hand-overs only serve balance, and therefore wait for guarded actions beyond the release timeout. That follows from the newest image,
- * so a later drain, stop or fence makes a waiting hand-over required.
+ * so a later drain, stop or fence makes a waiting hand-over required. An action runs at such a revoke only if the owner is of an earlier release, or
+ * the revoke has arrived after the owner's consent had expired.
  *
  * <p>The image does not show that an operator has moved a leader, or that a leader has failed. This class remembers it for one term. The next
  * controller treats such a hand-over as optional, which costs time but overrides no guard.
@@ -79,19 +80,11 @@ public final class OptionalHandOvers {
     }
 
     private boolean isOptional(MetadataImage now, PartitionState state) {
-        boolean isReassigned = now.sets().isPinned(state.slot()) && !state.keeps(state.releasing());
-        boolean lacksReplicas = state.resource().isReplicated() && state.readyCount() < state.minReady();
-        return !ordered.contains(state.slot())
-                && now.mayBeLed(state)
-                && state.isReady(state.releasing())
-                && !isReassigned
-                && !lacksReplicas;
+        return !ordered.contains(state.slot()) && PlannedHandOvers.mayStayWith(now, state, state.releasing());
     }
 
     private boolean mayKeepWork(MetadataImage now, int broker) {
-        return !unableToWait.contains(broker)
-                && now.broker(broker).filter(Broker::isUnfenced).isPresent()
-                && now.operations().openOn(broker).isEmpty();
+        return !unableToWait.contains(broker) && PlannedHandOvers.mayKeepWork(now, broker);
     }
 
     /** The optional hand-overs of one broker. */

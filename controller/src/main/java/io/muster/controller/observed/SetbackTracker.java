@@ -1,6 +1,5 @@
 package io.muster.controller.observed;
 
-import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.ReplicaId;
 import io.muster.controller.placement.Setbacks;
@@ -30,23 +29,31 @@ public final class SetbackTracker {
     /** Further reports are dropped while the loop is busy; brokers repeat them. */
     private static final int QUEUED_MAX = 2_000;
 
-    private record Report(int broker, List<LeadReport> failed, List<PartitionRefs> unready) {}
+    private static final LeadReport NOT_READY =
+            LeadReport.newBuilder().setReason("its replica is not ready").build();
+
+    private record Report(int broker, List<LeadReport> failed, List<PartitionRefs> unready, boolean succeededLate) {}
 
     private final Queue<Report> inbox = new LinkedBlockingQueue<>(QUEUED_MAX);
     private final AvoidedBrokers avoided = new AvoidedBrokers();
     private final FailedLeads leads = new FailedLeads();
     private final StalledReplicas replicas = new StalledReplicas(avoided);
     private final BusyPartitions busy = new BusyPartitions();
-    private volatile Setbacks current = new Setbacks(0, Map.of(), Map.of(), leads.view(), Map.of(), Set.of());
+    private volatile Setbacks current;
+
+    /** @param awaitingOwner see {@link Setbacks#awaitingOwner} */
+    SetbackTracker(Set<Integer> awaitingOwner) {
+        this.current = new Setbacks(0, Map.of(), Map.of(), leads.view(), Map.of(), Set.of(), awaitingOwner);
+    }
 
     public Setbacks current() {
         return current;
     }
 
     /** Queues the failures in a heartbeat. Call it before submitting the commands for them. */
-    public void report(int broker, List<LeadReport> failed, List<PartitionRefs> unready) {
-        if (!failed.isEmpty() || !unready.isEmpty()) {
-            inbox.offer(new Report(broker, failed, unready));
+    public void report(int broker, List<LeadReport> failed, List<PartitionRefs> unready, boolean succeededLate) {
+        if (!failed.isEmpty() || !unready.isEmpty() || succeededLate) {
+            inbox.offer(new Report(broker, failed, unready, succeededLate));
         }
     }
 
@@ -72,27 +79,29 @@ public final class SetbackTracker {
             image.partition(failed.getResourceId(), failed.getPartition())
                     .filter(partition ->
                             partition.leader() == broker.id() && partition.leaderEpoch() == failed.getLeaderEpoch())
-                    .ifPresent(partition -> leadFailed(
-                            partition, broker, Sentences.brief(failed.getReason()), failed.getTimedOut(), nowNs));
+                    .ifPresent(partition -> leadFailed(partition, broker, failed, nowNs));
         }
         for (PartitionRefs refs : report.unready()) {
             for (int number : refs.getPartitionsList()) {
                 image.partition(refs.getResourceId(), number).ifPresent(partition -> {
                     if (partition.leader() == broker.id()) {
-                        leadFailed(partition, broker, "its replica is not ready", false, nowNs);
-                    } else if (partition.isAdding(broker.id()) && !partition.isReady(broker.id())) {
+                        leadFailed(partition, broker, NOT_READY, nowNs);
+                    } else if (partition.hasReplica(broker.id()) && !partition.isReady(broker.id())) {
                         replicas.reportFailing(partition, broker.id(), nowNs);
                     }
                 });
             }
         }
+        if (report.succeededLate()) {
+            avoided.succeededLate(broker);
+            leads.succeededLate(broker.id());
+        }
     }
 
     /** Only a partition's first failure counts against the broker, so one that fails everywhere does not stop balancing. */
-    private void leadFailed(PartitionState partition, Broker leader, String reason, boolean timedOut, long nowNs) {
-        if (leads.report(
-                partition, leader, "Broker " + leader.id() + " failed to lead it: " + reason, timedOut, nowNs)) {
-            avoided.avoid(leader, nowNs);
+    private void leadFailed(PartitionState partition, Broker leader, LeadReport report, long nowNs) {
+        if (leads.report(partition, leader, report, nowNs)) {
+            avoided.avoid(leader, report.getTimedOut(), nowNs);
         }
     }
 
@@ -101,8 +110,7 @@ public final class SetbackTracker {
             for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
                 PartitionState after = change.after();
                 if (after != null && after.addingMask() != 0) {
-                    PartitionState before = change.before();
-                    replicas.watchTargets(after, id -> before == null || !before.hasReplica(id), nowNs);
+                    replicas.watchTargets(after, nowNs);
                 }
             }
         }
@@ -111,6 +119,7 @@ public final class SetbackTracker {
     /** True if a sample of this image would find nothing. */
     public boolean isIdle(MetadataImage image) {
         return image.sets().notReadyCount() == 0
+                && inbox.isEmpty()
                 && replicas.isEmpty()
                 && busy.isEmpty()
                 && current.busy().isEmpty()
@@ -133,7 +142,9 @@ public final class SetbackTracker {
             long longestAvoidanceMs,
             long nowNs) {
         avoided.limitTo(TimeUnit.MILLISECONDS.toNanos(longestAvoidanceMs));
-        boolean isPruned = leads.prune(observation, avoided.firstPeriodNs(), nowNs);
+        absorb(observation.image(), nowNs);
+        boolean isPruned = leads.prune(
+                observation, avoided.firstPeriodNs(), TimeUnit.MILLISECONDS.toNanos(longestAvoidanceMs), nowNs);
         Map<ReplicaId, Setbacks.Stall> stalls = replicas.sample(observation, brokers, delayMs, nowNs);
         avoided.updateTrials(id -> replicas.hasUnprovenCopy(id) || hasUnprovenLeader(observation, id), nowNs);
         publish(observation.image(), stalls, isPruned, nowNs);
@@ -156,7 +167,14 @@ public final class SetbackTracker {
                 || !trust.equals(last.trust())
                 || !stalls.equals(last.stalls())
                 || !busySlots.equals(last.busy())) {
-            current = new Setbacks(last.version() + 1, stalls, trust, last.leads(), replicas.triedTargets(), busySlots);
+            current = new Setbacks(
+                    last.version() + 1,
+                    stalls,
+                    trust,
+                    last.leads(),
+                    replicas.triedTargets(),
+                    busySlots,
+                    last.awaitingOwner());
         }
     }
 }

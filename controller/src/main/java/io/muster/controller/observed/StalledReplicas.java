@@ -1,28 +1,33 @@
 package io.muster.controller.observed;
 
+import io.muster.config.BrokerKeys;
+import io.muster.config.Settings;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.ReplicaId;
 import io.muster.controller.placement.Setbacks.Stall;
 import io.muster.log.v1.StateKind;
+import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.PartitionStatus.Service;
 import io.muster.rpc.v1.ReplicaStatus;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PrimitiveIterator;
-import java.util.function.IntPredicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Watches the replicas that are not ready, and finds those that need another broker. Not thread-safe. */
 final class StalledReplicas {
+    private static final SafeLogger LOG = SafeLogger.of(StalledReplicas.class);
+    private static final long DEFAULT_PREPARE_TIMEOUT_MS = Settings.DEFAULTS.get(BrokerKeys.PREPARE_TIMEOUT_MS);
     /** Further existing replicas are watched when these have recovered or been replaced. Targets of moves are always watched. */
     private static final int WATCHED_MAX = 20_000;
     /** A follower that keeps lagging has recovered once it has stayed ready for this long. */
@@ -31,8 +36,11 @@ final class StalledReplicas {
     private static final int CRASH_LOOP_LOSSES = 3;
 
     private final Map<ReplicaId, WatchedReplica> watched = new LinkedHashMap<>();
-    private final CopyTimes times = new CopyTimes();
-    private final CopyDeadlines deadlines = new CopyDeadlines(times);
+    private final CopyActivity activity = new CopyActivity();
+    private final CopyDeadlines deadlines = new CopyDeadlines(activity);
+    /** The replicas whose {@code prepare} has missed its timeout in this sample. */
+    private final List<String> timedOut = new ArrayList<>();
+
     private final AvoidedBrokers avoided;
 
     StalledReplicas(AvoidedBrokers avoided) {
@@ -44,9 +52,9 @@ final class StalledReplicas {
     }
 
     /** Starts the clocks of a partition's new targets. A short copy would otherwise end unseen between two samples. */
-    void watchTargets(PartitionState partition, IntPredicate isNew, long nowNs) {
+    void watchTargets(PartitionState partition, long nowNs) {
         for (int id : partition.brokersIn(partition.addingMask() & ~partition.readyMask())) {
-            watch(partition, id, nowNs).isStartKnown |= isNew.test(id);
+            watch(partition, id, nowNs);
         }
     }
 
@@ -63,7 +71,12 @@ final class StalledReplicas {
     }
 
     void reportFailing(PartitionState partition, int broker, long nowNs) {
-        watch(partition, broker, nowNs).reportFailing(nowNs);
+        WatchedReplica replica = partition.isAdding(broker)
+                ? watch(partition, broker, nowNs)
+                : watched.get(new ReplicaId(partition.slot(), broker));
+        if (replica != null) {
+            replica.reportFailing(nowNs);
+        }
     }
 
     private WatchedReplica watch(PartitionState partition, int broker, long nowNs) {
@@ -75,22 +88,43 @@ final class StalledReplicas {
             Observation observation, BrokerIndex brokers, ToLongFunction<Resource> delayMs, long nowNs) {
         MetadataImage image = observation.image();
         watched.entrySet().removeIf(entry -> hasEnded(image, entry.getKey(), entry.getValue(), nowNs));
-        times.prune(image, nowNs);
+        activity.prune(image);
         deadlines.prune(image);
         discover(image, brokers, nowNs);
         Map<ReplicaId, Stall> stalls = new LinkedHashMap<>();
         watched.forEach((id, replica) -> {
             PartitionState partition = image.partitionAt(id.slot());
             boolean canAdvance = observe(observation, partition, id.broker(), replica, nowNs);
+            long timeoutNs = prepareTimeoutMs(observation, partition, id.broker()) * 1_000_000;
+            long delayNs = delayMs.applyAsLong(partition.resource()) * 1_000_000;
             Stall stall = replica.isTarget
-                    ? judgeTarget(brokers, partition, id, replica, canAdvance, nowNs)
-                    : judgeExisting(brokers, id, replica, delayMs.applyAsLong(partition.resource()), nowNs);
+                    ? judgeTarget(brokers, partition, id, replica, canAdvance, timeoutNs, nowNs)
+                    : judgeExisting(brokers, id, replica, Math.max(delayNs, replica.isInCall() ? timeoutNs : 0), nowNs);
             if (stall != null) {
                 stalls.put(id, stall);
             }
         });
         addStuckStandbys(observation, stalls);
+        warnOfTimeouts();
         return stalls;
+    }
+
+    /** A broker of an earlier release declares no timeout. */
+    private static long prepareTimeoutMs(Observation observation, PartitionState partition, int broker) {
+        long nodeMs = observation.pace(broker).getPrepareTimeoutMs();
+        return partition.resource().prepareTimeoutMs(nodeMs > 0 ? nodeMs : DEFAULT_PREPARE_TIMEOUT_MS);
+    }
+
+    private void warnOfTimeouts() {
+        if (!timedOut.isEmpty()) {
+            LOG.warn(
+                    "The prepare of {}{} has made no progress within its timeout. If it is only slow, report progress, or raise {}"
+                            + " or the resource's --prepare-timeout.",
+                    timedOut.get(0),
+                    timedOut.size() > 1 ? " and " + (timedOut.size() - 1) + " more" : "",
+                    BrokerKeys.PREPARE_TIMEOUT_MS.name());
+            timedOut.clear();
+        }
     }
 
     /** A durable replica stays ready while a call hangs, because it has the data. */
@@ -114,7 +148,7 @@ final class StalledReplicas {
         PartitionState partition = image.partitionAt(id.slot());
         if (!partition.hasReplica(id.broker())) {
             if (replica.isTarget && replica.isOverdue) {
-                deadlines.redirected(id);
+                deadlines.redirected(id, replica.hasTimedOut);
             }
             return true;
         }
@@ -123,18 +157,17 @@ final class StalledReplicas {
                     || (!replica.isTarget && !Blocker.runs(image, id.broker()));
         }
         if (replica.isTarget) {
-            times.completed(replica, nowNs);
+            activity.completed(replica, nowNs);
+            deadlines.completed(id);
         } else if (replica.keepsLagging()) {
             return replica.unobservedForNs(nowNs) >= RECOVERY_NS || partition.leader() == id.broker();
         }
-        times.advanced(id.broker(), nowNs);
+        activity.advanced(id.broker(), nowNs);
         return true;
     }
 
     private void discover(MetadataImage image, BrokerIndex brokers, long nowNs) {
-        image.sets()
-                .unsettled()
-                .forEachRemaining((int slot) -> watchTargets(image.partitionAt(slot), id -> false, nowNs));
+        image.sets().unsettled().forEachRemaining((int slot) -> watchTargets(image.partitionAt(slot), nowNs));
         PrimitiveIterator.OfInt slots = image.sets().notReady();
         while (slots.hasNext() && watched.size() < WATCHED_MAX) {
             PartitionState partition = image.partitionAt(slots.nextInt());
@@ -153,12 +186,10 @@ final class StalledReplicas {
         boolean canAdvance =
                 observation.image().broker(broker).filter(observation::isUp).isPresent()
                         && (!needsLeader || observation.service(partition) == Service.SERVED);
-        long pausedNs = replica.pausedForNs(nowNs);
         if (!canAdvance) {
             replica.excuse(nowNs);
         } else if (!partition.isReady(broker) && replica.observe(observation, partition, broker, nowNs)) {
-            times.advanced(broker, nowNs);
-            times.resumed(replica, pausedNs, nowNs);
+            activity.advanced(broker, nowNs);
         }
         return canAdvance;
     }
@@ -169,11 +200,14 @@ final class StalledReplicas {
             ReplicaId id,
             WatchedReplica target,
             boolean canAdvance,
+            long timeoutNs,
             long nowNs) {
         int[] sources = partition.brokersIn(partition.removingMask());
-        target.isReplacement |= Arrays.stream(sources).anyMatch(source -> brokers.isLost(partition, source));
+        if (Arrays.stream(sources).anyMatch(source -> brokers.isLost(partition, source))) {
+            target.replaces(nowNs);
+        }
         boolean blocks = MovePriority.of(partition, brokers) != MovePriority.BALANCE;
-        if (target.isReplacement
+        if (target.isReplacement()
                 && !blocks
                 && Arrays.stream(sources).allMatch(source -> isBack(brokers, partition, source))) {
             return Stall.CANCEL;
@@ -185,14 +219,20 @@ final class StalledReplicas {
             }
             return isLong || target.isReportedFailing(nowNs) ? Stall.WAIT : null;
         }
-        CopyDeadlines.Outcome outcome = deadlines.judge(id, target, blocks, nowNs);
+        CopyDeadlines.Outcome outcome = deadlines.judge(id, target, blocks, timeoutNs, nowNs);
         if (outcome == CopyDeadlines.Outcome.IN_TIME) {
             return target.isReportedFailing(nowNs) ? Stall.WAIT : null;
         }
-        if (outcome == CopyDeadlines.Outcome.SPARED) {
+        boolean isTimeout = outcome == CopyDeadlines.Outcome.TIMED_OUT;
+        if ((isTimeout || outcome == CopyDeadlines.Outcome.LATE) && !target.hasTimedOut) {
+            target.hasTimedOut = true;
+            timedOut.add(partition.name() + " on broker " + id.broker());
+        }
+        if (outcome == CopyDeadlines.Outcome.LATE) {
             return Stall.WAIT;
         }
-        markOverdue(brokers, id, target, outcome == CopyDeadlines.Outcome.FAULTY, nowNs);
+        boolean isFaulty = outcome == CopyDeadlines.Outcome.FAULTY || (isTimeout && deadlines.redirects(id) == 0);
+        markOverdue(brokers, id, target, isFaulty, nowNs);
         return Stall.REDIRECT;
     }
 
@@ -204,9 +244,9 @@ final class StalledReplicas {
 
     /** The replica keeps trying while it is being replaced, so a wrong verdict costs a partial copy at most. */
     private @Nullable Stall judgeExisting(
-            BrokerIndex brokers, ReplicaId id, WatchedReplica replica, long delayMs, long nowNs) {
-        long idleNs = times.idleForNs(id.broker(), replica, nowNs);
-        if (!replica.isOverdue && (idleNs < CopyDeadlines.STALLED_NS || idleNs / 1_000_000 < delayMs)) {
+            BrokerIndex brokers, ReplicaId id, WatchedReplica replica, long delayNs, long nowNs) {
+        long idleNs = activity.idleForNs(id.broker(), replica, nowNs);
+        if (!replica.isOverdue && idleNs < Math.max(CopyDeadlines.STALLED_NS, delayNs)) {
             return null;
         }
         markOverdue(brokers, id, replica, true, nowNs);
@@ -215,7 +255,7 @@ final class StalledReplicas {
 
     private void markOverdue(BrokerIndex brokers, ReplicaId id, WatchedReplica replica, boolean isFaulty, long nowNs) {
         if (isFaulty && !replica.isOverdue) {
-            avoided.avoid(brokers.broker(brokers.indexOf(id.broker())), nowNs);
+            avoided.avoid(brokers.broker(brokers.indexOf(id.broker())), false, nowNs);
         }
         replica.isOverdue = true;
     }

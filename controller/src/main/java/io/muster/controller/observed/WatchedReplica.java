@@ -13,24 +13,26 @@ final class WatchedReplica {
     private static final long REPORT_EXPIRY_NS = 5_000_000_000L;
 
     final long resourceId;
-    final long startNs;
     /** It is the target of a move. */
     final boolean isTarget;
-    /** False if its copy began under an earlier controller. */
-    boolean isStartKnown;
 
-    /** Its move has been seen to replace a lost replica. */
-    boolean isReplacement;
+    /** It has been compared with the other repairs. */
+    boolean isCompared;
+    /** Its {@code prepare} has missed its timeout, and that has been logged. */
+    boolean hasTimedOut;
     /** It has run out of time, and that has been counted. */
     boolean isOverdue;
 
+    private long replacesSinceNs = NEVER;
     private long advancedNs;
+    private final long startNs;
     private long observedNs;
     private long failingSinceNs = NEVER;
     private long reportedNs = NEVER;
     private long prepared = -1;
     private long measuredSinceNs = NEVER;
     private boolean reportsProgress;
+    private boolean isInCall;
     private boolean hasAdvanced;
     private boolean keepsLagging;
     private long leaderEpoch;
@@ -47,7 +49,20 @@ final class WatchedReplica {
         this.observedNs = nowNs;
     }
 
-    /** Its broker reports that {@code prepare} has failed several times in a row. */
+    /** Its move replaces a lost replica. */
+    void replaces(long nowNs) {
+        replacesSinceNs = isReplacement() ? replacesSinceNs : nowNs;
+    }
+
+    boolean isReplacement() {
+        return replacesSinceNs != NEVER;
+    }
+
+    long replacesSinceNs() {
+        return replacesSinceNs;
+    }
+
+    /** Its broker reports that {@code prepare} has failed several times in a row, or that an earlier call hangs. */
     void reportFailing(long nowNs) {
         reportedNs = nowNs;
     }
@@ -61,6 +76,7 @@ final class WatchedReplica {
         advancedNs = nowNs;
         failingSinceNs = NEVER;
         isOverdue = false;
+        hasTimedOut = false;
     }
 
     /** Returns true if it has advanced since the last observation. */
@@ -84,9 +100,8 @@ final class WatchedReplica {
                 && lag.filter(each -> each.getStalledSeconds() <= 2 && watchedSeconds > 5)
                         .isPresent();
         reportsProgress = prepare.isPresent() && !isFailing;
-        boolean isMeasured = isFailing
-                || reportsProgress
-                || (lag.isPresent() && broker.conditions().of(resourceId).state(partition.partition()) == null);
+        isInCall = !isFailing && broker.conditions().of(resourceId).state(partition.partition()) != null;
+        boolean isMeasured = isFailing || reportsProgress || (lag.isPresent() && !isInCall);
         if (isMeasured != isMeasured()) {
             measuredSinceNs = isMeasured ? nowNs : NEVER;
         }
@@ -128,9 +143,13 @@ final class WatchedReplica {
         return isMeasured() ? nowNs - measuredSinceNs : 0;
     }
 
-    /** The time for which a running {@code prepare} has reported the same progress; 0 if it reports none. */
-    long pausedForNs(long nowNs) {
-        return reportsProgress ? Math.min(idleForNs(nowNs), measuredForNs(nowNs)) : 0;
+    boolean reportsProgress() {
+        return reportsProgress;
+    }
+
+    /** True while a call for it runs or waits, and none has failed. */
+    boolean isInCall() {
+        return isInCall;
     }
 
     /** True if it may be waiting for other copies on its broker. */

@@ -2,6 +2,7 @@ package io.muster.controller.placement;
 
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.BrokerPace;
 
 /** What brokers currently confirm, as opposed to what the log lists. Decisions about data rest on it. */
 public interface Evidence {
@@ -30,6 +31,20 @@ public interface Evidence {
     /** True if the replica counts as a copy: it is ready, and its broker is not fenced and confirms it. */
     default boolean isCopy(MetadataImage image, PartitionState partition, int broker) {
         return partition.isReady(broker) && Blocker.runs(image, broker) && confirmsCopy(partition, broker);
+    }
+
+    /** How fast the broker can take and give up work; the default instance if it has not said. */
+    default BrokerPace pace(int broker) {
+        return BrokerPace.getDefaultInstance();
+    }
+
+    /** True if the former leader has been releasing the partition for over a second. */
+    default boolean isSlowToRelease(PartitionState partition) {
+        return false;
+    }
+
+    default Owners owners() {
+        return Owners.NONE;
     }
 
     /** What has recently failed or stalled. */

@@ -12,14 +12,18 @@ import java.util.function.IntUnaryOperator;
  * ones. So a repair never waits for balance, and no partial copy is discarded to make room for it.
  *
  * <p>A move that cannot progress must not keep others from
- * beginning. So a {@linkplain Blocker blocked} move holds no budget, and two other kinds have limits of their own: the moves to a broker
+ * beginning. So a {@linkplain Blocker blocked} move holds no budget, nor does one that waits for its owner's long action. Two other kinds have limits of their own: the moves to a broker
  * that cannot prepare them, and those of durable partitions without a leader, which most applications cannot copy. Not thread-safe; lives
  * for one decision.
  */
 public final class MoveBudget {
     private static final int PRIORITIES = MovePriority.values().length;
+    private static final int REPAIR = MovePriority.REPAIR.ordinal();
     private static final int BALANCE = MovePriority.BALANCE.ordinal();
     private static final IntUnaryOperator NO_LIMIT = broker -> Integer.MAX_VALUE;
+
+    /** From this size on, one target does not get the last place for repairs: copies to other brokers show whether it hangs. */
+    private static final int SHARED_FROM = 10;
 
     private final MetadataImage image;
     private final BrokerIndex brokers;
@@ -28,6 +32,9 @@ public final class MoveBudget {
     private final int[][] busy;
     /** Moves whose replica each broker, by its index, cannot prepare. */
     private final int[] stalled;
+
+    /** Repairs in progress, by the index of their target. */
+    private final int[] repairs;
 
     private final int all;
 
@@ -51,6 +58,7 @@ public final class MoveBudget {
         Arrays.fill(room, all);
         this.all = all;
         this.stalled = new int[brokers.size()];
+        this.repairs = new int[brokers.size()];
         this.perBroker = perBroker;
         this.busy = new int[PRIORITIES][brokers.size()];
     }
@@ -68,9 +76,14 @@ public final class MoveBudget {
         PrimitiveIterator.OfInt slots = image.sets().unsettled();
         while (slots.hasNext()) {
             PartitionState state = image.partitionAt(slots.nextInt());
-            used += isIdle(state) || stalledTarget(image, state, setbacks) != PartitionState.NONE ? 0 : 1;
+            boolean isStalled = stalledTarget(image, state, setbacks) != PartitionState.NONE;
+            used += isIdle(state) || isStalled || awaitsOwner(state, setbacks) ? 0 : 1;
         }
         return used;
+    }
+
+    private static boolean awaitsOwner(PartitionState state, Setbacks setbacks) {
+        return !state.isHandingOver() && setbacks.awaitingOwner().contains(state.slot());
     }
 
     /** True for a durable partition that nobody leads or releases. */
@@ -89,18 +102,37 @@ public final class MoveBudget {
     public void count(PartitionState state) {
         if (isIdle(state)) {
             roomWithoutLeader -= state.isMoving() && !Blocker.blocksMoves(image, state) ? 1 : 0;
-        } else if (state.isMoving() || state.isHandingOver()) {
+        } else if ((state.isMoving() || state.isHandingOver()) && !awaitsOwner(state, brokers.setbacks())) {
             int stalledOn = brokers.indexOf(stalledTarget(image, state, brokers.setbacks()));
             if (stalledOn >= 0) {
                 stalled[stalledOn]++;
             } else {
+                MovePriority urgency = MovePriority.of(state, brokers);
+                int[] targets = state.brokersIn(state.addingMask() & ~state.readyMask());
+                if (urgency == MovePriority.REPAIR && targets.length > 0 && !countRepair(brokers.indexOf(targets[0]))) {
+                    urgency = MovePriority.DRAIN; // it began as another kind of move, and leaves the last place free
+                }
                 use(
-                        MovePriority.of(state, brokers).ordinal(),
+                        urgency.ordinal(),
                         Arrays.stream(state.brokersIn(state.addingMask() | state.removingMask()))
                                 .map(brokers::indexOf)
                                 .toArray());
             }
         }
+    }
+
+    /** Returns false if the target has all the places that it may have. */
+    private boolean countRepair(int target) {
+        if (target < 0) {
+            return true;
+        }
+        boolean hadRoom = hasRoomForRepair(target);
+        repairs[target]++;
+        return hadRoom;
+    }
+
+    private boolean hasRoomForRepair(int target) {
+        return all < SHARED_FROM || repairs[target] < all - 1;
     }
 
     private void use(int from, int... participants) {
@@ -135,6 +167,7 @@ public final class MoveBudget {
     /** False if the broker, by its index, gets no further replica: too many are stalled on it, or it is avoided and the move is optional. */
     public boolean accepts(int broker) {
         return stalled[broker] < Math.min(all, perBroker)
+                && (priority != REPAIR || hasRoomForRepair(broker))
                 && (priority != BALANCE || brokers.setbacks().admitsOptionalWork(brokers.id(broker)));
     }
 
@@ -189,6 +222,7 @@ public final class MoveBudget {
         if (!accepts(to) || busy[priority][to] >= perBroker || (from >= 0 && busy[priority][from] >= perBroker)) {
             return false;
         }
+        repairs[to] += priority == REPAIR ? 1 : 0;
         use(priority, from, to);
         return true;
     }

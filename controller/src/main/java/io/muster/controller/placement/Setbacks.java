@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param trust by broker id; a broker that is not listed is {@link Trust#FULL}
  * @param leads by slot; a live view, because an outage can put every partition in it
  * @param triedTargets by slot, the targets from which its move was redirected, the most recent last
- * @param busy the slots of partitions with a long guarded action; a hand-over would leave them unserved until it ends
+ * @param busy the slots of partitions with a long guarded action
+ * @param awaitingOwner the slots of partitions whose owner has not agreed to an optional move within a second; a live view
  */
 public record Setbacks(
         long version,
@@ -23,9 +24,10 @@ public record Setbacks(
         Map<Integer, Trust> trust,
         Map<Integer, LeadFailures> leads,
         Map<Integer, List<Integer>> triedTargets,
-        Set<Integer> busy) {
+        Set<Integer> busy,
+        Set<Integer> awaitingOwner) {
     /** Nothing has failed. */
-    public static final Setbacks NONE = new Setbacks(0, Map.of(), Map.of(), Map.of(), Map.of(), Set.of());
+    public static final Setbacks NONE = new Setbacks(0, Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of());
 
     /** What to do about a replica. */
     public enum Stall {

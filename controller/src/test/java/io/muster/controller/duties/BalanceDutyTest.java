@@ -82,7 +82,7 @@ class BalanceDutyTest {
         settings = DutySettings.of(Settings.DEFAULTS.with(ControllerKeys.BALANCE_INTERVAL_MS, 3_600_000L));
         assertThat(roundsWithin(image, 2000)).isZero();
         settings = SETTINGS;
-        assertThat(duty.nextNs()).isEqualTo(1000 * MS);
+        assertThat(duty.nextNs(image())).isEqualTo(1000 * MS);
         duty.run(image, 2005 * MS, 2005);
         assertThat(queue.rounds).isEqualTo(1);
     }

@@ -72,9 +72,10 @@ class FailingWorkTest {
     @Test
     void aLeadThatIsSlowEverywhereCompletes() {
         HealingCluster c = new HealingCluster(10, 1, 1, STATE_NONE);
+        c.leadDeadlineSeconds = 30;
         c.leadSeconds = 200;
-        c.run(280);
-        assertThat(c.leaders).hasSize(3);
+        c.run(30 + 60 + 120 + 200 + 10);
+        assertThat(c.leaders).hasSize(4);
         assertThat(c.isStarting(c.first())).isFalse();
     }
 
@@ -91,12 +92,17 @@ class FailingWorkTest {
     }
 
     @Test
-    void aLeadThatIsSlowEverywhereComesToRestOnItsPreferredBroker() {
-        HealingCluster c = new HealingCluster(3, 1, 3, STATE_DURABLE);
+    void aLeadershipReturnsToABrokerThatWasSlowOnlyAfterTheParkingWindow() {
+        HealingCluster c = new HealingCluster(3, 30, 3, STATE_DURABLE);
         c.leadDeadlineSeconds = 20;
-        c.leadSeconds = 30;
-        c.run(600);
-        assertThat(c.leaders).hasSize(3).endsWith(c.first().replica(0));
+        c.hungLead.add(1);
+        c.run(25);
+        c.hungLead.clear();
+        c.succeedLate(1);
+        c.run(580);
+        assertThat(c.decider.leaders(1)).isZero();
+        c.run(30);
+        assertThat(c.decider.leaders(1)).isEqualTo(10);
     }
 
     @Test
@@ -108,9 +114,22 @@ class FailingWorkTest {
         c.leaders.clear();
         c.run(100);
         assertThat(c.leaders).filteredOn(id -> id == 1).hasSizeBetween(1, 2);
+
         c.hungLead.clear();
         c.run(130);
         assertThat(c.decider.leaders(1)).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLateSuccessEndsTheAvoidanceOnlyForATimeout(boolean isTimeout) {
+        HealingCluster c = new HealingCluster(3, 6, 3, STATE_DURABLE);
+        c.leadDeadlineSeconds = 20;
+        (isTimeout ? c.hungLead : c.failingLead).add(1);
+        c.run(25);
+        assertThat(c.setbacks().avoids(1)).isTrue();
+        c.succeedLate(1);
+        assertThat(c.setbacks().avoids(1)).isEqualTo(!isTimeout);
     }
 
     @Test

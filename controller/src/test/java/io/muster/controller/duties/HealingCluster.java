@@ -74,6 +74,7 @@ final class HealingCluster {
     final Set<Integer> hungLead = new HashSet<>();
     int leadDeadlineSeconds;
     int leadSeconds;
+    int prepareTimeoutSeconds = 300;
     int movesMax = 100;
     long delayMs = 5_000;
     int copiesStarted;
@@ -226,6 +227,11 @@ final class HealingCluster {
         }
     }
 
+    void succeedLate(int id) {
+        observed.setbacks().report(id, List.of(), List.of(), true);
+        run(1);
+    }
+
     boolean isStarting(PartitionState state) {
         return ledSeconds(state) < leadSeconds || hungLead.contains(state.leader());
     }
@@ -238,9 +244,11 @@ final class HealingCluster {
         int id = broker.id();
         Heartbeat.Builder beat = Heartbeat.newBuilder();
         beat.getStatusBuilder().setOffset(decider.image().nextOffset());
+        beat.getStatusBuilder().getPaceBuilder().setPrepareTimeoutMs(prepareTimeoutSeconds * 1_000L);
+        observed.ownerRequests().registered(id, null);
         decider.partitions().stream().filter(state -> state.concerns(id)).forEach(state -> work(id, state, beat));
         observed.publish(id, BrokerReport.empty(broker.epoch(), true, nowNs()).with(beat.build(), nowNs()));
-        observed.setbacks().report(id, beat.getFailedLeadsList(), beat.getBecameUnreadyList());
+        observed.setbacks().report(id, beat.getFailedLeadsList(), beat.getBecameUnreadyList(), false);
         decide(new ReportReady(id, broker.epoch(), beat.getBecameReadyList(), beat.getBecameUnreadyList()));
         decide(new ReportLeads(id, broker.epoch(), beat.getFailedLeadsList(), List.of(), Parking.DEFAULTS));
         decide(new ReportReleased(id, broker.epoch(), beat.getReleasedList()));
@@ -270,7 +278,9 @@ final class HealingCluster {
                     .setPartition(number)
                     .setLeaderEpoch(state.leaderEpoch())
                     .setReason("database is down")
-                    .setTimedOut(isStarting(state));
+                    .setTimedOut(isStarting(state))
+                    .setTimeoutMs(leadDeadlineSeconds * 1_000L)
+                    .setStalledMs(ledSeconds(state) * 1_000L);
             beat.getStatusBuilder().addReplicas(update.setState(State.FAILING));
         } else if (state.leader() == id && state.resource().isReplicated()) {
             Arrays.stream(state.brokersIn(~state.readyMask())).forEach(follower -> track(state, follower, beat));

@@ -37,6 +37,7 @@ class MoveProgressTest {
     @ValueSource(strings = {"hangs", "throws", "stops advancing"})
     void repairsGetPastABadNewBroker(String fault) {
         addHungBroker();
+        c.prepareTimeoutSeconds = fault.equals("stops advancing") ? 30 : 300;
         c.progressSeconds = fault.equals("stops advancing") ? 1 : 0;
         if (fault.equals("throws")) {
             c.failingPrepare.add(5);
@@ -61,6 +62,7 @@ class MoveProgressTest {
     @ValueSource(ints = {1, 5})
     void aDrainEndsAlthoughHungMovesFillTheBudget(int drained) {
         addHungBroker();
+        c.prepareTimeoutSeconds = 10;
         c.drain(drained);
         c.run(25);
         assertThat(c.decider.replicas(drained)).isZero();
@@ -92,14 +94,53 @@ class MoveProgressTest {
     }
 
     @Test
-    void longSilentRepairsCostOnlyTheRestartsOfOneProbe() {
+    void longSilentRepairsAreBegunOnce() {
         c.copySeconds = (broker, partition) -> 100;
         c.kill(1);
         c.run(110);
-        assertThat(c.count(PartitionState::isUnderReplicated)).isEqualTo(1);
-        c.run(55);
         assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
-        assertThat(c.copiesDiscarded).isEqualTo(2);
+        assertThat(c.copiesDiscarded).isZero();
+    }
+
+    @Test
+    void aDrainBeginsUnevenCopiesOnce() {
+        c.copySeconds = (broker, partition) -> partition % 4 == 0 ? 250 : 1;
+        c.drain(1);
+        c.run(260);
+        assertThat(c.decider.replicas(1)).isZero();
+        assertThat(c.copiesDiscarded).isZero();
+    }
+
+    @Test
+    void eachMissDoublesTheTimeoutUntilTheCopyCompletes() {
+        HealingCluster one = new HealingCluster(6, 1, 2, STATE_DURABLE);
+        one.prepareTimeoutSeconds = 20;
+        one.copySeconds = (broker, partition) -> 100;
+        one.kill(one.first().replica(1));
+        one.run(5 + 20 + 40 + 80 + 100 + 10);
+        assertThat(one.count(PartitionState::isUnderReplicated)).isZero();
+        assertThat(one.copiesDiscarded).isEqualTo(3);
+    }
+
+    @Test
+    void aBalanceMoveWhoseProgressPausesBeyondTheTimeoutCompletes() {
+        c.prepareTimeoutSeconds = 30;
+        c.copySeconds = (broker, partition) -> 60;
+        c.progressSeconds = NEVER;
+        c.progressStepSeconds = 45;
+        c.start(5);
+        c.run(3_000);
+        assertThat(c.count(state -> state.isReady(5))).isEqualTo(16);
+    }
+
+    @Test
+    void aRestartedBrokerHasItsTimeoutToPrepareAlthoughTheReplacementDelayIsShort() {
+        c.copySeconds = (broker, partition) -> broker == 1 ? 200 : 1;
+        c.kill(1);
+        c.start(1);
+        c.run(205);
+        assertThat(c.copiesStarted).isZero();
+        assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
     }
 
     @Test
@@ -249,6 +290,7 @@ class MoveProgressTest {
     void repairsGetPastSeveralHungNewBrokers() {
         c.copySeconds = (broker, partition) -> broker >= 5 ? NEVER : 1;
         IntStream.rangeClosed(5, 8).forEach(c::start);
+        c.prepareTimeoutSeconds = 20;
         c.kill(1);
         c.run(75);
         assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
@@ -260,6 +302,7 @@ class MoveProgressTest {
         one.colocate();
         one.hangsInPrepare = (broker, state) ->
                 state.resource().name().equals("index") && one.first().hasReplica(broker);
+        one.prepareTimeoutSeconds = 10;
         one.kill(one.first().replica(1));
         one.run(25);
         assertThat(one.count(PartitionState::isUnderReplicated)).isZero();
@@ -285,18 +328,16 @@ class MoveProgressTest {
         c.start(5);
         c.run(320);
         assertThat(c.count(state -> state.isReady(5))).isEqualTo(16);
-        assertThat(c.copiesDiscarded).isLessThan(16);
+        assertThat(c.copiesDiscarded).isZero();
     }
 
     @Test
-    void aCopyThatEndsJustAfterAFailoverIsNotTakenForAFastOne() {
+    void aRepairThatOthersOvertakeIsRedirectedOnlyOnce() {
         c.copySeconds = (broker, partition) -> broker == 2 ? 6 : 25;
         c.kill(1);
-        c.run(9);
-        c.failOver();
         c.run(45);
         assertThat(c.count(PartitionState::isUnderReplicated)).isZero();
-        assertThat(c.copiesDiscarded).isLessThanOrEqualTo(1);
+        assertThat(c.copiesDiscarded).isBetween(1, 14); // those that did not begin on broker 2
     }
 
     @Test
@@ -313,6 +354,7 @@ class MoveProgressTest {
     @ValueSource(strings = {"hung target", "dead target", "other replica"})
     void aReplaceOperationDoesNotWaitForHungBalanceMoves(String replaced) {
         addHungBroker();
+        c.prepareTimeoutSeconds = 10;
         int old = replaced.equals("other replica") ? 1 : 5;
         if (replaced.equals("dead target")) {
             c.kill(5);

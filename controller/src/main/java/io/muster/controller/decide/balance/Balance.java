@@ -53,8 +53,12 @@ public record Balance(
 
     @Override
     public Decision<Integer> decide(MetadataImage image, DecisionContext context) {
-        BalanceRound round = new BalanceRound(image, this, context);
+        BalanceRound round = new BalanceRound(image, this, context, false);
         boolean done = round.run();
+        if (round.needsBusyPartitions()) {
+            round = new BalanceRound(image, this, context, true);
+            done = round.run();
+        }
         if (round.isEmpty()) {
             return Decision.nothing(0);
         }

@@ -40,6 +40,7 @@ final class BalanceRound {
     private final Balance limits;
     private final long clockMs;
     private final boolean isHeld;
+    private final boolean movesBusy;
     private final PartitionTransitions transitions;
     private final LeaderReturns returns;
     /** By replacement delay, the brokers, by their index, that have been away for longer. */
@@ -50,6 +51,7 @@ final class BalanceRound {
     /** A lost durable replica is being replaced. Moves for evenness would slow that down, and be undone if the original recovers. */
     private boolean isRepairing;
 
+    private boolean hasLeftBusy;
     private int replaced;
     private int moved;
     private int reordered;
@@ -60,7 +62,9 @@ final class BalanceRound {
     private final Throttle throttle;
     private final List<Record> cleared = new ArrayList<>();
 
-    BalanceRound(MetadataImage image, Balance limits, DecisionContext context) {
+    /** @param movesBusy whether evenness may choose partitions with a long guarded action */
+    BalanceRound(MetadataImage image, Balance limits, DecisionContext context, boolean movesBusy) {
+        this.movesBusy = movesBusy;
         this.image = image;
         this.limits = limits;
         this.isHeld = context.hold().isActive();
@@ -77,7 +81,19 @@ final class BalanceRound {
 
     /** False if there is more to do than one batch may change. */
     boolean run() {
+        boolean done = decide();
+        budget.planFor(MovePriority.BALANCE);
+        if (!budget.hasRoom() && transitions.handOvers().unseen() > 0) {
+            transitions.evidence().owners().awaitRoom(PartitionState.NONE);
+        }
+        return done;
+    }
+
+    private boolean decide() {
         dropSuspicions();
+        for (int unseen = transitions.handOvers().unseen(); unseen > 0; unseen--) {
+            budget.take();
+        }
         if (!goOn() || !transitions.grants().grantLeaderless(false) || !policies.pause() || !policies.drop()) {
             return false;
         }
@@ -97,12 +113,13 @@ final class BalanceRound {
         emptyLeaving(plan);
         leaveSuspects(plan);
         if (clockMs >= image.balancePausedUntilMs() && throttle.changesMax() > 0) {
-            leaveBusy(plan);
+            leaveUnmovable(plan);
             budget.within(throttle.changesMax(), throttle::of, () -> {
                 returnLeaders(plan, leader -> true);
                 leaveCancelled(plan);
                 keepPinned(plan);
                 if (!isRepairing && !isWorkSearchingForABroker()) {
+                    leaveBusy(plan);
                     plan.even();
                 }
             });
@@ -151,13 +168,30 @@ final class BalanceRound {
         }
     }
 
-    /** Balance moves other partitions instead of waiting for a long guarded action. A co-located one keeps its anchor in place. */
+    /** Evenness prefers the partitions that can be handed over now. */
     private void leaveBusy(ClusterPlan plan) {
+        for (int slot : transitions.brokers().setbacks().busy()) {
+            hasLeftBusy |= !movesBusy && image.isUsed(slot) && plan.freeze(transitions.now(slot));
+        }
+    }
+
+    /** True if only partitions with a long guarded action could still make the cluster more even. */
+    boolean needsBusyPartitions() {
+        return hasLeftBusy
+                && isEmpty()
+                && budget.hasRoom()
+                && transitions.handOvers().unseen() == 0;
+    }
+
+    /** An anchor that left without its busy follower would be apart from it for as long as the action runs. */
+    private void leaveUnmovable(ClusterPlan plan) {
         for (int slot : transitions.brokers().setbacks().busy()) {
             if (image.isUsed(slot)) {
                 PartitionState state = transitions.now(slot);
                 PartitionState anchor = transitions.anchor(state);
-                plan.freeze(anchor == null ? state : anchor);
+                if (anchor != null || transitions.handOvers().isBusyAndCannotBeAsked(state)) {
+                    plan.freeze(anchor == null ? state : anchor);
+                }
             }
         }
     }
@@ -301,8 +335,8 @@ final class BalanceRound {
             if (fromLeader.test(state.leader())
                     && !transitions.brokers().versions().keepsLeader(state.leader(), preferred)
                     && returns.mayReturn(state, preferred)
-                    && plan.freeze(state)) {
-                returns.begin(state, preferred);
+                    && plan.freeze(state)
+                    && returns.begin(state, preferred)) {
                 budget.take();
             }
         }

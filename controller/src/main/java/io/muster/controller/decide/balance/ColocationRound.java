@@ -73,17 +73,11 @@ final class ColocationRound {
     private boolean mayMove(PartitionState state, List<Integer> held) {
         BrokerIndex brokers = transitions.brokers();
         return (image.suspect(state.slot()).isEmpty()
-                        && !isBusy(state)
+                        && !transitions.handOvers().isBusyAndCannotBeAsked(state)
                         && brokers.setbacks().leadFailures(state).brokers().isEmpty())
                 || held.stream()
                         .anyMatch(id ->
                                 BalanceRound.isLeaving(brokers, brokers.indexOf(id)) || brokers.isLost(state, id));
-    }
-
-    /** A long guarded action keeps a partition where it is, unless its leader is being drained. */
-    private boolean isBusy(PartitionState state) {
-        return transitions.brokers().setbacks().busy().contains(state.slot())
-                && image.operations().openOn(state.leader()).isEmpty();
     }
 
     /** {@code held}, with as many of the other wanted ones as it lacks: what stays where it is may still have too few replicas. */
@@ -93,14 +87,20 @@ final class ColocationRound {
                 .toList();
     }
 
-    /** Its leader is that of the anchor; where that cannot be, it is the preferred one. */
     private void lead(PartitionState state, PartitionState anchor) {
-        int leader = Colocation.leader(anchor);
-        int to = state.hasReplica(leader) ? leader : state.replica(0);
-        if (budget.hasRoom() && !isBusy(state) && returns.mayReturn(state, to)) {
+        int to = leaderOf(state, anchor);
+        if (budget.hasRoom()
+                && !transitions.handOvers().isBusyAndCannotBeAsked(state)
+                && returns.mayReturn(state, to)
+                && returns.begin(state, to)) {
             budget.take();
-            returns.begin(state, to);
         }
+    }
+
+    /** Its leader is that of the anchor; where that cannot be, it is the preferred one. */
+    static int leaderOf(PartitionState state, PartitionState anchor) {
+        int leader = Colocation.leader(anchor);
+        return state.hasReplica(leader) ? leader : state.replica(0);
     }
 
     private void move(PartitionState state, List<Integer> held, List<Integer> wanted) {

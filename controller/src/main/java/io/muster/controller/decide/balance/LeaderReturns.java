@@ -2,6 +2,7 @@ package io.muster.controller.decide.balance;
 
 import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.placement.Owners;
 import io.muster.controller.placement.Setbacks;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -23,17 +24,23 @@ final class LeaderReturns {
         this.ofBroker = new int[transitions.brokers().size()];
     }
 
-    /** True if the leader can hand over to {@code to} now. Not where an owner may have failed to lead. */
+    /** True if the leader can hand over to {@code to} in this round. */
     boolean mayReturn(PartitionState state, int to) {
+        return isAllowed(state, to)
+                && hasTime(state.leader())
+                && hasTime(to)
+                && transitions.handOvers().incoming(to) < throttle.of(to);
+    }
+
+    /** Not where an owner may have failed to lead. */
+    boolean isAllowed(PartitionState state, int to) {
         return !state.isMoving()
                 && image.suspect(state.slot()).isEmpty()
                 && state.leader() != PartitionState.NONE
                 && state.leader() != to
                 && state.isReady(to)
                 && isTrusted(state, to)
-                && transitions.brokers().mayLead(state, to)
-                && hasTime(state.leader())
-                && hasTime(to);
+                && transitions.brokers().mayLead(state, to);
     }
 
     private boolean isTrusted(PartitionState state, int to) {
@@ -49,11 +56,18 @@ final class LeaderReturns {
                         < Departure.handOversAtOnce(transitions.brokers().replicas(index));
     }
 
-    void begin(PartitionState state, int to) {
+    /** Revokes the leadership, or asks its owner. Returns true if that takes a place in the budget, which an earlier request does not. */
+    boolean begin(PartitionState state, int to) {
+        boolean isNew = transitions.evidence().owners().consent(state) == Owners.Consent.NOT_ASKED;
+        if (transitions.handOvers().admit(state, to)) {
+            transitions.grants().revoke(state, to);
+            count++;
+        } else if (!isNew || !transitions.handOvers().isAsked(state)) {
+            return false;
+        }
         ofBroker[transitions.brokers().indexOf(state.leader())]++;
         ofBroker[transitions.brokers().indexOf(to)]++;
-        transitions.grants().revoke(state, to);
-        count++;
+        return true;
     }
 
     int count() {

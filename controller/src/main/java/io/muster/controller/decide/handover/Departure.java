@@ -106,7 +106,7 @@ public final class Departure {
             PartitionState now = transitions.now(slot);
             if (now.leader() == broker && room > 0 && !transitions.isFull()) {
                 startHandOver(now);
-                room -= transitions.now(slot).isHandingOver() ? 1 : 0;
+                room -= takesThread(transitions.now(slot)) ? 1 : 0;
             }
         }
         return busy;
@@ -128,7 +128,7 @@ public final class Departure {
                 boolean waits = now.isMoving() && grants.choice().readyAndFree(now, broker) == PartitionState.NONE;
                 if (room > 0 && !transitions.isFull() && !waits) {
                     startHandOver(now);
-                    room--;
+                    room -= transitions.now(now.slot()).equals(now) ? 0 : 1;
                 }
             }
         }
@@ -139,9 +139,13 @@ public final class Departure {
         int count = 0;
         PrimitiveIterator.OfInt slots = image.work(broker).releasing();
         while (slots.hasNext()) {
-            count += transitions.now(slots.nextInt()).releasing() == broker ? 1 : 0;
+            count += takesThread(transitions.now(slots.nextInt())) ? 1 : 0;
         }
         return count;
+    }
+
+    private boolean takesThread(PartitionState state) {
+        return state.releasing() == broker && !transitions.handOvers().isWaiting(state);
     }
 
     /** Takes from a broker what it has of a partition. It leaves the ready set, unless it has the {@link LastCopy}. */
@@ -188,6 +192,9 @@ public final class Departure {
      * being made ready already is waited for, too.
      */
     private void startHandOver(PartitionState state) {
+        if (transitions.handOvers().awaitsRoom(state)) {
+            return;
+        }
         PartitionState anchor = transitions.anchor(state);
         if (anchor != null && anchor.leader() == state.leader() && !anchor.isMoving()) {
             startHandOver(anchor);
@@ -203,7 +210,10 @@ public final class Departure {
         if (incoming != PartitionState.NONE && !isTied(s)) {
             prepare(s, incoming);
         } else if (grants.choice().ready(s, leader) != PartitionState.NONE || next == PartitionState.NONE) {
-            grants.revoke(s, PartitionState.NONE);
+            int target = grants.choose(s, leader);
+            if (transitions.handOvers().admit(s, target)) {
+                grants.revoke(s, target);
+            }
         } else if (!s.hasReplica(next) && !s.isMoving()) {
             prepare(s, next);
         }

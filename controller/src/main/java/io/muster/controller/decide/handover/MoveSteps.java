@@ -86,7 +86,7 @@ public final class MoveSteps {
         int next = grants.mayLead(s, first, s.leader()) && brokers.setbacks().trustsToLead(s, first)
                 ? first
                 : choice.ready(s, s.leader());
-        if (next == NONE || s.isRemoving(next)) {
+        if (next == NONE || s.isRemoving(next) || !transitions.handOvers().admit(s, next)) {
             return s;
         }
         grants.count(s.leader(), -1);

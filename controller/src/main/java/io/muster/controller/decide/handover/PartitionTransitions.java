@@ -32,6 +32,7 @@ public final class PartitionTransitions {
     private final DecisionContext context;
     private final Grants grants;
     private final MoveSteps moves;
+    private final PlannedHandOvers handOvers;
     private final Neighbourhood neighbours;
     private final LostCopies lostCopies;
     private final ChangeTally tally = new ChangeTally();
@@ -54,6 +55,7 @@ public final class PartitionTransitions {
         this.neighbours = new Neighbourhood(image, changes);
         LeaderChoice choice = new LeaderChoice(image, brokers, adoption, neighbours);
         this.grants = new Grants(this, choice, adoption, context.hold());
+        this.handOvers = new PlannedHandOvers(image, brokers, context.evidence());
         this.moves = new MoveSteps(this, grants, choice, neighbours);
         this.lostCopies = new LostCopies(this, choice, adoption);
     }
@@ -69,6 +71,10 @@ public final class PartitionTransitions {
 
     public MoveSteps moves() {
         return moves;
+    }
+
+    public PlannedHandOvers handOvers() {
+        return handOvers;
     }
 
     /** The changes that give up a copy of the data. */

@@ -18,6 +18,8 @@ final class FailurePolicies {
     private static final int TAKEN_BACK = -1;
 
     private static final long RELEASE_TIMEOUT_MS_MAX = 3_600_000;
+    private static final long CALL_TIMEOUT_MS_MIN = 1_000;
+    private static final long CALL_TIMEOUT_MS_MAX = 86_400_000;
 
     private FailurePolicies() {}
 
@@ -35,6 +37,12 @@ final class FailurePolicies {
         }
         if (next.getReleaseTimeoutMs() == TAKEN_BACK) {
             next.clearReleaseTimeoutMs();
+        }
+        if (next.getLeadTimeoutMs() == TAKEN_BACK) {
+            next.clearLeadTimeoutMs();
+        }
+        if (next.getPrepareTimeoutMs() == TAKEN_BACK) {
+            next.clearPrepareTimeoutMs();
         }
         if (!next.getServeWithoutQuorum()) {
             next.clearServeWithoutQuorum();
@@ -78,7 +86,15 @@ final class FailurePolicies {
                     "serving without a quorum is safe only if the storage rejects a former owner's epoch; create the resource "
                             + "with '--ownership fenced'");
         }
-        return Optional.empty();
+        return callTimeoutProblem("lead", policy.hasLeadTimeoutMs(), policy.getLeadTimeoutMs())
+                .or(() -> callTimeoutProblem("prepare", policy.hasPrepareTimeoutMs(), policy.getPrepareTimeoutMs()));
+    }
+
+    private static Optional<String> callTimeoutProblem(String call, boolean isSet, long ms) {
+        return isSet && (ms < CALL_TIMEOUT_MS_MIN || ms > CALL_TIMEOUT_MS_MAX)
+                ? Optional.of(
+                        "a " + call + " timeout of " + ms + " ms is outside 1 s to 24 h; choose a value in that range")
+                : Optional.empty();
     }
 
     /** Adds what has changed, each as in "weight 200 instead of 100". */
@@ -87,6 +103,8 @@ final class FailurePolicies {
         add(parts, "minimum of ready replicas", minReady(old), minReady(now));
         add(parts, "unclean election", onOff(old.getUncleanElection()), onOff(now.getUncleanElection()));
         add(parts, "release timeout", releaseTimeout(old), releaseTimeout(now));
+        add(parts, "lead timeout", callTimeout(old.getLeadTimeoutMs()), callTimeout(now.getLeadTimeoutMs()));
+        add(parts, "prepare timeout", callTimeout(old.getPrepareTimeoutMs()), callTimeout(now.getPrepareTimeoutMs()));
         add(parts, "serving without a quorum", onOff(old.getServeWithoutQuorum()), onOff(now.getServeWithoutQuorum()));
     }
 
@@ -110,6 +128,10 @@ final class FailurePolicies {
         return policy.hasReleaseTimeoutMs()
                 ? Lengths.words(Duration.ofMillis(policy.getReleaseTimeoutMs()))
                 : "the cluster default";
+    }
+
+    private static String callTimeout(long ms) {
+        return ms > 0 ? Lengths.words(Duration.ofMillis(ms)) : "each broker's setting";
     }
 
     private static String onOff(boolean on) {

@@ -1,8 +1,10 @@
 package io.muster.controller.rpc.admin;
 
+import io.muster.controller.decide.balance.ContinueHandOvers.Request;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.explain.DataProblems;
 import io.muster.controller.explain.ReplicaShortage;
+import io.muster.controller.explain.WaitingMoves;
 import io.muster.controller.lease.BrokenLink;
 import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.controller.liveness.LivenessSettings;
@@ -16,6 +18,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Operations;
+import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.log.LogListener;
@@ -110,6 +113,7 @@ public final class StatusSummary implements LogListener {
         addLinks(status);
         addResources(observation, status);
         addMoves(image, status);
+        addWaitingMoves(image, status);
         addTroubles(observation, status);
         addObservedTroubles(observation, status);
         return status.build();
@@ -199,6 +203,14 @@ public final class StatusSummary implements LogListener {
                 status.addOperations(OperationProgress.of(image, operation, clockMs));
             }
         }
+    }
+
+    private void addWaitingMoves(MetadataImage image, ClusterStatus.Builder status) {
+        List<Request> waiting = controller.observed().ownerRequests().longWaiting(nanoClock.getAsLong());
+        status.setWaitingMoves(WaitingMoves.describe(image, waiting)).setMovesAwaitingOwner((int) waiting.stream()
+                .filter(request ->
+                        request.current(image).filter(PartitionState::isMoving).isPresent())
+                .count());
     }
 
     private void addTroubles(Observation observation, ClusterStatus.Builder status) {

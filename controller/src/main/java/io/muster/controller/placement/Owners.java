@@ -1,0 +1,40 @@
+package io.muster.controller.placement;
+
+import io.muster.metadata.image.PartitionState;
+
+/**
+ * The controller's requests to the owners of partitions. A decision reads their answers here, and leaves what it had to postpone. Neither
+ * {@link #ask} nor {@link #awaitRoom} affects the decision that calls it.
+ */
+public interface Owners {
+    /** For forecasts: no owner is asked. */
+    Owners NONE = new Owners() {};
+
+    /** Whether an optional move may revoke a leadership. */
+    enum Consent {
+        /** The owner runs an earlier release, which cannot be asked. */
+        NOT_NEEDED,
+        NOT_ASKED,
+        /** The owner was asked, and has not agreed yet. */
+        PENDING,
+        /** No guarded action runs, and new ones are delayed. */
+        GIVEN,
+        /** The owner has agreed, but may have resumed its work since. */
+        EXPIRED
+    }
+
+    default Consent consent(PartitionState state) {
+        return Consent.NOT_NEEDED;
+    }
+
+    /** Asks the leader to agree to a hand-over to {@code target}. */
+    default void ask(PartitionState state, int target) {}
+
+    /** The recent requests for hand-overs to this broker. Each reserves room on it. */
+    default int requestsFor(int target) {
+        return 0;
+    }
+
+    /** A hand-over from this broker waits until others are served; {@link PartitionState#NONE} for any of balance. */
+    default void awaitRoom(int owner) {}
+}
