@@ -169,11 +169,6 @@ public final class Invariants {
         owners.granted(broker, ownership);
     }
 
-    /** True while a planned hand-over of the partition waits for a guarded action. */
-    public boolean awaitsGuard(PartitionState state) {
-        return owners.awaitsGuard(state);
-    }
-
     /** An ownership has ended, or its process has. */
     public void released(int broker, Ownership ownership) {
         owners.released(broker, ownership);

@@ -69,14 +69,6 @@ final class OwnerInvariants {
         balancing.follow(applied).forEach(handedOver -> checkNoGuardIsOverridden(handedOver, isAcknowledged));
     }
 
-    boolean awaitsGuard(PartitionState state) {
-        return state.isHandingOver()
-                && held.getOrDefault(LogInvariants.name(state), List.of()).stream()
-                        .anyMatch(old -> old.ownership() instanceof OwnershipHandle handle
-                                && handle.isInPlannedHandOver()
-                                && handle.isActing());
-    }
-
     /** Without an acknowledgement, the owner may have lost its lease and not have noticed yet. */
     private void checkNoGuardIsOverridden(PartitionState handedOver, boolean isAcknowledged) {
         for (Held old : held.getOrDefault(LogInvariants.name(handedOver), List.of())) {

@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.node;
 
+import io.muster.config.Settings;
 import io.muster.controller.liveness.Dialled;
 import io.muster.controller.liveness.SessionEnd;
 import io.muster.controller.loop.DecisionMaker;
@@ -34,6 +35,11 @@ public interface PlantedBugs extends QuorumBugs, WorkBugs {
     /** Whether a broker without a data directory remembers the log in which it has held durable replicas. */
     default boolean remembersLog() {
         return true;
+    }
+
+    /** Changes the settings that a broker's agent gets, but not those that its application expects. */
+    default Settings agentSettings(Settings declared) {
+        return declared;
     }
 
     /** The clock of a controller. */
@@ -117,6 +123,11 @@ public interface PlantedBugs extends QuorumBugs, WorkBugs {
     /** A stopping broker closes its port and its session at its deadline, even if actions are still running. */
     default boolean closesPortBeforeTheLastGuard() {
         return false;
+    }
+
+    /** False ends the lease of a stopping broker after the release timeout, instead of the shutdown timeout. */
+    default boolean stopWaitsForActions() {
+        return true;
     }
 
     /** A probe without a reply counts as refused. */

@@ -33,6 +33,8 @@ import io.muster.testkit.sim.world.SimMachine;
 import io.muster.testkit.sim.world.SimProcess;
 import io.muster.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,6 +71,8 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private final SimFeed feed;
     private final List<SimLeaseStream> leaseStreams = new ArrayList<>();
     private final Map<Long, SimSessionClient> streams = new TreeMap<>();
+    private final Map<Long, Long> callsBeganNs = new HashMap<>();
+    private final Map<CallbackKind, Long> longestCallsNs = new EnumMap<>(CallbackKind.class);
     private final Alarm tick;
     private final BrokerWork work;
 
@@ -143,6 +147,11 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         return work.journal();
     }
 
+    /** The longest call of this kind that has succeeded in this process. */
+    public long longestCallNs(CallbackKind kind) {
+        return longestCallsNs.getOrDefault(kind, 0L);
+    }
+
     private long nowNs() {
         return bugs.leasesOutliveSleep() ? clock.nowNs() : agentClock.getAsLong();
     }
@@ -200,18 +209,24 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
      * takes no further lease.
      */
     public void stop() {
+        stop(random.nextLong(LONGEST_STOP_NS));
+    }
+
+    /** @param patienceNs the shutdown timeout */
+    public void stop(long patienceNs) {
         leaving = true;
         input(() -> core.stop(nowNs()));
-        long patienceNs = random.nextLong(LONGEST_STOP_NS);
+        process.after(patienceNs / 4, () -> input(core::hurry));
         process.after(patienceNs / 2, () -> input(() -> core.leave(nowNs())));
-        process.after(patienceNs, () -> {
-            if (bugs.closesPortBeforeTheLastGuard()) {
-                host.machine().closePort();
-                streams.values().forEach(stream -> stream.lose(ConnectionEnd.FIN)); // as for a dead process
-            } else {
-                input(() -> core.quit(nowNs()));
-            }
-        });
+        process.after(
+                bugs.stopWaitsForActions() ? patienceNs : core.releaseTime().toNanos(), () -> {
+                    if (bugs.closesPortBeforeTheLastGuard()) {
+                        host.machine().closePort();
+                        streams.values().forEach(stream -> stream.lose(ConnectionEnd.FIN)); // as for a dead process
+                    } else {
+                        input(() -> core.quit(nowNs()));
+                    }
+                });
     }
 
     /** True if it was asked to stop and will therefore exit. */
@@ -329,6 +344,10 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         @Override
         public void returned(Callback callback, @Nullable Throwable failure) {
             work.journal().returned(callback, failure);
+            long tookNs = world.queue().nowNs() - Objects.requireNonNull(callsBeganNs.remove(callback.id()));
+            if (failure == null) {
+                longestCallsNs.merge(callback.kind(), tookNs, Math::max);
+            }
             SimBroker.this.input(() -> core.callbackReturned(callback.id(), failure, nowNs()));
         }
 
@@ -368,6 +387,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
 
     @Override
     public void run(Callback callback) {
+        callsBeganNs.put(callback.id(), world.queue().nowNs());
         work.run(callback);
     }
 

@@ -23,6 +23,7 @@ import io.muster.testkit.sim.work.SimFeatures;
 import io.muster.testkit.sim.work.SimStore;
 import io.muster.testkit.sim.work.SimView;
 import io.muster.testkit.sim.work.SimWork;
+import io.muster.testkit.sim.work.SlowCalls;
 import io.muster.testkit.sim.world.AddressBook;
 import io.muster.testkit.sim.world.DiskState;
 import io.muster.testkit.sim.world.EventQueue;
@@ -89,6 +90,7 @@ public final class SimCluster {
                 application,
                 new SimStore(world, checks.invariants(), bugs),
                 new CallFaults(),
+                new SlowCalls(shape.seed(), settings.common(), features),
                 new SimData(world, checks.invariants(), features),
                 checks.invariants(),
                 bugs);
@@ -184,6 +186,10 @@ public final class SimCluster {
 
     public SimQuorum quorum() {
         return quorum;
+    }
+
+    public SlowCalls slowCalls() {
+        return work.slowCalls();
     }
 
     /** The faults of calls into the application. */
@@ -455,7 +461,7 @@ public final class SimCluster {
 
     private AgentSettingsBuilder agentSettings(SimNode node) {
         SimMachine machine = node.machine();
-        Settings configured = settings.broker(node.brokerId, features());
+        Settings configured = bugs.agentSettings(settings.broker(node.brokerId, features()));
         return AgentSettings.builder(
                         settings.clusterId(),
                         node.brokerId,

@@ -20,16 +20,24 @@ public final class SimSettings {
     private final ClusterShape shape;
     private final Settings common;
 
-    /** @param maySuspend the application copes with suspended ownerships; then every third seed has a grace period */
-    SimSettings(ClusterShape shape, boolean maySuspend) {
+    /** @param isGenerated the application is the simulator's own, which copes with suspensions and with any declared timeout */
+    SimSettings(ClusterShape shape, boolean isGenerated) {
         this.shape = shape;
-        this.common = Settings.DEFAULTS
+        this.common = (isGenerated ? declarations(shape.seed()) : Settings.DEFAULTS)
                 .with(ControllerKeys.REPLACEMENT_DELAY_MS, shape.replacementDelayMs())
                 .with(BrokerKeys.LOAD_INTERVAL_MS, 2000L)
-                .with(BrokerKeys.LEASE_GRACE_MS, maySuspend && shape.seed() % 3 == 0 ? 12_000L : 0L)
+                .with(BrokerKeys.LEASE_GRACE_MS, isGenerated && shape.seed() % 3 == 0 ? 12_000L : 0L)
                 // Short waits, so that those after the last fault end while the cluster converges.
                 .with(ControllerKeys.FLAP_WAIT_MS, 1000L)
                 .with(ControllerKeys.FLAP_WAIT_MAX_MS, 8000L);
+    }
+
+    /** Most seeds declare short timeouts, which keeps their runs short. A low concurrency makes small clusters pace their hand-overs. */
+    private static Settings declarations(long seed) {
+        Settings paced = Settings.DEFAULTS.with(BrokerKeys.LEAD_CONCURRENCY, seed % 5 == 0 ? 2 : 16);
+        return seed % 11 == 0
+                ? paced
+                : paced.with(BrokerKeys.LEAD_TIMEOUT_MS, 25_000L).with(BrokerKeys.PREPARE_TIMEOUT_MS, 45_000L);
     }
 
     public String clusterId() {

@@ -2,15 +2,18 @@ package io.muster.testkit.sim.run;
 
 import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
+import io.muster.agent.core.CallbackKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.node.SimNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Invariant 23: after incidents that nobody repairs, every partition is served and regains its replicas in time, unless it is in a state of
@@ -23,8 +26,8 @@ final class HealingOracle {
     /** See {@link Survivors#lacksStaleReplica}. */
     private static final int GRACE_SECONDS = 300;
 
-    /** How long an optional move waits for a guarded action before it is cancelled. */
-    private static final int GUARD_SECONDS = 60;
+    /** How long a partition may lack replicas, after its replacement delay and the timeout of a hung {@code prepare}. */
+    private static final int REPAIR_SECONDS = 180;
 
     private final SimCluster cluster;
     private final List<Incident> incidents;
@@ -35,7 +38,6 @@ final class HealingOracle {
     // By slot. These are totals, so that a partition that fails again and again is found too.
     private final Map<Integer, Integer> unservedSeconds = new HashMap<>();
     private final Map<Integer, Integer> graceSeconds = new HashMap<>();
-    private final Map<Integer, Integer> guardSeconds = new HashMap<>();
     private final Map<Integer, Integer> underReplicatedSeconds = new HashMap<>();
 
     /** Must be created before the incidents. */
@@ -75,11 +77,10 @@ final class HealingOracle {
                     && graceSeconds.merge(state.slot(), 1, Integer::sum) <= GRACE_SECONDS) {
                 return false;
             }
-            if (cluster.invariants().awaitsGuard(state)
-                    && guardSeconds.merge(state.slot(), 1, Integer::sum) <= GUARD_SECONDS) {
-                return false;
-            }
-            int bound = bound(incident -> incident.unservedSeconds);
+            long bound = incidents.stream()
+                    .mapToLong(incident ->
+                            incident.unservedSeconds + timeoutSeconds(state.resource(), incident.hungCall()))
+                    .sum();
             require(
                     unservedSeconds.merge(state.slot(), 1, Integer::sum) <= bound,
                     () -> "not served for " + bound + " s, although a healthy broker could serve it: " + state);
@@ -87,7 +88,12 @@ final class HealingOracle {
         }
         long possible = survivors.possibleReplicas(state);
         if (replicas < possible) {
-            long bound = replacementDelaySeconds(state.resource()) + bound(Incident::repairSeconds);
+            long bound = replacementDelaySeconds(state.resource())
+                    + incidents.stream()
+                            .map(Incident::hungCall)
+                            .mapToLong(call -> REPAIR_SECONDS
+                                    + (call == CallbackKind.PREPARE ? timeoutSeconds(state.resource(), call) : 0))
+                            .sum();
             require(
                     underReplicatedSeconds.merge(state.slot(), 1, Integer::sum) <= bound,
                     () -> "not repaired in " + bound + " s: " + state + " has " + replicas
@@ -96,8 +102,19 @@ final class HealingOracle {
         return replicas >= possible;
     }
 
-    private int bound(ToIntFunction<Incident> seconds) {
-        return incidents.stream().mapToInt(seconds).sum();
+    /** A process in which such a call has succeeded late allows up to twice as long as that one took. */
+    private long timeoutSeconds(Resource resource, @Nullable CallbackKind call) {
+        if (call == null) {
+            return 0;
+        }
+        long declaredNs = cluster.slowCalls().timeoutNs(resource, call);
+        long longestNs = cluster.nodes().stream()
+                .map(SimNode::broker)
+                .filter(Objects::nonNull)
+                .mapToLong(broker -> broker.longestCallNs(call))
+                .max()
+                .orElse(0);
+        return (longestNs > declaredNs ? 2 * longestNs : declaredNs) / SECOND;
     }
 
     private long replacementDelaySeconds(Resource resource) {

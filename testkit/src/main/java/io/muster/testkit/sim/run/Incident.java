@@ -1,19 +1,22 @@
 package io.muster.testkit.sim.run;
 
+import io.muster.agent.core.CallbackKind;
+import org.jspecify.annotations.Nullable;
+
 /** What happens to a converged cluster at the end of a run, when no operator is left. {@link HealingTrial} injects it. */
 enum Incident {
     LOST_BROKERS(Needs.NOTHING, 0, 20),
     EMPTY_DISKS(Needs.NOTHING, 5, 30),
     POWER_CUT(Needs.NOTHING, 5, 30),
     HUNG_GUARDED_ACTION(Needs.NOTHING, 10, 30),
-    HUNG_LEAD(Needs.NOTHING, 10, 60),
+    HUNG_LEAD(Needs.NOTHING, 10, 40),
     HUNG_RELEASE(Needs.NOTHING, 10, 30),
-    HUNG_PREPARE(Needs.NOTHING, 10, 60),
+    HUNG_PREPARE(Needs.NOTHING, 10, 40),
     DEPENDENCY_OUTAGE(Needs.NOTHING, 15, 30),
     BROKEN_REPLICAS(Needs.NOTHING, 1, 90),
     CRASH_IN_LEAD(Needs.NOTHING, 1, 90),
     /** Every {@code prepare} of a new broker throws or hangs. While moves to it are in progress, another broker is lost. */
-    BAD_NEW_BROKER(Needs.AUTOMATIC_IDS, 0, 90),
+    BAD_NEW_BROKER(Needs.AUTOMATIC_IDS, 0, 70),
     FULL_DISK(Needs.DURABLE, 5, 20),
     CORRUPT_REPLICA(Needs.DECLARED, 0, 20),
     LAGGING_FOLLOWER(Needs.REPLICATED, 0, 20),
@@ -40,7 +43,7 @@ enum Incident {
     /** How long it takes to unfold. The bounds count from then. */
     final int lastsSeconds;
 
-    /** How long a partition may be unserved in total, while a healthy broker could serve it. */
+    /** How long a partition may be unserved in total, while a healthy broker could serve it. The timeout of a hung call comes on top. */
     final int unservedSeconds;
 
     Incident(Needs needs, int lastsSeconds, int unservedSeconds) {
@@ -49,8 +52,13 @@ enum Incident {
         this.unservedSeconds = unservedSeconds;
     }
 
-    /** How long a partition may lack replicas after its replacement delay. A silent {@code prepare} may be a long copy. */
-    int repairSeconds() {
-        return this == HUNG_PREPARE || this == BAD_NEW_BROKER ? 480 : 180;
+    /** The call that hangs, and is only found by its timeout; null if there is none. */
+    @Nullable
+    CallbackKind hungCall() {
+        return switch (this) {
+            case HUNG_PREPARE, BAD_NEW_BROKER -> CallbackKind.PREPARE;
+            case HUNG_LEAD -> CallbackKind.LEAD;
+            default -> null;
+        };
     }
 }

@@ -82,7 +82,8 @@ record Mix(
 
     static Mix draw(long seed) {
         SplittableRandom random = new SplittableRandom(seed).split();
-        Set<SimFeature> features = subset(EnumSet.complementOf(EnumSet.of(SimFeature.SKIPPED_PREPARE)), 0.55, random);
+        Set<SimFeature> features = subset(
+                EnumSet.complementOf(EnumSet.of(SimFeature.SKIPPED_PREPARE, SimFeature.SLOW_CALLS)), 0.55, random);
         features.removeAll(INCIDENTAL);
         Set<FaultKind> faults = subset(EnumSet.allOf(FaultKind.class), random.nextDouble(0.1, 0.9), random);
         Set<OperatorCommand> commands = subset(EnumSet.allOf(OperatorCommand.class), random.nextDouble(0.2, 1), random);
@@ -108,9 +109,12 @@ record Mix(
         }
         List<Incident> incidents = Arrays.asList(Incident.values());
         Collections.shuffle(incidents, new Random(random.nextLong()));
-        // Drawn last, so that it does not change the rest of a known seed's mix.
+        // Drawn last, so that they do not change the rest of a known seed's mix.
         if (random.nextInt(3) == 0) {
             features.add(SimFeature.SKIPPED_PREPARE);
+        }
+        if (random.nextBoolean()) {
+            features.add(SimFeature.SLOW_CALLS);
         }
         return of(features, faults, commands).endingWith(incidents);
     }

@@ -270,9 +270,7 @@ final class ResourceOrders {
                                     ? FailurePolicy.newBuilder()
                                             .setMinReady(1 + random.nextInt(altered.replicationFactor()))
                                     : FailurePolicy.newBuilder().setUncleanElection(random.nextBoolean()));
-                case 8 ->
-                    request.setFailures(FailurePolicy.newBuilder()
-                            .setReleaseTimeoutMs(random.nextInt(3) == 0 ? -1 : 1 + random.nextInt(8000)));
+                case 8 -> request.setFailures(timeouts(image));
                 // The simulated copies of durable partitions do not check tokens.
                 case 9 ->
                     request.setFailures(FailurePolicy.newBuilder()
@@ -379,5 +377,15 @@ final class ResourceOrders {
                         cluster.invariants().refused(requestId);
                     }
                 }));
+    }
+
+    private FailurePolicy.Builder timeouts(MetadataImage image) {
+        int releaseMs = random.nextInt(3) == 0 ? -1 : 1 + random.nextInt(8000);
+        FailurePolicy.Builder policy = FailurePolicy.newBuilder().setReleaseTimeoutMs(releaseMs);
+        if (cluster.features().has(SimFeature.SLOW_CALLS) && Feature.CALL_TIMEOUTS.isIn(image.formatLevel())) {
+            policy.setLeadTimeoutMs(releaseMs < 0 ? -1 : 12_000 + 4L * releaseMs)
+                    .setPrepareTimeoutMs(releaseMs < 0 ? -1 : 12_000 + 10L * releaseMs);
+        }
+        return policy;
     }
 }

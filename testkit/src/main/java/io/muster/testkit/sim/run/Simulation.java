@@ -169,9 +169,11 @@ public final class Simulation {
         if (faults) {
             operator.start();
             nemesis.start();
+            cluster.slowCalls().turn(true);
         }
         cluster.runFor((20 + random.nextInt(120)) * SECOND);
         nemesis.heal();
+        cluster.slowCalls().turn(false);
         healedNs = cluster.queue().nowNs();
         operator.stop();
         converge("after the last fault");
@@ -192,7 +194,7 @@ public final class Simulation {
         }
     }
 
-    /** Invariant 23. */
+    /** Invariants 26 and 23. */
     private void leaveUnattended() {
         awaitReverts();
         repair(cluster.liveBrokers(), "before the incidents");
@@ -201,6 +203,14 @@ public final class Simulation {
             cluster.runFor(SECOND);
         }
         quiet(BALANCED_SECONDS);
+        if (cluster.features().has(SimFeature.SLOW_CALLS)) {
+            operator.runbook().mayRestartBrokers(false);
+            new HarmTrial(cluster, operator, random).run();
+            operator.runbook().mayRestartBrokers(true);
+            converge("after slow work");
+            repair(cluster.liveBrokers(), "after slow work");
+            quiet(BALANCED_SECONDS);
+        }
         new HealingTrial(cluster, nemesis, operator, random).run(plan.mix().incidents());
     }
 

@@ -40,6 +40,8 @@ final class MadeUpWork extends BrokerWork {
     private final WorkBugs bugs;
     private final LocalLogs logs;
     private final LocalData data;
+    private final SlowCalls slow;
+    private final GuardedActions actions;
 
     MadeUpWork(
             WorkHost host, SimWork work, LocalCopies copies, LocalLogs logs, LocalData data, SplittableRandom random) {
@@ -49,6 +51,8 @@ final class MadeUpWork extends BrokerWork {
         this.bugs = work.bugs();
         this.logs = logs;
         this.data = data;
+        this.slow = work.slowCalls();
+        this.actions = new GuardedActions(host, work.faults(), slow, journal());
     }
 
     @Override
@@ -74,6 +78,27 @@ final class MadeUpWork extends BrokerWork {
 
     @Override
     void run(Callback callback, long takesNs) {
+        work(callback, slow.callNs(host.image(), host.brokerId(), callback.partition(), callback.kind()), 0, takesNs);
+    }
+
+    /** Spends the time of a slow, healthy call, in steps that notice a cancellation. */
+    private void work(Callback callback, long leftNs, long silentNs, long takesNs) {
+        PreparationHandle preparation = callback.preparation();
+        if (leftNs <= 0 || !slow.isOn() || (preparation != null && !preparation.start())) {
+            finish(callback, takesNs);
+            return;
+        }
+        long stepNs = Math.min(leftNs, PROGRESS_EVERY_NS);
+        boolean reports = preparation != null
+                && SlowCalls.reportsProgress(callback.partition())
+                && 2 * silentNs >= slow.silenceNs(host.image(), callback.partition(), callback.kind());
+        if (preparation != null && reports) {
+            preparation.reportProgress(preparation.done() + 1, Integer.MAX_VALUE);
+        }
+        host.process().after(stepNs, () -> work(callback, leftNs - stepNs, (reports ? 0 : silentNs) + stepNs, takesNs));
+    }
+
+    private void finish(Callback callback, long takesNs) {
         Ownership led = callback.kind() == CallbackKind.LEAD ? callback.ownership() : null;
         UnfinishedLead mark = led == null
                 ? null
@@ -238,26 +263,16 @@ final class MadeUpWork extends BrokerWork {
             faults.countThrown();
             owned.get(first).giveUp("planted");
         }
-        if (!owned.isEmpty() && owned.get(first).isValid()) {
+        if (!owned.isEmpty() && GuardedActions.mayBegin(owned.get(first))) {
             act(owned.get(first));
         }
+        owned.forEach(actions::runJobs);
     }
 
     /** A long guarded action: it takes almost a lease, or now and then several. */
     private void act(Ownership ownership) {
-        Ownership.Hold hold = ownership.hold();
-        journal().actionBegan(ownership.partition());
         long longestNs = random.nextInt(8) == 0 ? 4 * host.leaseNs() : host.leaseNs() * 19 / 20;
-        host.process().after(random.nextLong(longest(longestNs)), () -> endAction(ownership, hold));
-    }
-
-    private void endAction(Ownership ownership, Ownership.Hold hold) {
-        if (faults.blocks(host.brokerId(), CallFaults.Blocked.GUARDED_ACTION)) {
-            host.process().after(BLOCKED_POLL_NS, () -> endAction(ownership, hold));
-        } else {
-            journal().actionEnded(ownership.partition());
-            host.input(hold::close);
-        }
+        actions.run(ownership, random.nextLong(longest(longestNs)));
     }
 
     private void write(Ownership ownership) {

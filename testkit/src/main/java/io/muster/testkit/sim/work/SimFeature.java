@@ -53,5 +53,7 @@ public enum SimFeature {
     /** A partition was granted while the voters renewed the leases. */
     MAJORITY_LEASES,
     /** A new stateless replica became ready without a call of {@code prepare}. */
-    SKIPPED_PREPARE
+    SKIPPED_PREPARE,
+    /** A healthy call or guarded action has taken over a second; see {@link SlowCalls}. */
+    SLOW_CALLS
 }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param application the real application; null for the generated one
  * @param store the storage of the generated application
  * @param faults the faults of calls into it
+ * @param slowCalls the durations of its healthy calls
  * @param data the data of durable partitions
  * @param invariants has the newest committed image
  * @param bugs bugs that a test adds
@@ -28,6 +29,7 @@ public record SimWork(
         @Nullable SimApplication application,
         SimStore store,
         CallFaults faults,
+        SlowCalls slowCalls,
         SimData data,
         Invariants invariants,
         WorkBugs bugs) {

@@ -62,7 +62,8 @@ class ClusterSimulationTest {
                 .contains(FaultKind.values());
         assertThat(summary.checks().keySet())
                 .as("every invariant was checked")
-                .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24);
+                .containsExactly(
+                        1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 26);
         assertThat(summary.data().keySet()).as("the runs had data to lose").contains(DataEvent.values());
     }
 

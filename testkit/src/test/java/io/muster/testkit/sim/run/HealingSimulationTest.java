@@ -13,6 +13,7 @@ import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.Owners;
 import io.muster.controller.placement.ReplicaId;
 import io.muster.controller.placement.Setbacks;
 import io.muster.controller.placement.Setbacks.Stall;
@@ -223,7 +224,14 @@ class HealingSimulationTest {
         return setbacks((image, real) -> {
             Map<ReplicaId, Stall> stalls = new LinkedHashMap<>(real.stalls());
             edit.accept(image, stalls);
-            return new Setbacks(real.version(), stalls, real.trust(), real.leads(), real.triedTargets(), real.busy());
+            return new Setbacks(
+                    real.version(),
+                    stalls,
+                    real.trust(),
+                    real.leads(),
+                    real.triedTargets(),
+                    real.busy(),
+                    real.awaitingOwner());
         });
     }
 
@@ -247,6 +255,11 @@ class HealingSimulationTest {
         @Override
         public boolean confirmsCopy(PartitionState partition, int broker) {
             return real.confirmsCopy(partition, broker);
+        }
+
+        @Override
+        public Owners owners() {
+            return real.owners();
         }
     }
 }

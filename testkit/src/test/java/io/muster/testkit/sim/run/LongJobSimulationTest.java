@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Ownership;
+import io.muster.controller.placement.MoveBudget;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.BrokerWork;
 import io.muster.rpc.v1.SessionDown;
+import io.muster.rpc.v1.SessionUp;
 import io.muster.testkit.invariant.InvariantBroken;
 import io.muster.testkit.sim.node.ClusterShape;
 import io.muster.testkit.sim.node.PlantedBugs;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.node.SimVoter;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker joins while the only other one runs long guarded actions. */
 class LongJobSimulationTest {
@@ -60,7 +64,64 @@ class LongJobSimulationTest {
                 .toList();
     }
 
-    /** The jobs begin too late for balancing to avoid them. */
+    /** The brokers register as those of 0.2.0 do, so they are not asked. */
+    static final PlantedBugs EARLIER_BROKERS = new EarlierBrokers();
+
+    private static class EarlierBrokers implements PlantedBugs {
+        @Override
+        public SessionUp up(SessionUp message) {
+            return message.hasRegister()
+                    ? SessionUp.newBuilder()
+                            .setRegister(message.getRegister().toBuilder().clearAgreesToHandOvers())
+                            .build()
+                    : message;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STATE_NONE,LEASED", "STATE_NONE,TOKEN_FENCED", "STATE_DURABLE,LEASED"})
+    void anOwnerServesUntilItsJobEndsAndThenHandsOver(StateKind state, OwnershipMode mode) {
+        SimCluster cluster = withOneBroker(new SimSetup.Work("jobs", JOBS, 1, state, mode), PlantedBugs.NONE);
+        List<Ownership.Hold> jobs = beginJobs(cluster, JOBS);
+        List<Ownership> owned = process(cluster).core().ownerships();
+        cluster.runFor(5 * SECOND);
+        cluster.start(NEW);
+        assertAllServedByOld(cluster, 100);
+        killController(cluster);
+        assertAllServedByOld(cluster, 20);
+        assertThat(process(cluster).core().ownerships()).isEqualTo(owned);
+        SimVoter controller = Objects.requireNonNull(cluster.controller());
+        assertThat(controller.status().getWaitingMoves()).contains("muster partitions move jobs/");
+        int moving = controller.status().getMovesAwaitingOwner();
+        assertThat(MoveBudget.used(controller.image(), cluster.setbacks())).isZero();
+
+        jobs.forEach(Ownership.Hold::close);
+        cluster.runFor(SECOND);
+
+        assertThat(cluster.invariants().image().work(NEW).leaders())
+                .isPositive()
+                .isEqualTo(moving);
+        assertThat(controller.status().getWaitingMoves()).isEmpty();
+    }
+
+    @Test
+    void jobsDoNotDelayTheOtherPartitionsOfAStoppingBroker() {
+        SimCluster cluster = new SimCluster(new ClusterShape(1, 3, 2, false, 500, 300_000), PlantedBugs.NONE);
+        cluster.runFor(8 * SECOND);
+        new Operator(cluster, new SplittableRandom(1)).resources().create("jobs", 200, 2, false);
+        cluster.runFor(10 * SECOND);
+        beginJobs(cluster, 60);
+
+        process(cluster).stop(60 * SECOND);
+        cluster.runFor(5 * SECOND);
+
+        assertThat(old(cluster).leaders()).isZero();
+        assertThat(old(cluster).releasingCount()).isEqualTo(60);
+        cluster.runFor(50 * SECOND);
+        assertThat(old(cluster).releasingCount()).isEqualTo(60);
+    }
+
+    /** On a broker of an earlier release, the jobs begin too late for balancing to avoid them. */
     private static List<Ownership.Hold> moveOntoJobs(SimCluster cluster) {
         cluster.start(NEW);
         for (int ms = 0; ms < 30_000 && cluster.invariants().image().work(NEW).replicas() == 0; ms++) {
@@ -76,7 +137,7 @@ class LongJobSimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"LEASED", "TOKEN_FENCED"})
     void aMoveWaitsForTheJob(OwnershipMode mode) {
-        SimCluster cluster = withOneBroker(mode, PlantedBugs.NONE);
+        SimCluster cluster = withOneBroker(mode, EARLIER_BROKERS);
 
         moveOntoJobs(cluster).forEach(Ownership.Hold::close);
         cluster.runFor(SECOND);
@@ -88,10 +149,10 @@ class LongJobSimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"LEASED", "TOKEN_FENCED"})
     void aStopDoesNotWaitForAJobThatHangs(OwnershipMode mode) {
-        SimCluster cluster = withOneBroker(mode, PlantedBugs.NONE);
+        SimCluster cluster = withOneBroker(mode, EARLIER_BROKERS);
         moveOntoJobs(cluster);
 
-        process(cluster).stop();
+        process(cluster).stop(10 * SECOND);
         cluster.runFor(20 * SECOND);
 
         assertThat(cluster.invariants().image().work(NEW).leaders()).isEqualTo(JOBS);
@@ -126,7 +187,7 @@ class LongJobSimulationTest {
         FailurePolicy failures = isReplicated
                 ? FailurePolicy.newBuilder().setReplicated(true).setMinReady(1).build()
                 : FailurePolicy.getDefaultInstance();
-        SimCluster cluster = withOneBroker(new SimSetup.Work("jobs", JOBS, 1, state, mode, failures), PlantedBugs.NONE);
+        SimCluster cluster = withOneBroker(new SimSetup.Work("jobs", JOBS, 1, state, mode, failures), EARLIER_BROKERS);
         List<Ownership.Hold> jobs = moveOntoJobs(cluster);
 
         cluster.runFor(20 * SECOND);
@@ -140,7 +201,7 @@ class LongJobSimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"LEASED", "TOKEN_FENCED"})
     void aNewControllerCancelsTheMoveAndTheNextDoesNotRepeatIt(OwnershipMode mode) {
-        SimCluster cluster = withOneBroker(mode, PlantedBugs.NONE);
+        SimCluster cluster = withOneBroker(mode, EARLIER_BROKERS);
         moveOntoJobs(cluster);
 
         killController(cluster);
@@ -151,9 +212,10 @@ class LongJobSimulationTest {
         }
     }
 
-    @Test
-    void balancingLeavesBusyPartitionsServedUntilTheirJobsEnd() {
-        SimCluster cluster = withOneBroker(OwnershipMode.LEASED, PlantedBugs.NONE);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void balancingLeavesBusyPartitionsServedUntilTheirJobsEnd(boolean areAsked) {
+        SimCluster cluster = withOneBroker(OwnershipMode.LEASED, areAsked ? PlantedBugs.NONE : EARLIER_BROKERS);
         List<Ownership.Hold> jobs = beginJobs(cluster, JOBS - 1);
         cluster.runFor(5 * SECOND);
 
@@ -169,7 +231,7 @@ class LongJobSimulationTest {
 
     @Test
     void theSimulatorCatchesAMoveThatOverridesAGuard() {
-        SimCluster cluster = withOneBroker(OwnershipMode.LEASED, new PlantedBugs() {
+        SimCluster cluster = withOneBroker(OwnershipMode.LEASED, new EarlierBrokers() {
             @Override
             public SessionDown down(SessionDown message) {
                 return message.hasRenewal()

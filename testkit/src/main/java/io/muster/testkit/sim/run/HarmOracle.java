@@ -1,0 +1,141 @@
+package io.muster.testkit.sim.run;
+
+import static io.muster.metadata.image.PartitionState.NONE;
+
+import io.muster.agent.core.Callback;
+import io.muster.agent.core.CallbackKind;
+import io.muster.config.BrokerKeys;
+import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.OwnershipMode;
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta;
+import io.muster.metadata.image.PartitionState;
+import io.muster.testkit.sim.node.SimBroker;
+import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.work.CallJournal;
+import io.muster.testkit.sim.work.SimData;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Invariant 26: without a fault, Muster does no harm to slow work. It compares each committed change with the calls and actions that are
+ * really running. Only the broker that is stopped or drained may lose a call. Not thread-safe.
+ */
+final class HarmOracle {
+    /** The clocks of the nodes drift. */
+    private static final long MARGIN_NS = 200_000_000;
+
+    private final SimCluster cluster;
+    /** By slot, when the subject's leadership was revoked. */
+    private final Map<Integer, Long> revokedNs = new HashMap<>();
+
+    private boolean isWatching = true;
+    private int subject = NONE;
+    /** The subject's shutdown timeout expires then; 0 if it is not stopping. */
+    private long stopEndNs;
+
+    HarmOracle(SimCluster cluster) {
+        this.cluster = cluster;
+        cluster.invariants().observe(applied -> {
+            if (isWatching) {
+                check(applied);
+            }
+        });
+    }
+
+    void drains(int broker) {
+        subject = broker;
+    }
+
+    void stops(int broker, long timeoutNs) {
+        subject = broker;
+        stopEndNs = cluster.queue().nowNs() + timeoutNs;
+    }
+
+    /** The stop or the drain is over, so the subject is protected like any other broker. */
+    void isBack() {
+        subject = NONE;
+    }
+
+    void end() {
+        isWatching = false;
+    }
+
+    private void check(Applied applied) {
+        boolean isReplacement = applied.batch().getCause().getKind() == CauseKind.REPLACEMENT;
+        boolean isFailure = applied.batch().getCause().getKind() == CauseKind.LEAD_FAILED;
+        for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
+            PartitionState before = change.before();
+            PartitionState after = change.after();
+            if (before == null || after == null) {
+                continue;
+            }
+            if (before.leader() != NONE && after.leader() != before.leader()) {
+                checkRevoke(before, isFailure);
+            }
+            if (subject != NONE && after.leaderEpoch() != before.leaderEpoch() && after.leader() != subject) {
+                checkOverlap(after);
+            }
+            for (int id : before.replicas()) {
+                boolean isDiscarded = before.isAdding(id) && !after.hasReplica(id);
+                boolean isReplaced = isReplacement && !before.isRemoving(id) && after.isRemoving(id);
+                boolean isAbandoned =
+                        (isDiscarded || isReplaced) && id != subject && runs(before, id, CallbackKind.PREPARE);
+                require(!isAbandoned, "a healthy prepare on broker " + id + " is abandoned", after);
+            }
+        }
+    }
+
+    private void checkRevoke(PartitionState led, boolean isFailure) {
+        int owner = led.leader();
+        require(!isFailure, "a healthy call on broker " + owner + " counts as failed", led);
+        if (owner == subject) {
+            revokedNs.put(led.slot(), cluster.queue().nowNs());
+        } else {
+            require(!runs(led, owner, CallbackKind.LEAD), "a healthy lead on broker " + owner + " is abandoned", led);
+            require(!isActing(led, owner), "an optional move stops the service during a guarded action", led);
+        }
+    }
+
+    private void checkOverlap(PartitionState granted) {
+        long nowNs = cluster.queue().nowNs();
+        long releaseNs = 1_000_000
+                * granted.resource()
+                        .releaseTimeoutMs(cluster.settings().common().get(BrokerKeys.RELEASE_TIMEOUT_MS));
+        long boundNs = revokedNs.getOrDefault(granted.slot(), nowNs) + releaseNs;
+        if (granted.resource().ownership() != OwnershipMode.TOKEN_FENCED && stopEndNs > 0) {
+            boundNs = stopEndNs;
+        }
+        boolean wasSubjects = revokedNs.containsKey(granted.slot());
+        require(
+                !wasSubjects || nowNs >= boundNs - MARGIN_NS || !isActing(granted, subject),
+                "a guarded action on broker " + subject + " overlaps its successor",
+                granted);
+    }
+
+    private boolean runs(PartitionState state, int broker, CallbackKind kind) {
+        CallJournal.Entry calls = calls(state, broker);
+        Callback running = calls == null ? null : calls.running();
+        return running != null && running.kind() == kind;
+    }
+
+    private boolean isActing(PartitionState state, int broker) {
+        CallJournal.Entry calls = calls(state, broker);
+        return calls != null && calls.isActing();
+    }
+
+    private CallJournal.@Nullable Entry calls(PartitionState state, int broker) {
+        SimBroker process = cluster.node(broker).broker();
+        return process == null ? null : process.journal().of(SimData.name(state));
+    }
+
+    private void require(boolean holds, String harm, PartitionState state) {
+        cluster.invariants()
+                .judge(
+                        26,
+                        holds,
+                        () -> harm + ": " + state + ", by "
+                                + cluster.invariants().lastCause());
+    }
+}
