@@ -42,23 +42,28 @@ record LoadedRelease(ClassLoader loader) {
 
     /** Skips the running test if the release is not available. */
     static LoadedRelease of(EarlierVersion version, Path dir) throws IOException, InterruptedException {
-        List<Path> jars;
-        try (Stream<Path> files = Files.list(version.distributionOrSkip().resolve("lib"))) {
-            jars = files.filter(file -> file.toString().endsWith(".jar"))
-                    .sorted()
-                    .toList();
-        }
         Path classes = Files.createTempDirectory(dir, "classes");
-        String classPath = jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
-        Javac.compile(READER, classPath, classes).close();
+        Javac.compile(READER, classPath(version), classes).close();
         Files.writeString(classes.resolve("logback-test.xml"), LOGGING.formatted(feedLog(dir)));
         List<URL> urls = new ArrayList<>(List.of(classes.toUri().toURL()));
-        for (Path jar : jars) {
+        for (Path jar : jars(version)) {
             urls.add(jar.toUri().toURL());
         }
         var loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
         RETAINED.add(loader);
         return new LoadedRelease(loader);
+    }
+
+    static String classPath(EarlierVersion version) throws IOException, InterruptedException {
+        return jars(version).stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private static List<Path> jars(EarlierVersion version) throws IOException, InterruptedException {
+        try (Stream<Path> files = Files.list(version.distributionOrSkip().resolve("lib"))) {
+            return files.filter(file -> file.toString().endsWith(".jar"))
+                    .sorted()
+                    .toList();
+        }
     }
 
     /** The code under test. */
