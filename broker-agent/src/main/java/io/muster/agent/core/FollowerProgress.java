@@ -13,6 +13,9 @@ final class FollowerProgress {
     /** The longest probation is 16 lag times. Keeping up for twice as long clears the follower's record. */
     private static final ExponentialBackoff PROBATION_LAG_TIMES = new ExponentialBackoff(1, 16);
 
+    /** The default timeout of {@code prepare}. The leader does not know the follower's own. */
+    private static final long OPENING_NS = Nanos.ofMillis(300_000);
+
     private static final int RELAPSES_REPORTED = 3;
     private static final long TREND_MIN_NS = Nanos.ofMillis(30_000);
     private static final int TREND_LAG_TIMES = 10;
@@ -20,6 +23,10 @@ final class FollowerProgress {
     private final long maxLagNs;
     private @Nullable Follower follower;
     private long unfencedEpoch = FENCED;
+    private boolean isBrokerKnown;
+    /** Its broker has returned, and the new process has not reported: it may still be opening its data. */
+    private boolean isOpening;
+
     private long position = -1;
 
     /** It lags from {@link #sinceNs} until it reaches this position, which was the leader's end then. */
@@ -68,11 +75,13 @@ final class FollowerProgress {
     void brokerIs(long epoch, long nowNs) {
         if (epoch != unfencedEpoch) {
             unfencedEpoch = epoch;
+            isOpening = isBrokerKnown;
             heardNs = nowNs;
             advancedNs = nowNs;
             clearRecord();
             clearTrend();
         }
+        isBrokerKnown = true;
     }
 
     void appended(long end, long newEnd, long nowNs) {
@@ -95,6 +104,7 @@ final class FollowerProgress {
         }
         position = next;
         follower = sender;
+        isOpening &= sender.brokerEpoch() < unfencedEpoch;
         heardNs = nowNs;
         if (position >= goal) {
             goal = end;
@@ -150,7 +160,7 @@ final class FollowerProgress {
     boolean isSilent(boolean isReady, long end, long nowNs) {
         return isReady
                 ? position < end && nowNs - Math.max(sinceNs, heardNs) >= maxLagNs / 2
-                : nowNs - heardNs >= maxLagNs;
+                : nowNs - heardNs >= (isOpening ? Math.max(OPENING_NS, maxLagNs) : maxLagNs);
     }
 
     /** Samples a follower outside the ready set for the controller, which may replace it. */

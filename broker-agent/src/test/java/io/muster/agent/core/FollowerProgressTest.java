@@ -15,6 +15,20 @@ class FollowerProgressTest {
     private final FollowerProgress progress = new FollowerProgress(2 * SECOND, 1000, 0);
 
     @Test
+    void aReturnedFollowerIsNotSilentWhileItMayBeOpeningItsData() {
+        progress.brokerIs(7, 0);
+        assertThat(progress.isSilent(false, 1000, 3 * SECOND)).isTrue();
+        progress.brokerIs(8, 4 * SECOND);
+        progress.reported(FOLLOWER, 5, 1000, 1000, 5 * SECOND);
+        assertThat(progress.isSilent(false, 1000, 60 * SECOND))
+                .as("after a delayed report of the earlier process")
+                .isFalse();
+        assertThat(progress.isSilent(false, 1000, 305 * SECOND)).isTrue();
+        progress.reported(new Follower(2, 8, 40, 42), 5, 1000, 1000, 61 * SECOND);
+        assertThat(progress.isSilent(false, 1000, 64 * SECOND)).isTrue();
+    }
+
+    @Test
     void aStallCountsFromTheUnfenceOrTheLastAdvance() {
         assertThat(progress.sample(true, 1000, 50 * SECOND).getStalledSeconds()).isZero();
         progress.brokerIs(7, 50 * SECOND);
