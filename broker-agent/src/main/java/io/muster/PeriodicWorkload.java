@@ -4,6 +4,7 @@ import io.muster.agent.NotOwnerException;
 import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
+import io.muster.agent.core.OwnershipHandle;
 import io.muster.logging.SafeLogger;
 import java.time.Duration;
 import java.util.Map;
@@ -43,7 +44,9 @@ final class PeriodicWorkload implements Workload {
     }
 
     private void run(Ownership ownership) {
-        if (!running.add(ownership.partition())) {
+        // A hand-over would wait for a run that begins during beforeRelease.
+        boolean isRevoked = ownership instanceof OwnershipHandle handle && handle.isInPlannedHandOver();
+        if (isRevoked || !running.add(ownership.partition())) {
             return;
         }
         try {

@@ -2,27 +2,35 @@ package io.muster.agent.core;
 
 import io.muster.task.ExponentialBackoff;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the moment at which an ownership can be handed over without waiting for a guarded action. Thread-safe.
  *
- * <p>After a request, the gate waits for the actions that are running. When they have ended, it delays new ones until the rest have
- * ended too. That happens before the last action's guard returns, so the next job of a loop does not start. The owner has then agreed, and
- * new actions stay delayed until the revoke. Each of the two delays is limited to a second, and is repeated only after a backoff.
+ * <p>After a request, the gate waits for the actions that are running. When they have ended, and the newer ones are short, it delays further
+ * ones until those have ended too. That happens before the last action's guard returns, so the next job of a loop does not start. The owner has
+ * then agreed, and new actions stay delayed until the revoke. Each of the two delays is limited to a second, and is repeated only after a backoff.
  *
- * <p>A thread that is already inside an action is never delayed, because that action may depend on it.
+ * <p>A thread that is already inside an action is never delayed, because that action may depend on it. The agreement waits for its further
+ * actions only if the ownership runs long ones: an event loop may always have a short one open.
  */
 final class HandOverGate {
+    /** Also the duration from which an action is long. */
     private static final long DELAY_NS = 1_000_000_000L;
     /** An older agreement is not reported, because the revoke would probably come too late. */
     private static final long FRESH_NS = DELAY_NS / 4;
 
-    private static final ExponentialBackoff BACKOFF_NS = new ExponentialBackoff(DELAY_NS, 600 * DELAY_NS);
+    private static final ExponentialBackoff DRAIN_BACKOFF_NS = new ExponentialBackoff(DELAY_NS, 600 * DELAY_NS);
+    private static final ExponentialBackoff AGREEMENT_BACKOFF_NS = new ExponentialBackoff(DELAY_NS, 8 * DELAY_NS);
 
     private enum Phase {
         /** There is no request. */
@@ -33,29 +41,44 @@ final class HandOverGate {
         DRAINING,
         /** New actions are delayed, and no earlier one runs. */
         AGREED,
-        /** The ownership is revoked, and stays valid for {@code beforeRelease}. The delayed jobs must not start. */
+        /** The ownership is revoked, and stays valid for {@code beforeRelease}. The threads that were delayed start no further job. */
         REVOKED
     }
 
-    /** An action that has arrived during a request. */
-    record Pass(Thread thread, long generation, boolean isRefused) {}
+    /** An action that has arrived during a request. Equality is identity. */
+    static final class Pass {
+        private final Thread thread = Thread.currentThread();
+        private final long beganNs;
+        private boolean isRefused;
+
+        private Pass(long beganNs) {
+            this.beganNs = beganNs;
+        }
+
+        boolean isRefused() {
+            return isRefused;
+        }
+    }
 
     private final LongSupplier clock;
     private final LongSupplier actions;
+    private final BooleanSupplier wasBusy;
     private final Runnable onAgreed;
     private final boolean canDelay;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Map<Thread, Integer> passesByThread = new HashMap<>();
+    /** The actions that the gate does not wait for, including the delayed ones; oldest first. */
+    private final Set<Pass> recent = new LinkedHashSet<>();
+
+    private final Set<Thread> delayedThreads = new HashSet<>();
 
     private volatile Phase phase = Phase.OPEN;
-    /** The gate waits for the actions of earlier generations. */
-    private long generation;
-    /** The actions of the current generation, including the delayed ones. */
-    private long recent;
-
     private long sinceNs;
     private boolean hasSeenLongAction;
+    /** One of the {@link #recent} actions has ended, and was long. */
+    private boolean wasRecentLong;
+
     private boolean isReported;
     private int failedDrains;
     private long drainFromNs = Long.MIN_VALUE;
@@ -64,146 +87,131 @@ final class HandOverGate {
 
     /**
      * @param actions counts all actions of the ownership; each is counted before {@link #enter}, and until after {@link #leave}
+     * @param wasBusy whether the ownership has had a long action
      * @param onAgreed must return at once
      * @param canDelay false if no thread may block; new actions then start, and the hand-over waits for them
      */
-    HandOverGate(LongSupplier clock, LongSupplier actions, Runnable onAgreed, boolean canDelay) {
+    HandOverGate(
+            LongSupplier clock, LongSupplier actions, BooleanSupplier wasBusy, Runnable onAgreed, boolean canDelay) {
         this.clock = clock;
         this.actions = actions;
+        this.wasBusy = wasBusy;
         this.onAgreed = onAgreed;
         this.canDelay = canDelay;
     }
 
-    /** Call it repeatedly while a request is open. Returns true once for each agreement. */
-    boolean request() {
+    private <T> T locked(Supplier<T> step) {
         lock.lock();
         try {
+            return step.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Call it repeatedly while a request is open. Returns true once for each agreement. */
+    boolean request() {
+        return locked(() -> {
             long nowNs = clock.getAsLong();
             advance(nowNs);
             if (phase == Phase.OPEN && nowNs >= agreeFromNs) {
-                beginGeneration(Phase.WAITING, nowNs);
+                awaitAll(Phase.WAITING, nowNs);
                 advance(nowNs);
             }
             boolean agrees = phase == Phase.AGREED && !isReported && nowNs - sinceNs < FRESH_NS;
             isReported |= agrees;
             return agrees;
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /** The request has ended. A reported agreement stands, because the revoke may still be on its way. */
     void withdraw() {
-        lock.lock();
-        try {
-            if (phase != Phase.REVOKED && !(phase == Phase.AGREED && isReported)) {
-                enterPhase(Phase.OPEN);
-            }
-        } finally {
-            lock.unlock();
-        }
+        locked(() -> phase == Phase.REVOKED || (phase == Phase.AGREED && isReported) ? phase : enterPhase(Phase.OPEN));
     }
 
-    /** The ownership stays valid for {@code beforeRelease}. Short actions continue, because that call may need their threads. */
+    /** The ownership stays valid for {@code beforeRelease}. If it runs only short actions, they continue: that call may need their threads. */
     void revoked() {
-        lock.lock();
-        try {
-            enterPhase(phase == Phase.AGREED && hasSeenLongAction ? Phase.REVOKED : Phase.OPEN);
-        } finally {
-            lock.unlock();
-        }
+        locked(() -> enterPhase(phase == Phase.AGREED && runsLongActions() ? Phase.REVOKED : Phase.OPEN));
     }
 
     /** The ownership is closed, so the delayed actions are rejected. */
     void closed() {
-        lock.lock();
-        try {
-            enterPhase(Phase.OPEN);
-        } finally {
-            lock.unlock();
-        }
+        locked(() -> enterPhase(Phase.OPEN));
     }
 
     /** Returns when the calling thread's action may go on; null if there is no request. An interrupt is kept for the caller. */
     @Nullable
     Pass enter() {
-        if (phase == Phase.OPEN || phase == Phase.REVOKED) {
-            return null;
-        }
-        lock.lock();
-        try {
-            Thread thread = Thread.currentThread();
-            boolean isNested = passesByThread.merge(thread, 1, Integer::sum) > 1;
-            long own = generation;
-            recent++;
-            advance(clock.getAsLong()); // it was counted as an earlier action until now
-            if (own != generation) { // it has not started, so the new generation need not wait for it
-                own = generation;
-                recent++;
-                advance(clock.getAsLong());
-            }
-            boolean isRefused = canDelay && !isNested && isDelaying() && !await(own);
-            return new Pass(thread, own, isRefused);
-        } finally {
-            lock.unlock();
-        }
+        return phase == Phase.OPEN ? null : locked(this::admit);
     }
 
-    /** Returns false if the action must not start. */
-    private boolean await(long own) {
+    private Pass admit() {
+        long nowNs = clock.getAsLong();
+        Pass pass = new Pass(nowNs);
+        boolean isNested = passesByThread.merge(pass.thread, 1, Integer::sum) > 1;
+        recent.add(pass);
+        advance(nowNs); // it was counted as an earlier action until now
+        if (recent.add(pass)) { // it has not started, so the next phase need not wait for it
+            advance(nowNs);
+        }
+        if (isDelaying() && canDelay && !isNested) {
+            await(pass);
+        } else if (isDelaying() && canDelay && runsLongActions()) {
+            recent.remove(pass);
+        }
+        pass.isRefused = phase == Phase.REVOKED && delayedThreads.contains(pass.thread);
+        return pass;
+    }
+
+    private void await(Pass pass) {
+        delayedThreads.add(pass.thread);
         boolean isInterrupted = false;
-        while (own == generation && (isDelaying() || phase == Phase.REVOKED) && leftNs() > 0) {
+        while (isDelaying() && recent.contains(pass)) {
             try {
-                var unused = changed.awaitNanos(leftNs());
+                var unused = changed.awaitNanos(sinceNs + DELAY_NS - clock.getAsLong());
             } catch (InterruptedException e) {
                 isInterrupted = true;
             }
+            advance(clock.getAsLong());
         }
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
-        return phase != Phase.REVOKED;
-    }
-
-    private long leftNs() {
-        return sinceNs + DELAY_NS - clock.getAsLong();
     }
 
     void leave(Pass pass) {
-        lock.lock();
-        try {
-            recent -= pass.generation() == generation ? 1 : 0;
-            passesByThread.computeIfPresent(pass.thread(), (thread, count) -> count == 1 ? null : count - 1);
-        } finally {
-            lock.unlock();
-        }
+        locked(() -> {
+            wasRecentLong |= recent.remove(pass) && isLong(pass, clock.getAsLong());
+            passesByThread.computeIfPresent(pass.thread, (thread, count) -> count == 1 ? null : count - 1);
+            return phase;
+        });
     }
 
     /** An action is no longer counted. */
     void actionEnded() {
         if (phase == Phase.WAITING || phase == Phase.DRAINING) {
-            lock.lock();
-            try {
-                advance(clock.getAsLong());
-            } finally {
-                lock.unlock();
-            }
+            var unused = delaysActions();
         }
     }
 
     /** True if an action that begins now would be delayed. */
     boolean delaysActions() {
-        lock.lock();
-        try {
+        return locked(() -> {
             advance(clock.getAsLong());
             return isDelaying();
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     private boolean isDelaying() {
         return phase == Phase.DRAINING || phase == Phase.AGREED;
+    }
+
+    private boolean runsLongActions() {
+        return hasSeenLongAction || wasBusy.getAsBoolean();
+    }
+
+    private static boolean isLong(Pass pass, long nowNs) {
+        return nowNs - pass.beganNs >= DELAY_NS;
     }
 
     private void advance(long nowNs) {
@@ -211,7 +219,11 @@ final class HandOverGate {
             expire();
         }
         if (phase == Phase.WAITING && !hasEarlierActions()) {
-            beginGeneration(recent == 0 || nowNs >= drainFromNs ? Phase.DRAINING : Phase.WAITING, nowNs);
+            boolean drains = recent.isEmpty()
+                    || (nowNs >= drainFromNs
+                            && !wasRecentLong
+                            && !isLong(recent.iterator().next(), nowNs));
+            awaitAll(drains ? Phase.DRAINING : Phase.WAITING, nowNs);
         }
         if (phase == Phase.DRAINING && !hasEarlierActions()) {
             sinceNs = nowNs;
@@ -227,11 +239,11 @@ final class HandOverGate {
             case WAITING -> hasSeenLongAction = true;
             case DRAINING -> {
                 hasSeenLongAction = true;
-                drainFromNs = endNs + BACKOFF_NS.delay(++failedDrains);
+                drainFromNs = endNs + DRAIN_BACKOFF_NS.delay(++failedDrains);
                 enterPhase(Phase.WAITING);
             }
             case AGREED -> {
-                agreeFromNs = endNs + BACKOFF_NS.delay(++expiredAgreements);
+                agreeFromNs = endNs + AGREEMENT_BACKOFF_NS.delay(++expiredAgreements);
                 enterPhase(Phase.OPEN);
             }
             case OPEN, REVOKED -> {}
@@ -239,18 +251,21 @@ final class HandOverGate {
     }
 
     private boolean hasEarlierActions() {
-        return actions.getAsLong() > recent;
+        return actions.getAsLong() > recent.size();
     }
 
-    private void beginGeneration(Phase next, long nowNs) {
-        generation++;
-        recent = 0;
+    /** From now on, all running actions count as earlier ones. */
+    private void awaitAll(Phase next, long nowNs) {
+        recent.clear();
+        delayedThreads.clear();
+        wasRecentLong = false;
         sinceNs = nowNs;
         enterPhase(next);
     }
 
-    private void enterPhase(Phase next) {
+    private Phase enterPhase(Phase next) {
         phase = next;
         changed.signalAll();
+        return next;
     }
 }

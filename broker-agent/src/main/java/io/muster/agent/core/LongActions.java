@@ -56,6 +56,7 @@ final class LongActions {
         } else {
             if (nowNs - entry.sinceNs() >= limitNs) {
                 busy.add(ownership);
+                ownership.noteLongAction();
             }
             watched.add(entry);
         }

@@ -63,6 +63,8 @@ public final class OwnershipHandle implements Ownership {
     /** Null until an optional move asks for the partition. */
     private volatile @Nullable HandOverGate gate;
 
+    private volatile boolean wasBusy;
+
     /** The agent that the ownership belongs to. Its methods are called from any thread. */
     interface Host {
         /** The id of this broker. */
@@ -271,10 +273,15 @@ public final class OwnershipHandle implements Ownership {
     boolean requestHandOver(LongSupplier clock, boolean canDelay) {
         HandOverGate asked = gate;
         if (asked == null) {
-            asked = new HandOverGate(clock, this::actionCount, () -> host.changed(this), canDelay);
+            asked = new HandOverGate(clock, this::actionCount, () -> wasBusy, () -> host.changed(this), canDelay);
             gate = asked;
         }
         return asked.request();
+    }
+
+    /** An action has run for longer than the release timeout. */
+    void noteLongAction() {
+        wasBusy = true;
     }
 
     void withdrawHandOverRequest() {

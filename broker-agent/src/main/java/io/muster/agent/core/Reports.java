@@ -76,7 +76,7 @@ final class Reports {
         // Only an unfenced broker's replicas get into the ready set. A fenced one reports them once it is unfenced.
         ready.update(replica, standing.unfenced() && becameReady(replica));
         unready.update(replica, standing.registered() && becameUnready(replica));
-        failing.update(replica, standing.mayLead() && failsToLead(replica));
+        failing.update(replica, standing.mayLead() && !standing.leaving() && failsToLead(replica));
         led.update(replica, standing.mayLead() && leadsThoughSuspected(replica));
         // A promise for good: the image has taken the leadership away, so no ownership can begin at this epoch again.
         released.update(replica, standing.registered() && replica.hasReleased());

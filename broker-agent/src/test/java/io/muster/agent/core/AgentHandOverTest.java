@@ -129,6 +129,14 @@ class AgentHandOverTest {
     }
 
     @Test
+    void aBrokerThatLeavesDuringAJobIsNoFailedLeader() {
+        rig.leading(1, ME, 2).owned().hold();
+        rig.core.leave(rig.nowNs);
+        rig.returnAll();
+        assertThat(rig.heartbeatsDuring(20_000)).allMatch(heartbeat -> heartbeat.getFailedLeadsCount() == 0);
+    }
+
+    @Test
     void theShutdownTimeoutEndsThatWait() {
         stopDuringAJob();
         rig.core.quit(rig.nowNs);

@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The owner's side of an optional move, with real threads and a clock that the test moves. */
 class HandOverGateTest {
@@ -182,9 +184,55 @@ class HandOverGateTest {
 
         handle.beginFinishing();
 
+        assertThatThrownBy(next::get)
+                .as("at once, so that the worker can be joined")
+                .hasCauseInstanceOf(NotOwnerException.class);
         assertThat(handle.guard(() -> "flushed")).isEqualTo("flushed");
-        handle.close();
-        assertThatThrownBy(next::get).hasCauseInstanceOf(NotOwnerException.class);
+    }
+
+    @Test
+    void aRefusedWorkerStaysRefused() throws Exception {
+        handle.noteLongAction();
+        assertThat(agrees()).isTrue();
+        FutureTask<String> retrying = delayed(() -> {
+            assertThatThrownBy(handle::hold).isInstanceOf(NotOwnerException.class);
+            clock.addAndGet(60 * SECOND);
+            return handle.guard(() -> "ran");
+        });
+
+        handle.beginFinishing();
+
+        assertThatThrownBy(retrying::get).hasCauseInstanceOf(NotOwnerException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDispatchersFurtherHoldIsAwaitedOnlyIfTheOwnershipRunsLongActions(boolean runsLongActions) {
+        if (runsLongActions) {
+            handle.noteLongAction();
+        }
+        Ownership.Hold first = handle.hold();
+        assertThat(agrees()).isFalse();
+        Ownership.Hold second = handle.hold();
+        first.close();
+        handle.hold();
+
+        second.close();
+
+        assertThat(agrees()).isEqualTo(!runsLongActions);
+    }
+
+    @Test
+    void overlappingLongActionsAreNeverDelayed() throws Exception {
+        Ownership.Hold running = handle.hold();
+        assertThat(agrees()).isFalse();
+        for (int action = 0; action < 50; action++) {
+            Ownership.Hold next = holdOnAnotherThread();
+            clock.addAndGet(SECOND);
+            running.close();
+            running = next;
+            assertThat(handle.delaysActions()).isFalse();
+        }
     }
 
     @Test
