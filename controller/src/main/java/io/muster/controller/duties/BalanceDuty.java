@@ -31,6 +31,9 @@ final class BalanceDuty {
     private boolean hasMore;
 
     private boolean isResumed;
+    /** When the last round of either kind began. */
+    private long lastRoundNs;
+
     private long lastNs;
     private long lastTickNs;
     /** The image at this offset is balanced, until this time on the cluster's clock. */
@@ -52,6 +55,7 @@ final class BalanceDuty {
         this.commands = commands;
         this.settings = settings;
         this.lastNs = nowNs;
+        this.lastRoundNs = nowNs;
         this.lastTickNs = nowNs;
     }
 
@@ -64,6 +68,11 @@ final class BalanceDuty {
     /** Hand-overs that waited for room can go on. */
     void resume() {
         isResumed = true;
+    }
+
+    /** The last round ran out of budget, which hand-overs have freed since. */
+    void hasMore() {
+        hasMore = true;
         load();
     }
 
@@ -74,6 +83,9 @@ final class BalanceDuty {
     void run(MetadataImage committed, long nowNs, long clockMs) {
         DutySettings now = settings.get();
         boolean isDue = isAwaited || nowNs - lastNs >= now.balanceIntervalNs() || goesOn(committed, now, nowNs);
+        if (!isDue && isResumed && !underWay && nowNs - lastRoundNs >= shortestPauseNs(committed)) {
+            continueHandOvers(now.balance(), nowNs);
+        }
         if (!isDue && nowNs - lastTickNs < TICK_NS) {
             return;
         }
@@ -93,8 +105,9 @@ final class BalanceDuty {
      * are done. A round reads every partition, so in a large cluster there is a pause in between.
      */
     private boolean goesOn(MetadataImage committed, DutySettings now, long nowNs) {
-        return nowNs - lastNs >= Math.min(now.balanceIntervalNs(), shortestPauseNs(committed))
-                && (isResumed || (hasMore && moves.count(committed) <= now.movesInFlightMax() / 2));
+        return hasMore
+                && nowNs - lastNs >= Math.min(now.balanceIntervalNs(), shortestPauseNs(committed))
+                && moves.count(committed) <= now.movesInFlightMax() / 2;
     }
 
     /** Between two rounds of a duty that reads many partitions. */
@@ -108,16 +121,16 @@ final class BalanceDuty {
             return;
         }
         isAwaited = false;
-        isResumed = false;
         Setbacks recent = setbacks.get();
         Balance command = unthrottled.throttled(pace.nextRound(nowNs));
         if (offset == balancedOffset
+                && !isResumed
                 && clockMs < balancedUntilMs
                 && recent.version() == balancedWithSetbacks
                 && (balancedWithThrottle.equals(Throttle.NONE) || balancedWithThrottle.equals(command.throttle()))) {
             return;
         }
-        underWay = true;
+        begin(nowNs);
         long loadsBefore = loads;
         moves.roundBegins(committed, recent);
         commands.normal(
@@ -141,6 +154,24 @@ final class BalanceDuty {
                 });
     }
 
+    private void begin(long nowNs) {
+        underWay = true;
+        isResumed = false;
+        lastRoundNs = nowNs;
+    }
+
+    private void continueHandOvers(Balance unthrottled, long nowNs) {
+        begin(nowNs);
+        commands.normal(
+                unthrottled.throttled(pace.nextRound(nowNs).withoutEvenness()),
+                nowNs,
+                changes -> underWay = false,
+                error -> {
+                    underWay = false;
+                    Errors.tell(LOG, error, "Could not continue the hand-overs of balance");
+                });
+    }
+
     private void tick(TickClock tick, MetadataImage committed, long nowNs, long clockMs) {
         if (clockMs >= tick.dueMs(committed)) {
             commands.normal(
@@ -156,6 +187,6 @@ final class BalanceDuty {
         if (underWay || !(isAwaited || isResumed)) {
             return nextNs;
         }
-        return isAwaited ? lastNs : Math.min(nextNs, lastNs + shortestPauseNs(committed));
+        return isAwaited ? lastNs : Math.min(nextNs, lastRoundNs + shortestPauseNs(committed));
     }
 }

@@ -7,6 +7,7 @@ import io.muster.controller.submit.Errors;
 import io.muster.log.v1.BrokerState;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 
 /** Sends the requests of optional moves to their owners, and continues the planned hand-overs that wait for room. Not thread-safe. */
@@ -67,7 +68,9 @@ final class HandOverDuty {
 
     private void resume(MetadataImage committed, int owner, long nowNs) {
         Broker broker = committed.broker(owner).orElse(null);
-        if (broker != null && broker.state() == BrokerState.STOPPING) {
+        if (owner == PartitionState.NONE) {
+            balance.hasMore();
+        } else if (broker != null && broker.state() == BrokerState.STOPPING) {
             commands.normal(
                     new StopBroker(owner, broker.epoch()),
                     nowNs,

@@ -23,7 +23,7 @@ public final class WaitingMoves {
     }
 
     static String remedy(PartitionState state, String target) {
-        return "If an action never ends, guard each step of the work instead, or override it with 'muster partitions move "
+        return "If they never end or always overlap, guard each step of the work instead, or override them with 'muster partitions move "
                 + state.name() + " --to " + target + "'.";
     }
 }

@@ -29,11 +29,13 @@ public final class OwnerRequests {
 
     private static final class Entry {
         private final Request request;
+        private final boolean isMove;
         private final long askedNs;
         private boolean isAgreed;
         private long agreedNs;
 
-        Entry(Request request, long askedNs) {
+        Entry(Request request, boolean isMove, long askedNs) {
+            this.isMove = isMove;
             this.request = request;
             this.askedNs = askedNs;
         }
@@ -48,6 +50,7 @@ public final class OwnerRequests {
     private final Set<Integer> unsent = new TreeSet<>();
     private final Set<Integer> awaitingRoom = new TreeSet<>();
     private boolean hasNewRoom;
+    private int recentWithoutMove;
     private long lastId;
     private long version;
 
@@ -82,6 +85,13 @@ public final class OwnerRequests {
             public int requestsFor(int target) {
                 synchronized (OwnerRequests.this) {
                     return recentByTarget.getOrDefault(target, 0);
+                }
+            }
+
+            @Override
+            public int requestsWithoutMove() {
+                synchronized (OwnerRequests.this) {
+                    return recentWithoutMove;
                 }
             }
 
@@ -128,7 +138,8 @@ public final class OwnerRequests {
                 state.leaderEpoch(),
                 state.leader(),
                 target);
-        Entry entry = new Entry(request, nowNs);
+        Entry entry = new Entry(request, state.isMoving(), nowNs);
+        recentWithoutMove += entry.isMove ? 0 : 1;
         bySlot.put(state.slot(), entry);
         byOwner.computeIfAbsent(request.owner(), owner -> new LinkedHashMap<>()).put(request.id(), entry);
         recentByTarget.merge(target, 1, Integer::sum);
@@ -155,7 +166,8 @@ public final class OwnerRequests {
 
     private void remove(Request request) {
         Map<Long, Entry> ofOwner = byOwner.get(request.owner());
-        if (ofOwner == null || ofOwner.remove(request.id()) == null) {
+        Entry entry = ofOwner == null ? null : ofOwner.remove(request.id());
+        if (ofOwner == null || entry == null) {
             return;
         }
         if (ofOwner.isEmpty()) {
@@ -165,12 +177,13 @@ public final class OwnerRequests {
         version++;
         unsent.add(request.owner());
         if (!waiting.remove(request.slot())) {
-            freeRoom(request);
+            freeRoom(entry);
         }
     }
 
-    private void freeRoom(Request request) {
-        recentByTarget.computeIfPresent(request.target(), (target, count) -> count == 1 ? null : count - 1);
+    private void freeRoom(Entry entry) {
+        recentWithoutMove -= entry.isMove ? 0 : 1;
+        recentByTarget.computeIfPresent(entry.request.target(), (target, count) -> count == 1 ? null : count - 1);
         hasNewRoom = true;
     }
 
@@ -179,7 +192,7 @@ public final class OwnerRequests {
         List<Request> open = new ArrayList<>();
         for (Entry entry : bySlot.values()) {
             if (nowNs - entry.askedNs >= RECENT_NS && waiting.add(entry.request.slot())) {
-                freeRoom(entry.request);
+                freeRoom(entry);
                 version++;
             }
             open.add(entry.request);

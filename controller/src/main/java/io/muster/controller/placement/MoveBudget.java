@@ -77,13 +77,20 @@ public final class MoveBudget {
         while (slots.hasNext()) {
             PartitionState state = image.partitionAt(slots.nextInt());
             boolean isStalled = stalledTarget(image, state, setbacks) != PartitionState.NONE;
-            used += isIdle(state) || isStalled || awaitsOwner(state, setbacks) ? 0 : 1;
+            used += isIdle(state) || isStalled || awaitsOwner(image, state, setbacks) ? 0 : 1;
         }
         return used;
     }
 
-    private static boolean awaitsOwner(PartitionState state, Setbacks setbacks) {
-        return !state.isHandingOver() && setbacks.awaitingOwner().contains(state.slot());
+    /** A co-located partition waits with its anchor. */
+    private static boolean awaitsOwner(MetadataImage image, PartitionState state, Setbacks setbacks) {
+        if (state.isHandingOver() || setbacks.awaitingOwner().isEmpty()) {
+            return false;
+        }
+        PartitionState anchor = Colocation.anchor(image, state);
+        boolean isCopied = (state.addingMask() & ~state.readyMask()) == 0;
+        return setbacks.awaitingOwner().contains(state.slot())
+                || (anchor != null && isCopied && setbacks.awaitingOwner().contains(anchor.slot()));
     }
 
     /** True for a durable partition that nobody leads or releases. */
@@ -102,7 +109,7 @@ public final class MoveBudget {
     public void count(PartitionState state) {
         if (isIdle(state)) {
             roomWithoutLeader -= state.isMoving() && !Blocker.blocksMoves(image, state) ? 1 : 0;
-        } else if ((state.isMoving() || state.isHandingOver()) && !awaitsOwner(state, brokers.setbacks())) {
+        } else if ((state.isMoving() || state.isHandingOver()) && !awaitsOwner(image, state, brokers.setbacks())) {
             int stalledOn = brokers.indexOf(stalledTarget(image, state, brokers.setbacks()));
             if (stalledOn >= 0) {
                 stalled[stalledOn]++;

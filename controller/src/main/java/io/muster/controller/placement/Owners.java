@@ -35,6 +35,11 @@ public interface Owners {
         return 0;
     }
 
-    /** A hand-over from this broker waits until others are served; {@link PartitionState#NONE} for any of balance. */
+    /** The recent requests for partitions that are not moving. */
+    default int requestsWithoutMove() {
+        return 0;
+    }
+
+    /** A hand-over from this broker waits for room on its target; {@link PartitionState#NONE} if balance waits for its budget. */
     default void awaitRoom(int owner) {}
 }

@@ -118,7 +118,7 @@ final class BalanceRound {
                 returnLeaders(plan, leader -> true);
                 leaveCancelled(plan);
                 keepPinned(plan);
-                if (!isRepairing && !isWorkSearchingForABroker()) {
+                if (throttle.plansEvenness() && !isRepairing && !isWorkSearchingForABroker()) {
                     leaveBusy(plan);
                     plan.even();
                 }

@@ -57,6 +57,8 @@ public record ContinueHandOvers(List<Request> requests) implements Command<List<
                     && isWanted(transitions, state, request.target(), isPaused)
                     && returns.isAllowed(state, request.target())) {
                 returns.begin(state, request.target());
+            }
+            if (state != null && transitions.now(state.slot()).isHandingOver()) {
                 askFollowers(image, transitions, returns, transitions.now(state.slot()));
             }
             if (state == null || !transitions.handOvers().isAsked(state)) {
@@ -88,12 +90,13 @@ public record ContinueHandOvers(List<Request> requests) implements Command<List<
     private static void askFollowers(
             MetadataImage image, PartitionTransitions transitions, LeaderReturns returns, PartitionState anchor) {
         for (Resource resource : image.resourceIndex().colocated()) {
-            PartitionState follower = anchor.isHandingOver()
-                            && resource.affinity().colocatedWith()
-                                    == anchor.resource().id()
-                    ? transitions.partition(resource.id(), anchor.partition())
-                    : null;
-            if (follower != null
+            PartitionState follower =
+                    resource.affinity().colocatedWith() == anchor.resource().id()
+                            ? transitions.partition(resource.id(), anchor.partition())
+                            : null;
+            if (follower != null && follower.isMoving()) {
+                transitions.settle(follower);
+            } else if (follower != null
                     && !transitions.handOvers().isBusyAndCannotBeAsked(follower)
                     && returns.isAllowed(follower, ColocationRound.leaderOf(follower, anchor))) {
                 returns.begin(follower, ColocationRound.leaderOf(follower, anchor));

@@ -10,13 +10,22 @@ import java.util.Map;
  *
  * @param changesMax most moves and hand-overs that the round may start for evenness
  * @param byBroker for brokers that are strained or have just returned: most moves, and most hand-overs, that each may take part in
+ * @param plansEvenness false for a round that only continues hand-overs; a plan that is made amid them would be revised by the next
  */
-public record Throttle(int changesMax, Map<Integer, Integer> byBroker) {
+public record Throttle(int changesMax, Map<Integer, Integer> byBroker, boolean plansEvenness) {
     /** No limits. */
     public static final Throttle NONE = new Throttle(Integer.MAX_VALUE, Map.of());
 
     public Throttle {
         byBroker = Map.copyOf(byBroker);
+    }
+
+    public Throttle(int changesMax, Map<Integer, Integer> byBroker) {
+        this(changesMax, byBroker, true);
+    }
+
+    public Throttle withoutEvenness() {
+        return new Throttle(changesMax, byBroker, false);
     }
 
     int of(int broker) {
@@ -31,6 +40,6 @@ public record Throttle(int changesMax, Map<Integer, Integer> byBroker) {
                 limits.merge(broker, 1, Math::min);
             }
         });
-        return new Throttle(changesMax, limits);
+        return new Throttle(changesMax, limits, plansEvenness);
     }
 }

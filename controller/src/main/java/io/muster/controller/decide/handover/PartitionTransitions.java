@@ -55,7 +55,7 @@ public final class PartitionTransitions {
         this.neighbours = new Neighbourhood(image, changes);
         LeaderChoice choice = new LeaderChoice(image, brokers, adoption, neighbours);
         this.grants = new Grants(this, choice, adoption, context.hold());
-        this.handOvers = new PlannedHandOvers(image, brokers, context.evidence());
+        this.handOvers = new PlannedHandOvers(image, brokers, neighbours, context.evidence());
         this.moves = new MoveSteps(this, grants, choice, neighbours);
         this.lostCopies = new LostCopies(this, choice, adoption);
     }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class PlannedHandOvers {
     private final MetadataImage image;
     private final BrokerIndex brokers;
+    private final Neighbourhood neighbours;
     private final Evidence evidence;
     private final Owners owners;
     /** The partitions for which this decision has made or confirmed a request. */
@@ -27,7 +28,8 @@ public final class PlannedHandOvers {
     /** By broker index, the partitions that it is about to lead and does not serve yet. Null until it is needed. */
     private int @Nullable [] incoming;
 
-    PlannedHandOvers(MetadataImage image, BrokerIndex brokers, Evidence evidence) {
+    PlannedHandOvers(MetadataImage image, BrokerIndex brokers, Neighbourhood neighbours, Evidence evidence) {
+        this.neighbours = neighbours;
         this.image = image;
         this.brokers = brokers;
         this.evidence = evidence;
@@ -41,7 +43,7 @@ public final class PlannedHandOvers {
             case NOT_NEEDED -> takeRoom(state, target);
             case GIVEN -> !brokers.setbacks().awaitingOwner().contains(state.slot()) || takeRoom(state, target);
             case NOT_ASKED -> {
-                if (takeRoom(state, target)) {
+                if (!awaitsAnchor(state) && takeRoom(state, target)) {
                     owners.ask(state, target);
                     asked.set(state.slot());
                 }
@@ -65,6 +67,12 @@ public final class PlannedHandOvers {
         return brokers.setbacks().busy().contains(state.slot())
                 && image.operations().openOn(state.leader()).isEmpty()
                 && owners.consent(state) == Owners.Consent.NOT_NEEDED;
+    }
+
+    /** The anchor may wait for a long job, and its followers stay with it until then. */
+    private boolean awaitsAnchor(PartitionState state) {
+        PartitionState anchor = neighbours.anchor(state);
+        return anchor != null && anchor.leader() == state.leader() && anchor.isRemoving(anchor.leader());
     }
 
     private boolean isOptional(PartitionState state) {
@@ -141,11 +149,10 @@ public final class PlannedHandOvers {
 
     /** The hand-overs that the image does not show, because they are only requested or already granted. A failover counts as one window. */
     public int unseen() {
-        int count = 0;
+        int count = owners.requestsWithoutMove();
         for (int b = 0; b < brokers.size(); b++) {
             int id = brokers.id(b);
-            count += owners.requestsFor(id)
-                    + Math.min(starting(id), evidence.pace(id).getLeadWindow());
+            count += Math.min(starting(id), evidence.pace(id).getLeadWindow());
         }
         return count;
     }

@@ -80,6 +80,10 @@ class BalanceTest {
         assertThat(decider.run(balance.throttled(new Throttle(0, Map.of())))).isZero();
         assertThat(decider.run(balance.throttled(new Throttle(5, Map.of())))).isEqualTo(5);
         assertThat(decider.run(balance.throttled(new Throttle(1000, Map.of(1, 3)))))
+                .as("those are still in progress")
+                .isZero();
+        decider.agentsWork();
+        assertThat(decider.run(balance.throttled(new Throttle(1000, Map.of(1, 3)))))
                 .isEqualTo(3);
     }
 

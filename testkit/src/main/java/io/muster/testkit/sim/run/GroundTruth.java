@@ -104,6 +104,7 @@ final class GroundTruth {
     static final class PartitionFacts {
         private final Lasting served = new Lasting();
         private final Lasting unserved = new Lasting();
+        private final Lasting idle = new Lasting();
         final Map<Integer, ReplicaFacts> replicas = new TreeMap<>();
         PartitionState state;
         boolean isServed;
@@ -111,6 +112,8 @@ final class GroundTruth {
         long unservedNs;
         /** Its leader needs no lease and is unreachable, so the controller cannot know whether it serves. */
         boolean isUnknowable;
+        /** Its leader runs a guarded action, or did until recently. */
+        boolean isActing;
 
         PartitionFacts(PartitionState state) {
             this.state = state;
@@ -266,6 +269,7 @@ final class GroundTruth {
                         ? Objects.<Object>requireNonNullElse(version, state.leaderEpoch())
                         : null,
                 nowNs);
+        facts.isActing = facts.idle.sample(calls != null && calls.isActing() ? null : true, nowNs) <= REPORTED_NS;
         facts.isUnknowable = leader != null && !isSteady && state.resource().servesWithoutQuorum();
     }
 

@@ -27,7 +27,7 @@ final class HealingOracle {
     private static final int GRACE_SECONDS = 300;
 
     /** How long a partition may lack replicas, after its replacement delay and the timeout of a hung {@code prepare}. */
-    private static final int REPAIR_SECONDS = 180;
+    static final int REPAIR_SECONDS = 180;
 
     private final SimCluster cluster;
     private final List<Incident> incidents;

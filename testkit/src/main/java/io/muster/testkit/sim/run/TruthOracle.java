@@ -262,6 +262,10 @@ final class TruthOracle {
             case "MusterUncleanElection" ->
                 cluster.data().events().containsKey(DataEvent.UNCLEAN_ELECTIONS)
                         || cluster.data().events().containsKey(DataEvent.RESTORES);
+            case "MusterPartitionsUnsettled" ->
+                partitions.anyMatch(facts -> !facts.isHealthy()
+                        || facts.state.isMoving()
+                        || (facts.isActing && cluster.setbacks().awaitingOwner().contains(facts.state.slot())));
             case "MusterMetadataQuota" -> isOverQuota;
             case "MusterOwnershipOverlap", "MusterDiskFull" -> false;
             default -> partitions.anyMatch(facts -> !facts.isHealthy() || facts.state.isMoving());

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Ownership;
+import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.BrokerWork;
+import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.testkit.invariant.InvariantBroken;
@@ -102,6 +104,30 @@ class LongJobSimulationTest {
                 .isPositive()
                 .isEqualTo(moving);
         assertThat(controller.status().getWaitingMoves()).isEmpty();
+    }
+
+    @Test
+    void aFollowerStaysWithItsBusyAnchor() {
+        SimCluster cluster = withOneBroker(OwnershipMode.LEASED, PlantedBugs.NONE);
+        List<Ownership.Hold> jobs = beginJobs(cluster, JOBS);
+        var unused = Objects.requireNonNull(cluster.controller())
+                .unit()
+                .submit(new CreateResource(CreateResourceRequest.newBuilder()
+                        .setName("index")
+                        .setPartitions(JOBS)
+                        .setReplicas(1)
+                        .setColocateWith("jobs")
+                        .build()));
+        cluster.runFor(5 * SECOND);
+
+        cluster.start(NEW);
+        cluster.runFor(30 * SECOND);
+
+        assertThat(old(cluster).leaders()).isEqualTo(2 * JOBS);
+        jobs.forEach(Ownership.Hold::close);
+        cluster.runFor(SECOND);
+        assertThat(old(cluster).leaders()).isLessThan(2 * JOBS);
+        assertThat(cluster.invariants().notConverged(cluster.liveBrokers())).isEmpty();
     }
 
     @Test

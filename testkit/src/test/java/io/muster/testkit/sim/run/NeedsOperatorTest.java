@@ -2,6 +2,7 @@ package io.muster.testkit.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.agent.core.CallbackKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +32,9 @@ class NeedsOperatorTest {
                         .map(each -> List.of(
                                 label(each),
                                 each.lastsSeconds + " s",
-                                each.unservedSeconds + " s",
-                                each.repairSeconds() + " s"))
+                                (each.hungCall() == null ? "" : "T + ") + each.unservedSeconds + " s",
+                                (each.hungCall() == CallbackKind.PREPARE ? "T + " : "") + HealingOracle.REPAIR_SECONDS
+                                        + " s"))
                         .toList());
         assertThat(Files.readString(PAGE))
                 .contains(
