@@ -20,6 +20,8 @@ class ResourceSpecTest {
                 .withUncleanElection()
                 .replacementDelay(Duration.ofMinutes(1))
                 .releaseTimeout(Duration.ofSeconds(5))
+                .leadTimeout(Duration.ofSeconds(90))
+                .prepareTimeout(Duration.ofHours(1))
                 .weighing(200)
                 .colocatedWith("a")
                 .keptApartFrom("b")
@@ -38,6 +40,8 @@ class ResourceSpecTest {
         assertThat(request.getOwnership()).isEqualTo(OwnershipMode.TOKEN_FENCED);
         assertThat(request.getFailures().getReplacementDelayMs()).isEqualTo(60_000);
         assertThat(request.getFailures().getReleaseTimeoutMs()).isEqualTo(5000);
+        assertThat(request.getFailures().getLeadTimeoutMs()).isEqualTo(90_000);
+        assertThat(request.getFailures().getPrepareTimeoutMs()).isEqualTo(3_600_000);
         assertThat(request.getColocateWith() + request.getApartFrom()).isEqualTo("ab");
     }
 

@@ -208,20 +208,19 @@ class EarlierBehaviourTest {
     }
 
     private static void aPartialListElectsNoStaleReplica(ProgramCluster cluster) throws Exception {
-        Map<Integer, Set<Partition>> disks = Map.of(2, ConcurrentHashMap.newKeySet(), 3, ConcurrentHashMap.newKeySet());
-        cluster.start(2, cluster.dataDirectory(2), disks.get(2));
-        cluster.start(3, cluster.dataDirectory(3), disks.get(3));
+        Set<Partition> staleDisk = ConcurrentHashMap.newKeySet();
+        Set<Partition> newestDisk = ConcurrentHashMap.newKeySet();
+        cluster.start(2, cluster.dataDirectory(2), staleDisk);
+        cluster.start(3, cluster.dataDirectory(3), newestDisk);
         create(cluster, 6, "2 --state durable");
-        cluster.until(
-                "both have all copies",
-                () -> disks.get(2).size() == 6 && disks.get(3).size() == 6);
+        cluster.until("both have all copies", () -> staleDisk.size() == 6 && newestDisk.size() == 6);
         cluster.stop(2);
         cluster.until("broker 3 has the newest data", () -> cluster.servedBy(3).size() == 6);
         cluster.stop(3);
         int from = cluster.journal().size();
 
-        cluster.start(2, cluster.dataDirectory(2), disks.get(2));
-        cluster.start(3, cluster.dataDirectory(3), disks.get(3));
+        cluster.start(2, cluster.dataDirectory(2), staleDisk);
+        cluster.start(3, cluster.dataDirectory(3), newestDisk);
 
         cluster.until("all is served again", () -> cluster.served() == 6);
         Map<Integer, Integer> firstLeaders = new LinkedHashMap<>();

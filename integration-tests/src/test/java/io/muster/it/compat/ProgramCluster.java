@@ -1,5 +1,6 @@
 package io.muster.it.compat;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -65,17 +66,17 @@ final class ProgramCluster implements AutoCloseable {
         Object[] all = Stream.of(Stream.of(config(id, "broker")), Stream.of(arguments), Stream.of(own))
                 .flatMap(each -> each)
                 .toArray();
-        Muster broker = (Muster) ReflectionSupport.invokeMethod(start, null, all);
+        Muster broker = (Muster) requireNonNull(ReflectionSupport.invokeMethod(start, null, all));
         brokers.put(id, broker);
         until("broker " + id + " is active", () -> broker.state() == MemberState.ACTIVE);
     }
 
     void stop(int id) {
-        brokers.remove(id).close();
+        requireNonNull(brokers.remove(id)).close();
     }
 
     void kill(int id) {
-        brokers.remove(id).kill();
+        requireNonNull(brokers.remove(id)).kill();
     }
 
     String ask(String command) {
