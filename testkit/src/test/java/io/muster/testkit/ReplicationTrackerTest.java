@@ -323,9 +323,19 @@ class ReplicationTrackerTest {
             replicas.advance(LAG.dividedBy(2));
         }
         replicas.restart(3);
-        replicas.advance(LAG.dividedBy(2));
-        assertThat(ownership.isValid()).isTrue();
-        replicas.advance(LAG.dividedBy(2));
+        replicas.advance(Duration.ofMinutes(5).minus(LAG));
+        assertThat(ownership.isValid()).as("while it may be in prepare").isTrue();
+        replicas.advance(LAG);
+        assertThat(ownership.givenUpFor()).contains("no follower");
+    }
+
+    @Test
+    void aReturnedFollowerThatHasReportedIsSilentAfterOneLagTime() {
+        ReplicationTracker tracker = trackerAt(5);
+        replicas.restart(3);
+        evict(2);
+        report(tracker, 3, 1);
+        replicas.advance(LAG);
         assertThat(ownership.givenUpFor()).contains("no follower");
     }
 
