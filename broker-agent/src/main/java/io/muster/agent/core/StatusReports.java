@@ -69,10 +69,10 @@ final class StatusReports {
         refresh(entry, standing, nowNs);
     }
 
-    /** Null if the replica is serving, or its {@code prepare} waits for a thread. A {@code drop} is timed because the replica may return. */
+    /** Null if the replica is serving, or its {@code prepare} waits for a thread. The calls of a removed replica are timed, because it may return. */
     private static @Nullable AwaitedCall awaitedCall(LocalReplica replica) {
         PreparationHandle preparation = replica.preparation();
-        boolean isTimed = waits(replica) || replica.phase() == ReplicaPhase.DROPPING;
+        boolean isTimed = replica.isReleasing() || replica.phase() != ReplicaPhase.LEADING;
         return isTimed && (preparation == null || preparation.hasStarted()) ? AwaitedCall.of(replica) : null;
     }
 

@@ -135,6 +135,21 @@ class StatusReportsTest {
     }
 
     @Test
+    void aCancelledPrepareThatHangsIsStuckAsSoonAsItsReplicaReturns() {
+        rig.active().apply(rig.log.register(2, "other"));
+        rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
+        rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, 2, 2));
+        rig.apply(rig.log.change("orders", edit -> edit.addReplica(ME)));
+        Objects.requireNonNull(rig.call().preparation()).start();
+        rig.passWithLease(11_000);
+        rig.apply(rig.log.change("orders", edit -> edit.dropReplica(ME)));
+        assertThat(reported()).isEmpty();
+
+        rig.apply(rig.log.change("orders", edit -> edit.addReplica(ME)));
+        assertReported(State.STUCK, "prepare has not returned");
+    }
+
+    @Test
     void aHungDropIsStuckAsSoonAsItsReplicaReturns() {
         rig.leading(1, ME, 2);
         revoke();
