@@ -36,9 +36,9 @@ public final class ObservedStatus {
     private final Map<Integer, Long> outagesNs = new ConcurrentHashMap<>();
 
     private final RefusedBrokers refused = new RefusedBrokers();
-    private final OwnerRequests ownerRequests = new OwnerRequests();
-    private final SetbackTracker setbacks = new SetbackTracker(ownerRequests.waiting());
     private final OptionalHandOvers optionalHandOvers = new OptionalHandOvers();
+    private final OwnerRequests ownerRequests = new OwnerRequests(optionalHandOvers::isOrdered);
+    private final SetbackTracker setbacks = new SetbackTracker(ownerRequests.waiting());
     private final ServiceHistory history = new ServiceHistory();
     private volatile long sampledNs;
     private volatile long intervalNs = SAMPLE_INTERVAL_NS;

@@ -19,13 +19,13 @@ import java.util.concurrent.ConcurrentHashMap;
  * so a later drain, stop or fence makes a waiting hand-over required. An action runs at such a revoke only if the owner is of an earlier release, or
  * the revoke has arrived after the owner's consent had expired.
  *
- * <p>The image does not show that an operator has moved a leader, or that a leader has failed. This class remembers it for one term. The next
+ * <p>The image does not show that an operator has moved a leader or reassigned a partition, or that a leader has failed. This class remembers it for one term. The next
  * controller treats such a hand-over as optional, which costs time but overrides no guard.
  *
  * <p>One thread calls {@link #load}, {@link #follow} and {@link #require}; any thread may ask.
  */
 public final class OptionalHandOvers {
-    /** The slots of hand-overs that are required because of their cause. */
+    /** The slots of hand-overs and reassignments that are required because of their cause. */
     private final Set<Integer> ordered = ConcurrentHashMap.newKeySet();
 
     /** Brokers of an earlier release that would lose their whole lease by a late release. */
@@ -45,7 +45,7 @@ public final class OptionalHandOvers {
             for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
                 PartitionState before = change.before();
                 PartitionState after = change.after();
-                if (after != null && after.isHandingOver()) {
+                if (after != null && (after.isHandingOver() || movesToItsPin(applied.after(), after))) {
                     if (isOrder) {
                         ordered.add(after.slot());
                     }
@@ -55,6 +55,14 @@ public final class OptionalHandOvers {
             }
         }
         image = applied.after();
+    }
+
+    private static boolean movesToItsPin(MetadataImage image, PartitionState state) {
+        return state.isMoving() && image.sets().isPinned(state.slot());
+    }
+
+    boolean isOrdered(int slot) {
+        return ordered.contains(slot);
     }
 
     /** A session of the broker begins. Any thread may call this. */
@@ -80,7 +88,7 @@ public final class OptionalHandOvers {
     }
 
     private boolean isOptional(MetadataImage now, PartitionState state) {
-        return !ordered.contains(state.slot()) && PlannedHandOvers.mayStayWith(now, state, state.releasing());
+        return !isOrdered(state.slot()) && PlannedHandOvers.mayStayWith(now, state, state.releasing());
     }
 
     private boolean mayKeepWork(MetadataImage now, int broker) {

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The optional hand-overs of one term that wait for their owners' consent, and the planned ones that wait for room. Thread-safe. */
@@ -49,10 +50,16 @@ public final class OwnerRequests {
     private final Set<Integer> ofEarlierRelease = new TreeSet<>();
     private final Set<Integer> unsent = new TreeSet<>();
     private final Set<Integer> awaitingRoom = new TreeSet<>();
+    private final IntPredicate isOrdered;
     private boolean hasNewRoom;
     private int recentWithoutMove;
     private long lastId;
     private long version;
+
+    /** @param isOrdered by slot, whether an operator has ordered the move */
+    OwnerRequests(IntPredicate isOrdered) {
+        this.isOrdered = isOrdered;
+    }
 
     /** A session of the broker begins. {@code session} is null if the broker cannot be asked. */
     public synchronized void registered(int broker, @Nullable Consumer<List<HandOverRequest>> session) {
@@ -105,7 +112,7 @@ public final class OwnerRequests {
     }
 
     private synchronized Owners.Consent consentAt(PartitionState state, long nowNs) {
-        if (ofEarlierRelease.contains(state.leader())) {
+        if (ofEarlierRelease.contains(state.leader()) || isOrdered.test(state.slot())) {
             return Owners.Consent.NOT_NEEDED;
         }
         Entry entry = bySlot.get(state.slot());

@@ -89,9 +89,8 @@ public final class PlannedHandOvers {
 
     /** False if the state of the partition requires that {@code owner} gives it up. */
     public static boolean mayStayWith(MetadataImage image, PartitionState state, int owner) {
-        boolean isReassigned = image.sets().isPinned(state.slot()) && !state.keeps(owner);
         boolean lacksReplicas = state.resource().isReplicated() && state.readyCount() < state.minReady();
-        return image.mayBeLed(state) && state.isReady(owner) && !isReassigned && !lacksReplicas;
+        return image.mayBeLed(state) && state.isReady(owner) && !lacksReplicas;
     }
 
     private boolean takeRoom(PartitionState state, int target) {

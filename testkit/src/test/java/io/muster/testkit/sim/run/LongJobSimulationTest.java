@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.agent.Ownership;
+import io.muster.controller.decide.handover.ReassignPartition;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.BrokerWork;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.ReassignPartitionRequest;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.testkit.invariant.InvariantBroken;
@@ -22,6 +25,7 @@ import io.muster.testkit.sim.node.SimVoter;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -104,6 +108,38 @@ class LongJobSimulationTest {
                 .isPositive()
                 .isEqualTo(moving);
         assertThat(controller.status().getWaitingMoves()).isEmpty();
+    }
+
+    @Test
+    void aReassignmentOverridesAJobButTheReturnToItsPinDoesNot() {
+        SimCluster cluster = withOneBroker(OwnershipMode.LEASED, PlantedBugs.NONE);
+        List<Ownership.Hold> jobs = beginJobs(cluster, JOBS);
+        cluster.start(NEW);
+        cluster.runFor(SECOND);
+        MetadataImage image = cluster.invariants().image();
+        int partition = IntStream.range(0, JOBS)
+                .filter(p -> !image.partitionAt(
+                                image.resource("jobs").orElseThrow().slotOf(p))
+                        .isMoving())
+                .findFirst()
+                .orElseThrow();
+        var unused = Objects.requireNonNull(cluster.controller())
+                .unit()
+                .submit(new ReassignPartition(ReassignPartitionRequest.newBuilder()
+                        .setResource("jobs")
+                        .setPartition(partition)
+                        .addReplicas(NEW)
+                        .build()));
+        cluster.runFor(10 * SECOND);
+        assertThat(cluster.invariants().image().work(NEW).leaders()).isEqualTo(1);
+
+        jobs.forEach(Ownership.Hold::close);
+        Objects.requireNonNull(cluster.node(NEW).broker()).stop(10 * SECOND);
+        cluster.runFor(20 * SECOND);
+        beginJobs(cluster, JOBS);
+        cluster.start(NEW);
+
+        assertAllServedByOld(cluster, 20);
     }
 
     @Test
