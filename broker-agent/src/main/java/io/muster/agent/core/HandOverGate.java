@@ -1,16 +1,16 @@
 package io.muster.agent.core;
 
 import io.muster.task.ExponentialBackoff;
+import io.muster.task.Waits;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +32,9 @@ final class HandOverGate {
     private static final ExponentialBackoff DRAIN_BACKOFF_NS = new ExponentialBackoff(DELAY_NS, 600 * DELAY_NS);
     private static final ExponentialBackoff AGREEMENT_BACKOFF_NS = new ExponentialBackoff(DELAY_NS, 8 * DELAY_NS);
 
+    /** Identifies the calling thread. */
+    private static final ThreadLocal<Object> THREAD = ThreadLocal.withInitial(Object::new);
+
     private enum Phase {
         /** There is no request. */
         OPEN,
@@ -47,8 +50,9 @@ final class HandOverGate {
 
     /** An action that has arrived during a request. Equality is identity. */
     static final class Pass {
-        private final Thread thread = Thread.currentThread();
+        private final Object thread = THREAD.get();
         private final long beganNs;
+        private boolean isDelayed;
         private boolean isRefused;
 
         private Pass(long beganNs) {
@@ -60,20 +64,22 @@ final class HandOverGate {
         }
     }
 
+    /** A delayed action waits for the next change of the phase, outside the monitor. */
+    private record Delay(CountDownLatch change, Duration longest) {}
+
     private final LongSupplier clock;
     private final LongSupplier actions;
     private final BooleanSupplier wasBusy;
     private final Runnable onAgreed;
     private final boolean canDelay;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
-    private final Map<Thread, Integer> passesByThread = new HashMap<>();
+    private final Map<Object, Integer> passesByThread = new HashMap<>();
     /** The actions that the gate does not wait for, including the delayed ones; oldest first. */
     private final Set<Pass> recent = new LinkedHashSet<>();
 
-    private final Set<Thread> delayedThreads = new HashSet<>();
+    private final Set<Object> delayedThreads = new HashSet<>();
 
     private volatile Phase phase = Phase.OPEN;
+    private CountDownLatch nextChange = new CountDownLatch(1);
     private long sinceNs;
     private boolean hasSeenLongAction;
     /** One of the {@link #recent} actions has ended, and was long. */
@@ -100,52 +106,50 @@ final class HandOverGate {
         this.canDelay = canDelay;
     }
 
-    private <T> T locked(Supplier<T> step) {
-        lock.lock();
-        try {
-            return step.get();
-        } finally {
-            lock.unlock();
-        }
-    }
-
     /** Call it repeatedly while a request is open. Returns true once for each agreement. */
-    boolean request() {
-        return locked(() -> {
-            long nowNs = clock.getAsLong();
+    synchronized boolean request() {
+        long nowNs = clock.getAsLong();
+        advance(nowNs);
+        if (phase == Phase.OPEN && nowNs >= agreeFromNs) {
+            awaitAll(Phase.WAITING, nowNs);
             advance(nowNs);
-            if (phase == Phase.OPEN && nowNs >= agreeFromNs) {
-                awaitAll(Phase.WAITING, nowNs);
-                advance(nowNs);
-            }
-            boolean agrees = phase == Phase.AGREED && !isReported && nowNs - sinceNs < FRESH_NS;
-            isReported |= agrees;
-            return agrees;
-        });
+        }
+        boolean agrees = phase == Phase.AGREED && !isReported && nowNs - sinceNs < FRESH_NS;
+        isReported |= agrees;
+        return agrees;
     }
 
     /** The request has ended. A reported agreement stands, because the revoke may still be on its way. */
-    void withdraw() {
-        locked(() -> phase == Phase.REVOKED || (phase == Phase.AGREED && isReported) ? phase : enterPhase(Phase.OPEN));
+    synchronized void withdraw() {
+        if (phase != Phase.REVOKED && !(phase == Phase.AGREED && isReported)) {
+            enterPhase(Phase.OPEN);
+        }
     }
 
     /** The ownership stays valid for {@code beforeRelease}. If it runs only short actions, they continue: that call may need their threads. */
-    void revoked() {
-        locked(() -> enterPhase(phase == Phase.AGREED && runsLongActions() ? Phase.REVOKED : Phase.OPEN));
+    synchronized void revoked() {
+        enterPhase(phase == Phase.AGREED && runsLongActions() ? Phase.REVOKED : Phase.OPEN);
     }
 
     /** The ownership is closed, so the delayed actions are rejected. */
-    void closed() {
-        locked(() -> enterPhase(Phase.OPEN));
+    synchronized void closed() {
+        enterPhase(Phase.OPEN);
     }
 
     /** Returns when the calling thread's action may go on; null if there is no request. An interrupt is kept for the caller. */
     @Nullable
     Pass enter() {
-        return phase == Phase.OPEN ? null : locked(this::admit);
+        if (phase == Phase.OPEN) {
+            return null;
+        }
+        Pass pass = admit();
+        for (Delay delay = delayOf(pass); delay != null; delay = delayOf(pass)) {
+            var unused = Waits.uninterruptibly(delay.change(), Waits.deadlineNs(delay.longest()));
+        }
+        return pass;
     }
 
-    private Pass admit() {
+    private synchronized Pass admit() {
         long nowNs = clock.getAsLong();
         Pass pass = new Pass(nowNs);
         boolean isNested = passesByThread.merge(pass.thread, 1, Integer::sum) > 1;
@@ -155,36 +159,30 @@ final class HandOverGate {
             advance(nowNs);
         }
         if (isDelaying() && canDelay && !isNested) {
-            await(pass);
+            pass.isDelayed = true;
+            delayedThreads.add(pass.thread);
         } else if (isDelaying() && canDelay && runsLongActions()) {
             recent.remove(pass);
         }
-        pass.isRefused = phase == Phase.REVOKED && delayedThreads.contains(pass.thread);
         return pass;
     }
 
-    private void await(Pass pass) {
-        delayedThreads.add(pass.thread);
-        boolean isInterrupted = false;
-        while (isDelaying() && recent.contains(pass)) {
-            try {
-                var unused = changed.awaitNanos(sinceNs + DELAY_NS - clock.getAsLong());
-            } catch (InterruptedException e) {
-                isInterrupted = true;
+    /** Null once the action is admitted or refused. */
+    private synchronized @Nullable Delay delayOf(Pass pass) {
+        if (pass.isDelayed) {
+            long nowNs = clock.getAsLong();
+            advance(nowNs);
+            if (isDelaying() && recent.contains(pass)) {
+                return new Delay(nextChange, Duration.ofNanos(sinceNs + DELAY_NS - nowNs));
             }
-            advance(clock.getAsLong());
         }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        pass.isRefused = phase == Phase.REVOKED && delayedThreads.contains(pass.thread);
+        return null;
     }
 
-    void leave(Pass pass) {
-        locked(() -> {
-            wasRecentLong |= recent.remove(pass) && isLong(pass, clock.getAsLong());
-            passesByThread.computeIfPresent(pass.thread, (thread, count) -> count == 1 ? null : count - 1);
-            return phase;
-        });
+    synchronized void leave(Pass pass) {
+        wasRecentLong |= recent.remove(pass) && isLong(pass, clock.getAsLong());
+        passesByThread.computeIfPresent(pass.thread, (thread, count) -> count == 1 ? null : count - 1);
     }
 
     /** An action is no longer counted. */
@@ -195,11 +193,9 @@ final class HandOverGate {
     }
 
     /** True if an action that begins now would be delayed. */
-    boolean delaysActions() {
-        return locked(() -> {
-            advance(clock.getAsLong());
-            return isDelaying();
-        });
+    synchronized boolean delaysActions() {
+        advance(clock.getAsLong());
+        return isDelaying();
     }
 
     private boolean isDelaying() {
@@ -263,9 +259,9 @@ final class HandOverGate {
         enterPhase(next);
     }
 
-    private Phase enterPhase(Phase next) {
+    private void enterPhase(Phase next) {
         phase = next;
-        changed.signalAll();
-        return next;
+        nextChange.countDown();
+        nextChange = new CountDownLatch(1);
     }
 }
