@@ -275,7 +275,7 @@ public final class OwnerRequests {
     /** The requests that have waited for so long that an operator should know, oldest first. */
     public synchronized List<Request> longWaiting(long nowNs) {
         return bySlot.values().stream()
-                .filter(entry -> nowNs - entry.askedNs >= REPORTED_AFTER_NS)
+                .filter(entry -> !entry.isAgreed && nowNs - entry.askedNs >= REPORTED_AFTER_NS)
                 .map(entry -> entry.request)
                 .toList();
     }
