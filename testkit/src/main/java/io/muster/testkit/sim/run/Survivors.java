@@ -150,7 +150,7 @@ final class Survivors {
             return Optional.of(NeedsOperator.NO_SUITABLE_BROKER);
         }
         boolean hasData = state.resource().stateKind() != StateKind.STATE_DURABLE
-                || healthyCopies(state) > 0
+                || (healthyCopies(state) > 0 && !looksLost(state))
                 || canElectByPosition(state);
         return hasData ? Optional.empty() : Optional.of(NeedsOperator.NO_COMPLETE_COPY);
     }
@@ -212,6 +212,15 @@ final class Survivors {
         return state.isWritten()
                 && lastComplete(state).noneMatch(copy -> files.hasData(SimData.name(state), copy.broker()))
                 && !lastComplete(state).allMatch(copy -> files.isDeclared(SimData.name(state), copy.broker()));
+    }
+
+    /** A partial list omits the last complete copies, and a replica that is down may have the only files. */
+    private boolean looksLost(PartitionState state) {
+        return !state.resource().isReplicated()
+                && lastComplete(state).allMatch(copy -> state.isMissing(copy.broker()))
+                && cluster.data().files().isOmitted(SimData.name(state))
+                && Arrays.stream(state.replicas())
+                        .anyMatch(id -> !cluster.node(id).runs());
     }
 
     /** Such a replica reports no position. Its broker runs, so the data oracle forbids discarding its writes. */

@@ -46,7 +46,7 @@ public final class SimFiles {
     }
 
     /** A partial list omits the same third of the partitions on every broker. */
-    private boolean isOmitted(Partition partition) {
+    public boolean isOmitted(Partition partition) {
         return features.has(SimFeature.PARTIAL_LISTS) && (partition.resourceId() + partition.number()) % 3 == 0;
     }
 
