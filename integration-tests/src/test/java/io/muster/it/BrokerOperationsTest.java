@@ -146,6 +146,8 @@ class BrokerOperationsTest {
     /** Broker 5, which was replaced and is cordoned since, is in use again, so it is the one with work that stops. */
     private void maintenanceKeepsTheReplicasOfABrokerThatRestarts() {
         muster("brokers", "uncordon", "5");
+        // Maintenance moves a job as a whole, so only a replica of orders stays.
+        cluster.awaitThat("broker 5 has a replica of orders", () -> held(cluster.partitions(), "orders", 5) > 0);
         awaitAllHaveWork(1, 2, 3, 4, 5);
 
         muster("brokers", "maintenance", "5", "--for", "1h");
