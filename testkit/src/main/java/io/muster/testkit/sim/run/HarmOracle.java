@@ -15,7 +15,9 @@ import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.work.CallJournal;
 import io.muster.testkit.sim.work.SimData;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,9 @@ final class HarmOracle {
     private final SimCluster cluster;
     /** By slot, when the subject's leadership was revoked. */
     private final Map<Integer, Long> revokedNs = new HashMap<>();
+
+    /** The slots on which an action of the subject has outlasted its bound. That is a fault, and it may delay a later call. */
+    private final Set<Integer> overrun = new HashSet<>();
 
     private boolean isWatching = true;
     private int subject = NONE;
@@ -68,7 +73,7 @@ final class HarmOracle {
         for (ImageDelta.PartitionChange change : applied.delta().partitions()) {
             PartitionState before = change.before();
             PartitionState after = change.after();
-            if (before == null || after == null) {
+            if (before == null || after == null || overrun.contains(after.slot())) {
                 continue;
             }
             if (before.leader() != NONE && after.leader() != before.leader()) {
@@ -107,11 +112,14 @@ final class HarmOracle {
         if (granted.resource().ownership() != OwnershipMode.TOKEN_FENCED && stopEndNs > 0) {
             boundNs = stopEndNs;
         }
-        boolean wasSubjects = revokedNs.containsKey(granted.slot());
+        boolean overlaps = revokedNs.containsKey(granted.slot()) && isActing(granted, subject);
         require(
-                !wasSubjects || nowNs >= boundNs - MARGIN_NS || !isActing(granted, subject),
+                !overlaps || nowNs >= boundNs - MARGIN_NS,
                 "a guarded action on broker " + subject + " overlaps its successor",
                 granted);
+        if (overlaps) {
+            overrun.add(granted.slot());
+        }
     }
 
     private boolean runs(PartitionState state, int broker, CallbackKind kind) {

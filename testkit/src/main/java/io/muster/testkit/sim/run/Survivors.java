@@ -214,13 +214,13 @@ final class Survivors {
                 && !lastComplete(state).allMatch(copy -> files.isDeclared(SimData.name(state), copy.broker()));
     }
 
-    /** A partial list omits the last complete copies, and a replica that is down may have the only files. */
+    /** A partial list omits the last complete copies, and another replica is down or has files of its own. */
     private boolean looksLost(PartitionState state) {
         return !state.resource().isReplicated()
                 && lastComplete(state).allMatch(copy -> state.isMissing(copy.broker()))
                 && cluster.data().files().isOmitted(SimData.name(state))
                 && Arrays.stream(state.replicas())
-                        .anyMatch(id -> !cluster.node(id).runs());
+                        .anyMatch(id -> !cluster.node(id).runs() || (!state.isMissing(id) && isPrepared(state, id)));
     }
 
     /** Such a replica reports no position. Its broker runs, so the data oracle forbids discarding its writes. */
