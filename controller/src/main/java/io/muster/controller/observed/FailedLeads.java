@@ -31,7 +31,8 @@ final class FailedLeads {
 
         private int length;
         private long leaderEpoch = -1;
-        /** Earlier leaders that have missed their timeout. */
+        private long brokerEpoch = -1;
+        /** Earlier leaders that have missed their timeout. A process that misses it again in a row counts once: no other was slow. */
         private int misses;
 
         private boolean isTimedOut;
@@ -48,11 +49,12 @@ final class FailedLeads {
             this.reportedNs = nowNs;
         }
 
-        void add(long epoch, LeadReport report, long nowNs) {
+        void add(long epoch, Broker leader, LeadReport report, long nowNs) {
             if (epoch != leaderEpoch) {
                 leaderEpoch = epoch;
                 length++;
-                misses += isTimedOut && isDue ? 1 : 0;
+                misses += isTimedOut && isDue && leader.epoch() != brokerEpoch ? 1 : 0;
+                brokerEpoch = leader.epoch();
                 firstReportNs = nowNs;
                 // The previous leader's last report moved the partition.
                 backoffEndNs = reportedNs + BACKOFF_NS.delay(length - IMMEDIATE_RETRIES);
@@ -90,7 +92,7 @@ final class FailedLeads {
             streaks.put(partition.slot(), streak);
         }
 
-        streak.add(partition.leaderEpoch(), report, nowNs);
+        streak.add(partition.leaderEpoch(), leader, report, nowNs);
         streak.brokers.remove(leader.id());
         streak.brokers.put(leader.id(), leader.epoch());
         streak.reason = "Broker " + leader.id() + " failed to lead it: " + Sentences.brief(report.getReason());
