@@ -59,7 +59,7 @@ build_distribution() { # build_distribution [MAVEN-ARGUMENT...]: all artifacts, 
 }
 
 tagged_files() { # tagged_files TAG
-  grep -rlE "^ *@Tag\(\"$1\"\)" -- */src/test/java || true
+  grep -rlE "^ *@Tag\(\"$1\"\)" -s -- {.,libraries,packaging,testing}/*/src/test/java | sed 's:^\./::' || true
 }
 
 class_names() { # class_names SUFFIX < FILES: a value for -Dtest
@@ -80,7 +80,7 @@ run_tagged() {
   local files started
   files=$(tagged_files "$1")
   started=$(now)
-  prebuilt_mvn test failsafe:integration-test failsafe:verify -am -pl "$(cut -d/ -f1 <<<"$files" | sort -u | paste -sd,)" \
+  prebuilt_mvn test failsafe:integration-test failsafe:verify -am -pl "$(sed 's:/src/test/.*::' <<<"$files" | sort -u | paste -sd,)" \
     "-Dgroups=$1" "-Dsurefire.reportNameSuffix=$1" "-Dtest=$(class_names Test <<<"$files")" "-Dit.test=$(class_names IT <<<"$files")" \
     "${@:2}" && check_skips "$started"
 }

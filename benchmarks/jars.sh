@@ -8,14 +8,15 @@ tree=$(mktemp)
 trap 'rm -f "$tree"' EXIT
 
 printf '| artifact | jars | size |\n|---|---|---|\n'
-for module in client broker-agent voter embedded; do
+for path in libraries/client broker-agent libraries/voter packaging/embedded; do
+    module=${path##*/}
     if [[ $module == embedded ]]; then # its jar contains most dependencies, and its published POM lists the rest
-        project=(-f embedded/target/dependency-reduced-pom.xml)
+        project=(-f "$path/target/dependency-reduced-pom.xml")
     else
-        project=(-pl "$module" -am) # the module comes last, and overwrites the file
+        project=(-pl "$path" -am) # the module comes last, and overwrites the file
     fi
     mvn -B -q "${project[@]}" dependency:tree -Dscope=runtime "-DoutputFile=$tree" >&2
-    jars=("$module/target/muster-$module-$version.jar")
+    jars=("$path/target/muster-$module-$version.jar")
     while IFS=: read -r _ artifact _ its_version _; do
         jar=$dist/lib/$artifact-$its_version.jar
         if [[ -e $jar ]]; then jars+=("$jar"); fi # the others are relocated into the jar of the broker agent

@@ -33,7 +33,7 @@ for part in "${parts[@]}"; do
 done
 
 if [[ -z ${MUSTER_SKIP_BUILD:-} ]]; then
-    mvn -B -q -Dmaven.test.skip package -pl benchmarks,embedded -am
+    mvn -B -q -Dmaven.test.skip package -pl benchmarks,packaging/embedded -am
 fi
 source benchmarks/common.sh
 make_class_archive

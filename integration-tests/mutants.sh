@@ -16,7 +16,7 @@ plant() { # plant BUG CLASS RIGHT WRONG MODULE TESTS
     [[ $code == *"$3"* ]] || { echo "$file no longer contains: $3" >&2; exit 2; }
     printf '%s\n' "${code/"$3"/"$4"}" >"$file"
     # A build that fails for another reason ends the script, and catches nothing.
-    mvn -B -ntp test -pl "$5" -am "-Dtest=$6" -Dsurefire.failIfNoSpecifiedTests=false \
+    mvn -B -ntp test -pl ":muster-$5" -am "-Dtest=$6" -Dsurefire.failIfNoSpecifiedTests=false \
         -Dmaven.test.failure.ignore=true >build.log 2>&1 || { tail -n 30 build.log >&2; exit 2; }
     if grep -q '^\[ERROR\] Tests run:' build.log; then
         echo "caught by $6: $1"

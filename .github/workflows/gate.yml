@@ -39,4 +39,4 @@ jobs:
         uses: actions/upload-artifact@v5
         with:
           name: reports-jdk-${{ matrix.java }}
-          path: '*/target/*-reports'
+          path: '**/target/*-reports'

@@ -47,7 +47,7 @@ jobs:
           name: reports-${{ matrix.suite }}
           path: |
             target/suites
-            */target/*-reports
+            **/target/*-reports
             integration-tests/target/screenshots
 
   soak:
@@ -67,4 +67,4 @@ jobs:
         uses: actions/upload-artifact@v5
         with:
           name: reports-soak
-          path: '*/target/*-reports'
+          path: '**/target/*-reports'

@@ -41,7 +41,7 @@
     </fileSet>
     <!-- the testkit depends on the whole API, so its javadoc is complete -->
     <fileSet>
-      <directory>../testkit/target/reports/apidocs</directory>
+      <directory>../testing/testkit/target/reports/apidocs</directory>
       <outputDirectory>site/api</outputDirectory>
     </fileSet>
   </fileSets>

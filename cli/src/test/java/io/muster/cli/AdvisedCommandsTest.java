@@ -84,16 +84,16 @@ class AdvisedCommandsTest {
         for (String part : List.of(
                 "README.md",
                 "docs",
-                "base/src/main",
+                "libraries/base/src/main",
                 "metadata-log/src/main",
-                "config/src/main",
-                "client/src/main",
-                "voter/src/main",
+                "libraries/config/src/main",
+                "libraries/client/src/main",
+                "libraries/voter/src/main",
                 "cli/src/deb",
-                "quorum/src/main",
+                "libraries/quorum/src/main",
                 "controller/src/main",
                 "broker-agent/src/main",
-                "testkit/src/main",
+                "testing/testkit/src/main",
                 "cli/src/main",
                 "cli/src/dist")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(part))) {

@@ -45,7 +45,7 @@ final class EmbeddedJar {
 
     private static Path jarOf(String module) {
         String version = Distribution.home().getFileName().toString().substring("muster-".length());
-        return Path.of("..", module, "target", "muster-" + module + "-" + version + ".jar")
+        return Path.of("../packaging", module, "target", "muster-" + module + "-" + version + ".jar")
                 .toAbsolutePath()
                 .normalize();
     }

@@ -142,10 +142,14 @@ class ProseTest {
 
     /** Of modules and examples. Not the whole tree: other modules write to their build directories meanwhile. */
     private static List<Path> sourceRoots() throws IOException {
-        try (Stream<Path> projects = Stream.concat(Files.list(Path.of("..")), Files.list(Path.of("../examples")))) {
-            return projects.map(project -> project.resolve("src/main/java"))
-                    .filter(Files::isDirectory)
-                    .toList();
+        List<Path> roots = new ArrayList<>();
+        for (String group : List.of("", "libraries", "packaging", "testing", "examples")) {
+            try (Stream<Path> projects = Files.list(Path.of("..", group))) {
+                projects.map(project -> project.resolve("src/main/java"))
+                        .filter(Files::isDirectory)
+                        .forEach(roots::add);
+            }
         }
+        return roots;
     }
 }

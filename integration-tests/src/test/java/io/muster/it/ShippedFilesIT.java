@@ -45,7 +45,7 @@ class ShippedFilesIT {
     void everyPageThatAMessageOrACommentNamesIsThere() throws IOException {
         Set<String> named = new TreeSet<>();
         for (String part : List.of(
-                "base", "metadata-log", "config", "client", "quorum", "controller", "broker-agent", "voter", "cli")) {
+                "libraries/base", "metadata-log", "libraries/config", "libraries/client", "libraries/quorum", "controller", "broker-agent", "libraries/voter", "cli")) {
             for (Path file :
                     files(SOURCES.resolve(part).resolve("src"), ".*/src/(main|dist)/.*\\.(java|properties|yml)")) {
                 named.addAll(found(PAGE, file));

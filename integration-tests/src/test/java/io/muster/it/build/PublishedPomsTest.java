@@ -21,7 +21,7 @@ class PublishedPomsTest {
     @Test
     void theBomNamesTheVersionsThatThisBuildRunsWith() throws IOException {
         String parent = Files.readString(ROOT.resolve("pom.xml"));
-        String bom = Files.readString(ROOT.resolve("bom/pom.xml"));
+        String bom = Files.readString(ROOT.resolve("packaging/bom/pom.xml"));
 
         for (String property : List.of("grpc.version", "protobuf.version", "guava.version", "gson.version")) {
             assertThat(property(bom, property)).as(property).isEqualTo(property(parent, property));
@@ -32,7 +32,7 @@ class PublishedPomsTest {
     @Test
     void theBomSaysWhoseItIsAsTheParentDoes() throws IOException {
         String parent = Files.readString(ROOT.resolve("pom.xml"));
-        String bom = Files.readString(ROOT.resolve("bom/pom.xml"));
+        String bom = Files.readString(ROOT.resolve("packaging/bom/pom.xml"));
 
         for (String element : List.of("url", "inceptionYear", "organization", "licenses", "developers", "connection")) {
             String regex = "(?s)<" + element + ">(.*?)</" + element + ">";

@@ -52,7 +52,11 @@ public final class SkippedTests {
     /** One line for each skip: {@code Class.method: reason}. */
     static List<String> find(Path root, Instant since) throws IOException {
         List<String> skips = new ArrayList<>();
-        for (Path module : list(root, "*")) {
+        List<Path> modules = list(root, "*");
+        for (Path group : list(root, "{libraries,packaging,testing}")) {
+            modules.addAll(list(group, "*"));
+        }
+        for (Path module : modules) {
             for (String directory : REPORT_DIRECTORIES) {
                 for (Path report : list(module.resolve(directory), "TEST-*.xml")) {
                     if (!Files.getLastModifiedTime(report).toInstant().isBefore(since)) {

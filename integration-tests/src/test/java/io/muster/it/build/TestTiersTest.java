@@ -28,7 +28,7 @@ class TestTiersTest {
                 .filter(name -> !SUITES_WITHOUT_TAGS.contains(name))
                 .collect(Collectors.toSet());
         List<Path> sources = FILES.stream()
-                .filter(file -> file.matches("\\.\\./[^/]+/src/test/java/.*\\.java"))
+                .filter(file -> file.matches("\\.\\./((libraries|packaging|testing)/)?[^/]+/src/test/java/.*\\.java"))
                 .map(Path::of)
                 .toList();
 

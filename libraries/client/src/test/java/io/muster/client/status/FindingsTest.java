@@ -1,0 +1,269 @@
+package io.muster.client.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.error.ErrorCode;
+import io.muster.error.MusterException;
+import io.muster.log.v1.BrokerState;
+import io.muster.log.v1.OperationKind;
+import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.Finding;
+import io.muster.rpc.v1.PartitionTrouble;
+import io.muster.rpc.v1.StatusReport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class FindingsTest {
+    private static final long NOW_MS = 1_000_000_000;
+
+    private final StatusReport.Builder report = StatusReport.newBuilder();
+    private final ClusterStatus.Builder cluster = report.getClusterBuilder().setNowMs(NOW_MS);
+
+    private @Nullable MusterException failure;
+
+    private List<String> runbooks() {
+        List<String> names = Findings.judge(report.clone(), failure, NOW_MS).getFindingsList().stream()
+                .map(Finding::getRunbook)
+                .toList();
+        assertThat(names)
+                .allSatisfy(name ->
+                        assertThat(Path.of("../../docs/runbooks", name + ".md")).exists());
+        return names;
+    }
+
+    @Test
+    void aDeadBrokerIsReportedOnceAndNotDuringItsMaintenance() {
+        cluster.addBrokersBuilder().setId(4).setState(BrokerState.FENCED);
+        report.addNodesBuilder().setId(4).setFailure("refused");
+        assertThat(runbooks()).containsExactly("MusterBrokersFenced");
+        cluster.addOperationsBuilder().setKind(OperationKind.MAINTENANCE).addBrokers(4);
+        assertThat(runbooks()).isEmpty();
+    }
+
+    @Test
+    void anUncleanElectionIsShownWithoutChangingTheHealth() {
+        cluster.setUncleanElections("Acknowledged writes of log/0 may be lost");
+        assertThat(runbooks()).containsExactly("MusterUncleanElection");
+        assertThat(Findings.judge(report.clone(), failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.HEALTHY);
+
+        cluster.setMissingFiles("The files of log/1 are missing");
+        assertThat(runbooks()).containsExactly("MusterPartitionsLeaderless", "MusterUncleanElection");
+    }
+
+    @Test
+    void aWaitingNodeGetsItsCommandAndWarnsOnlyIfListed() {
+        report.addNodesBuilder().setId(4).setListener("h4:9090").setAwaitsAddition(true);
+        StatusReport spare = Findings.judge(report.clone(), failure, NOW_MS);
+        assertThat(spare.getHealth()).isEqualTo(Finding.Severity.HEALTHY);
+        assertThat(spare.getFindings(0).getCommand()).isEqualTo("muster quorum add-voter 4 --listener h4:9090");
+
+        report.getNodesBuilder(0).setHasVoterList(true).addRoles("broker");
+        StatusReport listed = Findings.judge(report, failure, NOW_MS);
+        assertThat(listed.getHealth()).isEqualTo(Finding.Severity.WARNING);
+        assertThat(listed.getFindings(0).getCommand()).isEqualTo("muster quorum add-voter 4");
+    }
+
+    @Test
+    void aVoterThatListsOnlyItselfIsAWarningInALargerQuorum() {
+        report.addNodesBuilder().setId(1).setFoundsAlone(true).addVoters(1);
+        assertThat(runbooks()).isEmpty();
+        report.getNodesBuilder(0).addVoters(2);
+        StatusReport judged = Findings.judge(report, failure, NOW_MS);
+        assertThat(judged.getHealth()).isEqualTo(Finding.Severity.WARNING);
+        assertThat(judged.getFindings(0).getSentence()).contains("Voter 1", "List all 2 voters");
+    }
+
+    @Test
+    void theNameIsThatOfTheControllersCluster() {
+        cluster.getQuorumBuilder().setClusterId("b");
+        report.addNodesBuilder().setId(1).setClusterId("a").setClusterName("Orders");
+        report.addNodesBuilder().setId(2).setClusterId("b").setClusterName("orders");
+        assertThat(Findings.judge(report, failure, NOW_MS).getClusterName()).isEqualTo("orders");
+    }
+
+    @Test
+    void aReplicaShortageIsAWarning() {
+        cluster.setReplicaShortage("No broker has room.");
+        StatusReport judged = Findings.judge(report, failure, NOW_MS);
+        assertThat(judged.getHealth()).isEqualTo(Finding.Severity.WARNING);
+        assertThat(judged.getFindings(0).getSentence()).isEqualTo("No broker has room.");
+    }
+
+    @Test
+    void aPausedDurableResourceIsNotHealthy() {
+        cluster.addPausedDurableResources("orders");
+
+        StatusReport judged = Findings.judge(report, failure, NOW_MS);
+
+        assertThat(judged.getHealth()).isEqualTo(Finding.Severity.WARNING);
+        assertThat(judged.getFindings(0).getSentence()).startsWith("Durable resource orders is paused");
+    }
+
+    private String firstSentence() {
+        return Findings.judge(report.clone(), failure, NOW_MS).getFindings(0).getSentence();
+    }
+
+    @Test
+    void brokenLinksAreNamedByBothEndsAndSummarized() {
+        cluster.addBrokenLinksBuilder().setVoter(1).addBrokers(7);
+        assertThat(firstSentence()).startsWith("Broker 7 cannot reach voter 1. A broker");
+
+        cluster.addBrokenLinksBuilder()
+                .setVoter(2)
+                .addAllBrokers(IntStream.range(10, 310).boxed().toList());
+        cluster.addBrokenLinksBuilder().setVoter(3).addBrokers(7);
+        assertThat(firstSentence())
+                .startsWith(
+                        "Broker 7 cannot reach voters 1, 3. Brokers 10, 11, 12, 13, 14 and 295 more cannot reach voter 2.");
+        assertThat(runbooks()).containsExactly("MusterLinksBroken");
+    }
+
+    @Test
+    void missingReportsBlockFailoverOnlyWithoutAMajority() {
+        cluster.addVotersWithoutReport(2).getQuorumBuilder().setLeaderId(1).setFailuresLeft(1);
+        for (int id = 1; id <= 3; id++) {
+            cluster.getQuorumBuilder().addCurrentVotersBuilder().setNodeId(id);
+        }
+        assertThat(firstSentence()).contains("node 1", "voter 2").doesNotContain("cannot fail over");
+
+        cluster.addVotersWithoutReport(3);
+        assertThat(firstSentence()).contains("voters 2, 3", "cannot fail over");
+        assertThat(runbooks()).containsExactly("MusterVoterReportsMissing");
+    }
+
+    @Test
+    void workContinuesWithoutAControllerWhileLeasesAreValid() {
+        failure = new MusterException(ErrorCode.NOT_CONTROLLER, "none");
+        var broker = report.addNodesBuilder().setId(4).setLeaseValid(true);
+        assertThat(firstSentence())
+                .contains("Work continues under a valid lease on broker 4")
+                .doesNotContain("stops");
+
+        broker.setLeaseValid(false);
+        assertThat(firstSentence()).contains("stops").doesNotContain("continues");
+    }
+
+    @Test
+    void slowLookupsAreNamed() {
+        report.addNodesBuilder().setId(1).addSlowLookups("a.test");
+        report.addNodesBuilder().setId(2).addSlowLookups("a.test").addSlowLookups("b.test");
+
+        assertThat(Findings.judge(report, failure, NOW_MS).getFindingsList())
+                .map(Finding::getSentence)
+                .containsExactly(
+                        "Nodes 1, 2 reported slow DNS lookups of the names a.test, b.test. Check the name servers.");
+    }
+
+    @Test
+    void workThatIsNotServedComesFirst() {
+        cluster.addSilentVoters(2);
+        cluster.addTroublesBuilder().setKind(PartitionTrouble.Kind.PARKED).setCount(1);
+        cluster.addTroublesBuilder().setKind(PartitionTrouble.Kind.LEADERLESS).setCount(9);
+        report.addNodesBuilder()
+                .setId(1)
+                .setDiskTotalBytes(100)
+                .setDiskFreeBytes(9)
+                .setCertificateEndMs(NOW_MS + 1);
+        assertThat(runbooks())
+                .containsExactly(
+                        "MusterPartitionsParked",
+                        "MusterPartitionsLeaderless",
+                        "MusterQuorumAtRisk",
+                        "MusterDiskFull",
+                        "MusterCertificateExpires");
+        assertThat(Findings.judge(report, failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.CRITICAL);
+    }
+
+    @Test
+    void aShortLivedCertificateIsNoFindingBeforeItsWarningTime() {
+        var node = report.addNodesBuilder()
+                .setId(1)
+                .setCertificateEndMs(NOW_MS + 3_600_000)
+                .setCertificateWarningMs(NOW_MS + 1);
+        assertThat(runbooks()).isEmpty();
+
+        node.setCertificateWarningMs(NOW_MS - 1);
+        assertThat(runbooks()).containsExactly("MusterCertificateExpires");
+    }
+
+    @Test
+    void replicasMayTakeAWhileToBecomeReady() {
+        var trouble = cluster.addTroublesBuilder()
+                .setKind(PartitionTrouble.Kind.NOT_READY)
+                .setCount(5)
+                .setSinceMs(NOW_MS - 60_000);
+        assertThat(runbooks()).isEmpty();
+        trouble.setSinceMs(NOW_MS - 3_600_000);
+        assertThat(runbooks()).containsExactly("MusterReplicasNotReady");
+    }
+
+    @Test
+    void aMissingFollowerWarnsAndRefusedWritesAreCritical() {
+        cluster.addTroublesBuilder()
+                .setKind(PartitionTrouble.Kind.UNDER_REPLICATED)
+                .setCount(5)
+                .setSinceMs(NOW_MS);
+        assertThat(runbooks()).containsExactly("MusterUnderReplicated");
+        assertThat(Findings.judge(report, failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.WARNING);
+
+        cluster.addTroublesBuilder()
+                .setKind(PartitionTrouble.Kind.BELOW_MIN_READY)
+                .setCount(1)
+                .setSinceMs(NOW_MS);
+
+        assertThat(runbooks()).contains("MusterBelowMinReady");
+        assertThat(Findings.judge(report, failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.CRITICAL);
+    }
+
+    @Test
+    void aFencingHoldIsCriticalOnlyInAReleaseWhereItStopsFailover() {
+        cluster.setFencingHold("held").clearObserved();
+        assertThat(Findings.judge(report.clone(), failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.CRITICAL);
+        cluster.getObservedBuilder().setServed(1);
+        assertThat(Findings.judge(report, failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.WARNING);
+    }
+
+    @Test
+    void anOldAnswerIsNotJudged() {
+        cluster.setFencingHold("held");
+        failure = new MusterException(ErrorCode.NOT_CONTROLLER, "none");
+        assertThat(runbooks()).containsExactly("MusterNoController");
+    }
+
+    @Test
+    void anApplicationThatServesNothingIsNotHealthy() {
+        report.addNodesBuilder().setId(1).setCallbacksHung(1).setPartitionsWaiting(1);
+        assertThat(runbooks()).containsExactly("MusterCallbacksHung", "MusterPartitionsWaiting");
+    }
+
+    @Test
+    void aControllerOfAnEarlierVersionIsNoOutage() {
+        failure = new MusterException(ErrorCode.FAILED_PRECONDITION, "earlier");
+        assertThat(Findings.judge(report, failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.WARNING);
+    }
+
+    @Test
+    void quorumIsLostOnlyWithoutAMajority() {
+        failure = new MusterException(ErrorCode.UNAVAILABLE, "timeout");
+        report.addNodesBuilder().setId(1).addAllVoters(List.of(1, 2, 3));
+        report.addNodesBuilder().setId(2).setFailure("connection refused");
+        report.addNodesBuilder().setId(4);
+        assertThat(Findings.judge(report.clone(), failure, NOW_MS)
+                        .getFindings(0)
+                        .getSentence())
+                .startsWith("Quorum lost: 1 of 3 voters up.");
+        report.addNodesBuilder().setId(3);
+        assertThat(Findings.judge(report, failure, NOW_MS).getFindings(0).getSentence())
+                .startsWith("No controller responds.");
+    }
+
+    @Test
+    void aStalledVoterIsNamed() {
+        cluster.addStalledVoters(2);
+        assertThat(firstSentence()).startsWith("Voter 2 stopped applying the log");
+        assertThat(runbooks()).containsExactly("MusterVoterBehind");
+    }
+}

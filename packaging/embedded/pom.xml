@@ -1,0 +1,264 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.muster</groupId>
+    <artifactId>muster</artifactId>
+    <version>0.3.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>muster-embedded</artifactId>
+  <name>Muster :: embedded</name>
+  <description>Embeds Muster in a program, as muster-voter does, with its Ratis, gRPC, protobuf, Guava and Gson relocated.</description>
+
+  <properties>
+    <!-- attached below -->
+    <maven.source.skip>true</maven.source.skip>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>muster-voter</artifactId>
+      <exclusions>
+        <!-- in the agent's own jar, under other names -->
+        <exclusion>
+          <groupId>io.smallrye.config</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.micrometer</groupId>
+          <artifactId>micrometer-registry-prometheus</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.prometheus</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Not in the jar: the application passes its own MeterRegistry, and Paguro has a license of its own. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.organicdesign</groupId>
+      <artifactId>Paguro</artifactId>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <!-- Otherwise a second build would shade the result of the first one again. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <forceCreation>true</forceCreation>
+        </configuration>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>${sources.jar.phase}</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>sources</classifier>
+              <classesDirectory>${project.build.directory}/sources</classesDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- the sources of all modules in the jar -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/sources</outputDirectory>
+              <resources>
+                <resource><directory>../../metadata-log/target/generated-sources/protobuf</directory></resource>
+                <resource><directory>../../metadata-log/src/main/java</directory></resource>
+                <resource><directory>../../libraries/base/src/main/java</directory></resource>
+                <resource><directory>../../libraries/config/src/main/java</directory></resource>
+                <resource><directory>../../libraries/client/src/main/java</directory></resource>
+                <resource><directory>../../libraries/quorum/src/main/java</directory></resource>
+                <resource><directory>../../controller/src/main/java</directory></resource>
+                <resource><directory>../../broker-agent/src/main/java</directory></resource>
+                <resource><directory>../../libraries/voter/src/main/java</directory></resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <dependencyReducedPomLocation>${project.build.directory}/dependency-reduced-pom.xml</dependencyReducedPomLocation>
+              <artifactSet>
+                <includes>
+                  <include>io.muster:*</include>
+                  <include>io.grpc:*</include>
+                  <include>com.google.protobuf:*</include>
+                  <include>com.google.api.grpc:*</include>
+                  <include>com.google.guava:*</include>
+                  <include>com.google.code.gson:*</include>
+                  <include>io.perfmark:*</include>
+                  <include>org.apache.ratis:*</include>
+                  <include>org.roaringbitmap:*</include>
+                </includes>
+              </artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>io.grpc</pattern>
+                  <shadedPattern>io.muster.shaded.io.grpc</shadedPattern>
+                </relocation>
+                <!-- netty finds its libraries by the name of its package -->
+                <relocation>
+                  <pattern>META-INF/native/libio_grpc_netty_shaded_</pattern>
+                  <shadedPattern>META-INF/native/libio_muster_shaded_io_grpc_netty_shaded_</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>META-INF/native/io_grpc_netty_shaded_</pattern>
+                  <shadedPattern>META-INF/native/io_muster_shaded_io_grpc_netty_shaded_</shadedPattern>
+                </relocation>
+                <!-- The first match wins, so these annotations keep their names. Includes and excludes are much slower. -->
+                <relocation>
+                  <pattern>com.google.errorprone</pattern>
+                  <shadedPattern>com.google.errorprone</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.google.j2objc</pattern>
+                  <shadedPattern>com.google.j2objc</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.google</pattern>
+                  <shadedPattern>io.muster.shaded.com.google</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>^google/.*\.proto$</pattern>
+                  <shadedPattern>io/muster/shaded/$0</shadedPattern>
+                  <rawString>true</rawString>
+                </relocation>
+                <relocation>
+                  <pattern>io.perfmark</pattern>
+                  <shadedPattern>io.muster.shaded.io.perfmark</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.roaringbitmap</pattern>
+                  <shadedPattern>io.muster.shaded.org.roaringbitmap</shadedPattern>
+                </relocation>
+                <!-- Ratis's gRPC services (ratis.grpc.*), config keys (raft.*) and files do not contain this name, so they are unchanged. -->
+                <relocation>
+                  <pattern>org.apache.ratis</pattern>
+                  <shadedPattern>io.muster.shaded.org.apache.ratis</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>META-INF/native/liborg_apache_ratis_</pattern>
+                  <shadedPattern>META-INF/native/libio_muster_shaded_org_apache_ratis_</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>META-INF/native/org_apache_ratis_</pattern>
+                  <shadedPattern>META-INF/native/io_muster_shaded_org_apache_ratis_</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>^ratis-version\.properties$</pattern>
+                  <shadedPattern>io/muster/shaded/$0</shadedPattern>
+                  <rawString>true</rawString>
+                </relocation>
+              </relocations>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/LICENSE</resource>
+                  <file>${project.basedir}/../../LICENSE</file>
+                </transformer>
+                <!-- the license of protobuf, which its own jar lacks -->
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/licenses/protobuf.txt</resource>
+                  <file>${project.basedir}/../../cli/src/dist/licenses/protobuf.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
+                  <addHeader>false</addHeader>
+                  <projectName>Muster</projectName>
+                  <organizationURL>https://www.apache.org/</organizationURL>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <manifestEntries>
+                    <Automatic-Module-Name>muster.embedded</Automatic-Module-Name>
+                    <Implementation-Title>${project.name}</Implementation-Title>
+                    <Implementation-Version>${project.version}</Implementation-Version>
+                  </manifestEntries>
+                </transformer>
+              </transformers>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/maven/**</exclude>
+                    <exclude>module-info.class</exclude>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/proguard/**</exclude>
+                    <exclude>META-INF/DEPENDENCIES</exclude>
+                    <exclude>META-INF/versions/**</exclude>
+                    <exclude>grpc/**/*.proto</exclude>
+                    <!-- These describe Netty under its original names. The module system rejects a provider that is not in the jar. -->
+                    <exclude>META-INF/native-image/**</exclude>
+                    <exclude>META-INF/*netty.versions.properties</exclude>
+                    <exclude>META-INF/services/reactor.blockhound.*</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>org.apache.ratis:*</artifact>
+                  <excludes>
+                    <exclude>**/*.proto</exclude>
+                    <!-- copies of other jars' packages -->
+                    <exclude>android/**</exclude>
+                    <exclude>org/jspecify/**</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- the API is that of the agent -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>attach-artifact</goal>
+            </goals>
+            <configuration>
+              <skipAttach>${maven.javadoc.skip}</skipAttach>
+              <artifacts>
+                <artifact>
+                  <file>${project.basedir}/../../broker-agent/target/muster-broker-agent-${project.version}-javadoc.jar</file>
+                  <classifier>javadoc</classifier>
+                </artifact>
+              </artifacts>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
