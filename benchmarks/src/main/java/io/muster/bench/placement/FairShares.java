@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Between which whole numbers the replicas of a broker should lie. Worked out apart from the controller's own quotas, by bisection of a
+ * Between which whole numbers the replicas of a broker should lie. Worked out apart from the controller's own fairShares, by bisection of a
  * water level, so that a mistake there shows here. Immutable.
  */
 final class FairShares {

@@ -3,7 +3,7 @@ package io.muster.controller.duties;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.balance.Throttle;
 import io.muster.controller.decide.cluster.TickClock;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.ImageDelta;
@@ -21,7 +21,7 @@ final class BalanceDuty {
 
     private final DutyCommands commands;
     private final Supplier<DutySettings> settings;
-    private final Supplier<Setbacks> setbacks;
+    private final Supplier<RecentFailures> recentFailures;
     private final BalancePace pace;
     private final MovesInProgress moves = new MovesInProgress();
     private boolean underWay;
@@ -41,17 +41,17 @@ final class BalanceDuty {
 
     private long loads;
     private long balancedUntilMs;
-    private long balancedWithSetbacks;
+    private long balancedWithRecentFailures;
     private Throttle balancedWithThrottle = Throttle.NONE;
 
     BalanceDuty(
             DutyCommands commands,
             Supplier<DutySettings> settings,
-            Supplier<Setbacks> setbacks,
+            Supplier<RecentFailures> recentFailures,
             BalancePace pace,
             long nowNs) {
         this.pace = pace;
-        this.setbacks = setbacks;
+        this.recentFailures = recentFailures;
         this.commands = commands;
         this.settings = settings;
         this.lastNs = nowNs;
@@ -121,12 +121,12 @@ final class BalanceDuty {
             return;
         }
         isAwaited = false;
-        Setbacks recent = setbacks.get();
+        RecentFailures recent = recentFailures.get();
         Balance command = unthrottled.throttled(pace.nextRound(nowNs));
         if (offset == balancedOffset
                 && !isResumed
                 && clockMs < balancedUntilMs
-                && recent.version() == balancedWithSetbacks
+                && recent.version() == balancedWithRecentFailures
                 && (balancedWithThrottle.equals(Throttle.NONE) || balancedWithThrottle.equals(command.throttle()))) {
             return;
         }
@@ -142,7 +142,7 @@ final class BalanceDuty {
                     if (changes == 0 && loads == loadsBefore) {
                         // It reads every partition: not again until something changes or falls due.
                         balancedOffset = offset;
-                        balancedWithSetbacks = recent.version();
+                        balancedWithRecentFailures = recent.version();
                         balancedWithThrottle = command.throttle();
                         balancedUntilMs = command.nextDueMs(committed, clockMs);
                     }

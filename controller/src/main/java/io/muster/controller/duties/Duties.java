@@ -30,7 +30,7 @@ public final class Duties {
     private final ResourceDuty resources;
     private final BalancePace pace;
     private final BalanceDuty balance;
-    private final SetbackDuty setbacks;
+    private final StallDuty recentFailures;
     private final DropDuty drops;
     private final OperationsDuty operations;
     private final HandOverDuty handOvers;
@@ -76,10 +76,10 @@ public final class Duties {
                 events);
         this.leaderless = new LeaderlessDuty(commands, nowNs);
         this.resources = new ResourceDuty(commands, nowNs);
-        this.balance = new BalanceDuty(commands, settings, observed.setbacks()::current, pace, nowNs);
-        this.setbacks = new SetbackDuty(observed, settings, nowNs);
+        this.balance = new BalanceDuty(commands, settings, observed.recentFailures()::current, pace, nowNs);
+        this.recentFailures = new StallDuty(observed, settings, nowNs);
         this.drops = new DropDuty(commands, nowNs);
-        this.operations = new OperationsDuty(commands, settings, observed.setbacks()::current, nowNs);
+        this.operations = new OperationsDuty(commands, settings, observed.recentFailures()::current, nowNs);
         this.handOvers = new HandOverDuty(commands, observed.ownerRequests(), balance, operations, nowNs);
         this.forgetting = new ForgetDuty(commands, failures, settings, nowNs);
         this.parking = new ParkingLog(settings);
@@ -135,7 +135,7 @@ public final class Duties {
         parking.onApplied(applied);
         fencing.follow(applied.delta());
         releases.follow(applied, nowNs);
-        setbacks.follow(applied, nowNs);
+        recentFailures.follow(applied, nowNs);
         balance.follow(applied.delta());
         pace.follow(applied.delta(), nowNs);
     }
@@ -150,7 +150,7 @@ public final class Duties {
         releases.run(committed, nowNs);
         leaderless.run(committed, nowNs);
         resources.run(committed, nowNs);
-        setbacks.run(committed, nowNs, clockMs);
+        recentFailures.run(committed, nowNs, clockMs);
         handOvers.run(committed, nowNs);
         operations.run(committed, nowNs);
         balance.run(committed, nowNs, clockMs);
@@ -168,7 +168,7 @@ public final class Duties {
         long next = Math.min(balance.nextNs(committed), leaderless.nextNs(committed));
         next = Math.min(next, Math.min(resources.nextNs(committed), operations.nextNs(committed)));
         next = Math.min(next, Math.min(fencing.nextNs(nowNs), releases.nextNs(nowNs)));
-        next = Math.min(next, Math.min(drops.nextNs(committed), setbacks.nextNs(committed)));
+        next = Math.min(next, Math.min(drops.nextNs(committed), recentFailures.nextNs(committed)));
         next = Math.min(next, handOvers.nextNs(nowNs));
         return Math.max(Math.min(next, forgetting.nextNs()), nowNs);
     }

@@ -1,7 +1,7 @@
 package io.muster.controller.duties;
 
 import io.muster.controller.placement.MoveBudget;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.metadata.image.MetadataImage;
 
 /**
@@ -11,8 +11,8 @@ import io.muster.metadata.image.MetadataImage;
 final class MovesInProgress {
     private int stuck;
 
-    void roundBegins(MetadataImage image, Setbacks setbacks) {
-        stuck = image.sets().unsettledCount() - MoveBudget.used(image, setbacks);
+    void roundBegins(MetadataImage image, RecentFailures recentFailures) {
+        stuck = image.sets().unsettledCount() - MoveBudget.used(image, recentFailures);
     }
 
     int count(MetadataImage image) {

@@ -1,7 +1,7 @@
 package io.muster.controller.duties;
 
 import io.muster.controller.decide.operation.AdvanceOperations;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.submit.Errors;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
@@ -13,7 +13,7 @@ final class OperationsDuty {
 
     private final DutyCommands commands;
     private final Supplier<DutySettings> settings;
-    private final Supplier<Setbacks> setbacks;
+    private final Supplier<RecentFailures> recentFailures;
     private final MovesInProgress moves = new MovesInProgress();
     private long lastNs;
     private boolean underWay;
@@ -21,8 +21,8 @@ final class OperationsDuty {
     /** What the last round changed. */
     private int changes;
 
-    OperationsDuty(DutyCommands commands, Supplier<DutySettings> settings, Supplier<Setbacks> setbacks, long nowNs) {
-        this.setbacks = setbacks;
+    OperationsDuty(DutyCommands commands, Supplier<DutySettings> settings, Supplier<RecentFailures> recentFailures, long nowNs) {
+        this.recentFailures = recentFailures;
         this.commands = commands;
         this.settings = settings;
         this.lastNs = nowNs - settings.get().balanceIntervalNs();
@@ -40,7 +40,7 @@ final class OperationsDuty {
         lastNs = nowNs;
         underWay = true;
         isResumed = false;
-        moves.roundBegins(committed, setbacks.get());
+        moves.roundBegins(committed, recentFailures.get());
         commands.normal(
                 new AdvanceOperations(settings.get().movesInFlightMax()),
                 nowNs,

@@ -58,7 +58,7 @@ final class AffinityReasons {
             int id = brokers.id(b);
             if (!state.hasReplica(id)
                     && !with.hasReplica(id)
-                    && brokers.mayGetReplica(b, state.resource().requiredTags())) {
+                    && brokers.mayReceive(b, state.resource().requiredTags())) {
                 return true;
             }
         }
@@ -75,7 +75,7 @@ final class AffinityReasons {
             String objection = state.hasReplica(id) || index < 0
                     ? ""
                     : brokers.objection(
-                            Question.GET_REPLICA, index, state.resource().requiredTags());
+                            Question.RECEIVE, index, state.resource().requiredTags());
             if (!objection.isEmpty() && shared(with).size() < state.replicaCount()) {
                 return "It cannot be placed with " + with.name() + ", its co-located partition: " + objection + ".";
             }

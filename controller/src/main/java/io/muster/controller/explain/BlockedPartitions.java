@@ -3,7 +3,7 @@ package io.muster.controller.explain;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.ReplicaId;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.ArrayList;
@@ -20,10 +20,10 @@ public final class BlockedPartitions {
     private BlockedPartitions() {}
 
     /** One sentence for each reason, with the number of partitions and an example. */
-    public static List<String> describe(MetadataImage image, Setbacks setbacks) {
+    public static List<String> describe(MetadataImage image, RecentFailures recentFailures) {
         List<String> sentences = new ArrayList<>(blocked(image));
-        List<ReplicaId> stalled = setbacks.stalls().entrySet().stream()
-                .filter(entry -> entry.getValue() != Setbacks.Stall.CANCEL
+        List<ReplicaId> stalled = recentFailures.stalls().entrySet().stream()
+                .filter(entry -> entry.getValue() != RecentFailures.Stall.CANCEL
                         && image.isUsed(entry.getKey().slot()))
                 .map(Map.Entry::getKey)
                 .toList();
@@ -33,8 +33,8 @@ public final class BlockedPartitions {
                         Sentences.some(List.of(image.partitionAt(first.slot()).name()), stalled.size())
                                 + ": the replica on broker " + first.broker()
                                 + " makes no progress; it gets another broker if one is available."));
-        setbacks.trust().keySet().stream()
-                .filter(setbacks::avoids)
+        recentFailures.trust().keySet().stream()
+                .filter(recentFailures::avoids)
                 .forEach(id -> sentences.add("Broker " + id + " " + AVOIDED + "."));
         return sentences;
     }

@@ -6,7 +6,7 @@ import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Question;
 import io.muster.controller.placement.Rollout;
-import io.muster.controller.placement.Seating;
+import io.muster.controller.placement.ReplicaPlacement;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -92,7 +92,7 @@ public final class BrokerExplanation {
                 return;
             }
             boolean holds = image.work(broker.id()).replicasIn(resource) > 0;
-            String objection = brokers.objection(Question.GET_REPLICA, index, resource.requiredTags());
+            String objection = brokers.objection(Question.RECEIVE, index, resource.requiredTags());
             if (!holds && !objection.isEmpty()) {
                 reasons.add("It holds no replicas of " + resource.name() + ": " + objection + ".");
             } else if (resource.affinity().isColocated()) {
@@ -101,8 +101,8 @@ public final class BrokerExplanation {
                         .orElse("");
                 reasons.add("Its replicas of " + resource.name() + " follow its replicas of " + other + ".");
             } else {
-                Seating seating = new Seating(image, brokers, image.partitionAt(resource.slotOf(0)));
-                reasons.add(Sentences.begin(seating.share(broker.id())) + ".");
+                ReplicaPlacement placement = new ReplicaPlacement(image, brokers, image.partitionAt(resource.slotOf(0)));
+                reasons.add(Sentences.begin(placement.share(broker.id())) + ".");
             }
         }
     }

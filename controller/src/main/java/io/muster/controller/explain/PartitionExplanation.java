@@ -8,8 +8,8 @@ import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Question;
 import io.muster.controller.placement.Rollout;
-import io.muster.controller.placement.Seating;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.ReplicaPlacement;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Suspect;
@@ -26,29 +26,29 @@ public final class PartitionExplanation {
     private final boolean isPaused;
     private final int movesMax;
     private final BrokerIndex brokers;
-    private final Seating seating;
+    private final ReplicaPlacement placement;
     private final AffinityReasons affinity;
 
     /** For a cluster in which nothing fails. */
     public PartitionExplanation(MetadataImage image, PartitionState state, long clockMs, int movesMax) {
-        this(image, state, clockMs, movesMax, Setbacks.NONE);
+        this(image, state, clockMs, movesMax, RecentFailures.NONE);
     }
 
     /**
      * @param clockMs the cluster's clock
      * @param movesMax most partitions that may be in a move or a hand-over at once
-     * @param setbacks what has recently failed
+     * @param recentFailures what has recently failed
      */
     public PartitionExplanation(
-            MetadataImage image, PartitionState state, long clockMs, int movesMax, Setbacks setbacks) {
+            MetadataImage image, PartitionState state, long clockMs, int movesMax, RecentFailures recentFailures) {
 
         this.image = image;
         this.isPaused = clockMs < image.balancePausedUntilMs();
         this.state = state;
         this.movesMax = movesMax;
         this.brokers = new BrokerIndex(image, PlacementRules.STANDARD);
-        brokers.setSetbacks(setbacks);
-        this.seating = new Seating(image, brokers, state);
+        brokers.setRecentFailures(recentFailures);
+        this.placement = new ReplicaPlacement(image, brokers, state);
         this.affinity = new AffinityReasons(image, state, brokers);
     }
 
@@ -82,12 +82,12 @@ public final class PartitionExplanation {
             return "the leadership does not return while the partition is suspected ("
                     + Sentences.clause(suspect.get().reason()) + ")";
         }
-        Setbacks.LeadFailures failures = brokers.setbacks().leadFailures(state);
+        RecentFailures.LeadFailures failures = brokers.recentFailures().leadFailures(state);
         if (!failures.brokers().isEmpty()) {
             return "the leadership returns after a period without failures (" + Sentences.clause(failures.reason())
                     + ")";
         }
-        if (brokers.setbacks().avoids(preferred)) {
+        if (brokers.recentFailures().avoids(preferred)) {
             return "it " + BlockedPartitions.AVOIDED;
         }
         int index = brokers.indexOf(preferred);
@@ -151,15 +151,15 @@ public final class PartitionExplanation {
             return "The shares of " + state.resource().name() + " may stay uneven while "
                     + rollout().clause() + ": only brokers of that version get more.";
         }
-        int unsettled = MoveBudget.used(image, brokers.setbacks());
+        int unsettled = MoveBudget.used(image, brokers.recentFailures());
         if (unsettled >= movesMax) {
             return "Moves are queued: " + unsettled + " are in progress, and the limit is " + movesMax + ".";
         }
         for (int b = 0; b < brokers.size(); b++) {
-            if (brokers.lacksOnlyRoom(b, state.resource().requiredTags()) && seating.isOutsideShare(brokers.id(b))) {
+            if (brokers.lacksOnlyRoom(b, state.resource().requiredTags()) && placement.isOutsideShare(brokers.id(b))) {
                 return "The shares of " + state.resource().name() + " may stay uneven: "
                         + brokers.objection(
-                                Question.GET_REPLICA, b, state.resource().requiredTags()) + ".";
+                                Question.RECEIVE, b, state.resource().requiredTags()) + ".";
             }
         }
         return "The brokers do not all have their fair share of "
@@ -167,11 +167,11 @@ public final class PartitionExplanation {
     }
 
     private boolean isBusy() {
-        return brokers.setbacks().busy().contains(state.slot());
+        return brokers.recentFailures().busy().contains(state.slot());
     }
 
     private boolean awaitsOwner() {
-        return brokers.setbacks().awaitingOwner().contains(state.slot());
+        return brokers.recentFailures().awaitingOwner().contains(state.slot());
     }
 
     private Rollout rollout() {
@@ -180,7 +180,7 @@ public final class PartitionExplanation {
 
     private boolean isAnythingUneven() {
         for (Broker broker : image.brokers()) {
-            if (seating.isOutsideShare(broker.id())) {
+            if (placement.isOutsideShare(broker.id())) {
                 return true;
             }
         }
@@ -208,7 +208,7 @@ public final class PartitionExplanation {
         if (affinity.isColocated()) {
             return affinity.answer(broker);
         }
-        return Sentences.begin(seating.share(broker))
+        return Sentences.begin(placement.share(broker))
                 + (state.isReady(broker) ? "." : "; its replica is not ready yet.");
     }
 
@@ -216,21 +216,21 @@ public final class PartitionExplanation {
         if (affinity.isColocated()) {
             return affinity.answer(broker);
         }
-        if (brokers.setbacks().avoids(broker)) {
+        if (brokers.recentFailures().avoids(broker)) {
             return "It " + BlockedPartitions.AVOIDED + ".";
         }
         String first = "";
         for (int leaving : FinalReplicas.of(state)) {
-            String objection = seating.objection(broker, leaving);
+            String objection = placement.objection(broker, leaving);
             if (objection.isEmpty() && rollout().isActive()) {
                 return "It is eligible, but balancing is limited while "
-                        + rollout().clause() + ": " + seating.share(broker) + ".";
+                        + rollout().clause() + ": " + placement.share(broker) + ".";
             }
             if (objection.isEmpty()) {
-                return (seating.isOutsideShare(broker)
+                return (placement.isOutsideShare(broker)
                                 ? "It is eligible, and partitions are about to move: "
                                 : "It is eligible, but a move would not improve the balance: ")
-                        + seating.share(broker) + ".";
+                        + placement.share(broker) + ".";
             }
             first = first.isEmpty() ? objection : first;
         }

@@ -50,7 +50,7 @@ public final class ReplicaShortage {
             if (state.hasReplica(brokers.id(b))) {
                 continue;
             }
-            if (brokers.mayGetReplica(b, state.resource().requiredTags())) {
+            if (brokers.mayReceive(b, state.resource().requiredTags())) {
                 return Optional.empty();
             }
             if (brokers.lacksOnlyRoom(b, state.resource().requiredTags())) {
@@ -83,7 +83,7 @@ public final class ReplicaShortage {
                 search(image.sets().leaderless()).or(() -> search(image.sets().wrongSize()));
         for (int b = 0; b < brokers.size() && found.isEmpty(); b++) {
             // The replicas of a broker in maintenance are not replaced.
-            if (!keepsWork(b) && brokers.use(b) != BrokerUse.STANDBY) {
+            if (!keepsWork(b) && brokers.use(b) != BrokerUse.MAINTENANCE) {
                 found = search(image.work(brokers.id(b)).iterator());
             }
         }
@@ -102,7 +102,7 @@ public final class ReplicaShortage {
         for (Resource resource : image.incompleteResources()) {
             int missing = resource.planned() - resource.partitions();
             int width = resource.replicationFactor();
-            IntPredicate isSuitable = b -> brokers.mayGetReplica(b, resource.requiredTags())
+            IntPredicate isSuitable = b -> brokers.mayReceive(b, resource.requiredTags())
                     || brokers.lacksOnlyRoom(b, resource.requiredTags());
             if (resource.isGrowing()
                     && indexes().filter(isSuitable).count() >= width

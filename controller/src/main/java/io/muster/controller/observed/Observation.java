@@ -2,7 +2,7 @@ package io.muster.controller.observed;
 
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.Owners;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -36,7 +36,7 @@ public final class Observation implements Evidence {
     private final MetadataImage image;
     private final ObservedStatus source;
     private final boolean hasIncompleteResources;
-    private final Setbacks setbacks;
+    private final RecentFailures recentFailures;
     private final long nowNs;
     private final long nowMs;
     private final Map<Integer, ObservedBroker> brokers = new ConcurrentHashMap<>();
@@ -45,7 +45,7 @@ public final class Observation implements Evidence {
     Observation(MetadataImage image, ObservedStatus source, long nowNs, long nowMs) {
         this.image = image;
         this.source = source;
-        this.setbacks = source.setbacks().current();
+        this.recentFailures = source.recentFailures().current();
         this.hasIncompleteResources = image.incompleteResources().iterator().hasNext();
         this.nowNs = nowNs;
         this.nowMs = nowMs;
@@ -79,8 +79,8 @@ public final class Observation implements Evidence {
     }
 
     @Override
-    public Setbacks setbacks() {
-        return setbacks;
+    public RecentFailures recentFailures() {
+        return recentFailures;
     }
 
     @Override

@@ -38,7 +38,7 @@ public final class ObservedStatus {
     private final RefusedBrokers refused = new RefusedBrokers();
     private final OptionalHandOvers optionalHandOvers = new OptionalHandOvers();
     private final OwnerRequests ownerRequests = new OwnerRequests(optionalHandOvers::isOrdered);
-    private final SetbackTracker setbacks = new SetbackTracker(ownerRequests.waiting());
+    private final FailureTracker recentFailures = new FailureTracker(ownerRequests.waiting());
     private final ServiceHistory history = new ServiceHistory();
     private volatile long sampledNs;
     private volatile long intervalNs = SAMPLE_INTERVAL_NS;
@@ -81,8 +81,8 @@ public final class ObservedStatus {
         report.leaseLostNs().ifPresent(lostNs -> outagesNs.putIfAbsent(broker, Math.max(0, startNs - lostNs)));
     }
 
-    public SetbackTracker setbacks() {
-        return setbacks;
+    public FailureTracker recentFailures() {
+        return recentFailures;
     }
 
     public long termAgeNs(long nowNs) {

@@ -267,7 +267,7 @@ public final class OwnerRequests {
         return owners;
     }
 
-    /** See {@link io.muster.controller.placement.Setbacks#awaitingOwner}. */
+    /** See {@link io.muster.controller.placement.RecentFailures#awaitingOwner}. */
     Set<Integer> waiting() {
         return Collections.unmodifiableSet(waiting);
     }

@@ -6,7 +6,7 @@ import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.ReplicaId;
-import io.muster.controller.placement.Setbacks.Stall;
+import io.muster.controller.placement.RecentFailures.Stall;
 import io.muster.log.v1.StateKind;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;

@@ -42,7 +42,7 @@ public final class BrokerIndex {
     private final RuleAnswers answers;
     private final VersionPreference versions;
     private final Set<Integer> beingReplaced = new HashSet<>();
-    private Setbacks setbacks = Setbacks.NONE;
+    private RecentFailures recentFailures = RecentFailures.NONE;
     private Absences absences = (broker, resource) -> false;
 
     /** Says whose places are given to others. */
@@ -152,7 +152,7 @@ public final class BrokerIndex {
     /** True if the broker's replica is to be replaced: the broker stays away, or the replica does not recover. */
     public boolean isLost(PartitionState state, int id) {
         int index = indexOf(id);
-        return index < 0 || isAway(index, state.resource()) || setbacks.stall(state, id) == Setbacks.Stall.REPLACE;
+        return index < 0 || isAway(index, state.resource()) || recentFailures.stall(state, id) == RecentFailures.Stall.REPLACE;
     }
 
     /** True if an operation is moving the broker's replicas to a successor. */
@@ -164,12 +164,12 @@ public final class BrokerIndex {
         return versions;
     }
 
-    public Setbacks setbacks() {
-        return setbacks;
+    public RecentFailures recentFailures() {
+        return recentFailures;
     }
 
-    public void setSetbacks(Setbacks recent) {
-        setbacks = recent;
+    public void setRecentFailures(RecentFailures recent) {
+        recentFailures = recent;
     }
 
     public void setAbsences(Absences whose) {
@@ -195,13 +195,18 @@ public final class BrokerIndex {
     }
 
     /** Whether the rules allow the broker another replica of a resource that asks for these tags. */
-    public boolean mayGetReplica(int index, Map<String, String> requiredTags) {
-        return answers.allow(Question.GET_REPLICA, index, requiredTags, false);
+    public boolean mayReceive(int index, Map<String, String> requiredTags) {
+        return answers.allow(Question.RECEIVE, index, requiredTags, false);
+    }
+
+    /** Whether the broker may receive a replica of the resource and lead it; false for -1. */
+    public boolean mayHost(int index, Resource resource) {
+        return index >= 0 && mayReceive(index, resource.requiredTags()) && mayLead(index, resource.requiredTags());
     }
 
     /** True if only its replica limit keeps the broker from getting a replica of such a resource. */
     public boolean lacksOnlyRoom(int index, Map<String, String> requiredTags) {
-        return isFull(index) && answers.allow(Question.GET_REPLICA, index, requiredTags, false, false);
+        return isFull(index) && answers.allow(Question.RECEIVE, index, requiredTags, false, false);
     }
 
     /** Whether the rules allow that the broker is made the leader of a partition of such a resource. */
@@ -216,10 +221,10 @@ public final class BrokerIndex {
     }
 
     /** As {@link #mayLead(PartitionState, int)}, if nobody else can lead it. */
-    public boolean mayLeadInNeed(PartitionState partition, int id) {
+    public boolean mayLeadAsLastResort(PartitionState partition, int id) {
         int index = indexOf(id);
         return index >= 0
-                && may(Question.LEAD_IN_NEED, index, partition.resource().requiredTags());
+                && may(Question.LEAD_AS_LAST_RESORT, index, partition.resource().requiredTags());
     }
 
     /** Whether the rules say yes to a question that does not depend on what the broker holds. */

@@ -11,13 +11,13 @@ enum BrokerRule implements PlacementRule {
             // A broker that is held keeps its share and its preferences: it is expected back.
             return switch (question) {
                 case HAVE_SHARE, GIVE, BE_PREFERRED -> Answer.YES;
-                case GET_REPLICA, LEAD, LEAD_IN_NEED -> standing.broker().isHeld() ? Answer.NOT_YET : Answer.YES;
+                case RECEIVE, LEAD, LEAD_AS_LAST_RESORT -> standing.broker().isFencedByOperator() ? Answer.NOT_YET : Answer.YES;
             };
         }
 
         @Override
         public String sentence(Question question, BrokerStanding standing) {
-            return standing.broker().isHeld()
+            return standing.broker().isFencedByOperator()
                     ? "is fenced by an operator until 'muster brokers unfence "
                             + standing.broker().id() + "'"
                     : "is not fenced by an operator";
@@ -31,10 +31,10 @@ enum BrokerRule implements PlacementRule {
             boolean yes =
                     switch (standing.use()) {
                         case OPEN -> true;
-                        case CORDONED, STANDBY ->
-                            question == Question.LEAD_IN_NEED
+                        case CORDONED, MAINTENANCE ->
+                            question == Question.LEAD_AS_LAST_RESORT
                                     || (question == Question.HAVE_SHARE && standing.hasPlace());
-                        case LEAVING -> question == Question.LEAD_IN_NEED || question == Question.GIVE;
+                        case LEAVING -> question == Question.LEAD_AS_LAST_RESORT || question == Question.GIVE;
                     };
             return yes ? Answer.YES : Answer.NOT_YET;
         }
@@ -44,7 +44,7 @@ enum BrokerRule implements PlacementRule {
             return switch (standing.use()) {
                 case OPEN -> "is in use";
                 case CORDONED -> "is cordoned";
-                case STANDBY -> "is in maintenance and leads only as a last resort";
+                case MAINTENANCE -> "is in maintenance and leads only as a last resort";
                 case LEAVING -> "is being drained";
             };
         }
@@ -83,7 +83,7 @@ enum BrokerRule implements PlacementRule {
     TAGS {
         @Override
         public Answer answer(Question question, BrokerStanding standing) {
-            boolean counts = question == Question.GET_REPLICA || question == Question.HAVE_SHARE;
+            boolean counts = question == Question.RECEIVE || question == Question.HAVE_SHARE;
             return !counts || carries(standing) ? Answer.YES : Answer.NO;
         }
 
@@ -100,7 +100,7 @@ enum BrokerRule implements PlacementRule {
     MEMORY {
         @Override
         public Answer answer(Question question, BrokerStanding standing) {
-            return question == Question.GET_REPLICA && standing.isFull() ? Answer.NOT_YET : Answer.YES;
+            return question == Question.RECEIVE && standing.isFull() ? Answer.NOT_YET : Answer.YES;
         }
 
         @Override

@@ -12,7 +12,7 @@ public enum BrokerUse {
     /** It keeps what it has and gets nothing new. */
     CORDONED,
     /** It keeps its replicas, and leads only what nobody else can lead. */
-    STANDBY,
+    MAINTENANCE,
     /** It gives away all that it has. */
     LEAVING;
 
@@ -34,8 +34,8 @@ public enum BrokerUse {
             return CORDONED;
         }
         return switch (operation.getKind()) {
-            case DRAIN_LEADERS, MAINTENANCE -> STANDBY;
-            // Its seats are given to one broker; what that one cannot take is then given to all.
+            case DRAIN_LEADERS, MAINTENANCE -> MAINTENANCE;
+            // Its replicas are given to one broker; what that one cannot take is then given to all.
             case REPLACE -> operation.hasReplacement() ? CORDONED : LEAVING;
             case DRAIN, DECOMMISSION, REMOVE -> LEAVING;
             case REPLACE_NOW -> without(broker); // it is dead, and when it is back it is as before

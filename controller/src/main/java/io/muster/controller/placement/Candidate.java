@@ -1,9 +1,9 @@
 package io.muster.controller.placement;
 
-/** A broker that might get a replica of a partition. Brokers are named by their {@link BrokerIndex}. Immutable if {@code seats} is left alone. */
+/** A broker that might get a replica of a partition. Brokers are named by their {@link BrokerIndex}. Immutable if {@code assigned} is left alone. */
 public final class Candidate {
     private final BrokerIndex brokers;
-    private final int[] seats;
+    private final int[] assigned;
     private final int from;
     private final int to;
     private final int leaving;
@@ -12,21 +12,21 @@ public final class Candidate {
     private final int[] avoided;
 
     /**
-     * A candidate for one seat; as placement asks for very many, the arguments are not copied.
+     * A candidate for one replica; as placement asks for very many, the arguments are not copied.
      *
      * @param brokers the brokers
-     * @param seats array that holds the partition's replicas; shared, not to be changed
-     * @param from first place of the partition's replicas in {@code seats}
+     * @param assigned array that holds the partition's replicas; shared, not to be changed
+     * @param from first place of the partition's replicas in {@code assigned}
      * @param to end of them
      * @param leaving the replica that would go, or -1
      * @param broker the candidate
      * @param perRack most replicas of one partition in one rack
      * @param avoided brokers of the partition that this one is kept apart from; shared, not to be changed
      */
-    Candidate(BrokerIndex brokers, int[] seats, int from, int to, int leaving, int broker, int perRack, int[] avoided) {
+    Candidate(BrokerIndex brokers, int[] assigned, int from, int to, int leaving, int broker, int perRack, int[] avoided) {
         this.avoided = avoided;
         this.brokers = brokers;
-        this.seats = seats;
+        this.assigned = assigned;
         this.from = from;
         this.to = to;
         this.leaving = leaving;
@@ -64,16 +64,16 @@ public final class Candidate {
     int stayingInRackOf(int other) {
         int count = 0;
         for (int i = from; i < to; i++) {
-            if (seats[i] != leaving && seats[i] >= 0 && brokers.rack(seats[i]) == brokers.rack(other)) {
+            if (assigned[i] != leaving && assigned[i] >= 0 && brokers.rack(assigned[i]) == brokers.rack(other)) {
                 count++;
             }
         }
         return count;
     }
 
-    boolean isSeated() {
+    boolean holdsReplica() {
         for (int i = from; i < to; i++) {
-            if (seats[i] == broker) {
+            if (assigned[i] == broker) {
                 return true;
             }
         }

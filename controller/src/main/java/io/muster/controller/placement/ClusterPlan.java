@@ -100,8 +100,8 @@ public final class ClusterPlan {
         boolean[] counted = haveShare(resource, whole);
         double[] left =
                 capacity.share(counted, table.group().load(1), table.group().load());
-        Quotas quotas = new Quotas(brokers, left, counted, table.partitions(), resource.replicationFactor());
-        ReplicaMoves moves = new ReplicaMoves(table, quotas, sink());
+        FairShares fairShares = new FairShares(brokers, left, counted, table.partitions(), resource.replicationFactor());
+        ReplicaMoves moves = new ReplicaMoves(table, fairShares, sink());
         (table.group().isPool() ? pools : byResource.computeIfAbsent(resource.id(), id -> new ArrayList<>(1)))
                 .add(moves);
         return moves;
@@ -138,8 +138,8 @@ public final class ClusterPlan {
                 }
                 if (budget.take(from, to)) {
                     brokers.reserve(to, 1);
-                    int giver = from == ReplicaMoves.NOBODY ? PartitionState.NONE : brokers.id(from);
-                    moves.add(new Move(table.group().slot(partition), giver, brokers.id(to)));
+                    int source = from == ReplicaMoves.NOBODY ? PartitionState.NONE : brokers.id(from);
+                    moves.add(new Move(table.group().slot(partition), source, brokers.id(to)));
                 }
             }
         };
@@ -199,7 +199,7 @@ public final class ClusterPlan {
     /** Plans one more replica for a partition that has fewer than its resource wants. */
     public void add(PartitionState state) {
         Place place = placeOf(state);
-        if (place != null && place.isFree() && place.moves.table().hasEmptySeat(place.partition)) {
+        if (place != null && place.isFree() && place.moves.table().lacksReplica(place.partition)) {
             place.moves.add(place.partition);
         }
     }
@@ -207,12 +207,12 @@ public final class ClusterPlan {
     /** Plans that one broker takes the replica of another, if the rules allow it the replica. */
     public void place(PartitionState state, int from, int to) {
         Place place = placeOf(state);
-        int taker = brokers.indexOf(to);
+        int destination = brokers.indexOf(to);
         if (place != null
                 && place.isFree()
-                && taker >= 0
-                && brokers.mayGetReplica(taker, state.resource().requiredTags())) {
-            place.moves.move(place.partition, brokers.indexOf(from), taker);
+                && destination >= 0
+                && brokers.mayReceive(destination, state.resource().requiredTags())) {
+            place.moves.move(place.partition, brokers.indexOf(from), destination);
         }
     }
 

@@ -69,49 +69,49 @@ public final class Colocation {
                 brokers,
                 id -> state.hasReplica(id)
                         ? !brokers.isLost(state, id)
-                        : mayGetReplica(state.resource(), brokers, id)
-                                && !brokers.setbacks().avoids(id));
+                        : mayReceive(state.resource(), brokers, id)
+                                && !brokers.recentFailures().avoids(id));
         if (beside.size() == wanted) {
             return beside;
         }
-        Set<Integer> seats = new LinkedHashSet<>(beside);
+        Set<Integer> assigned = new LinkedHashSet<>(beside);
         boolean isAnchorAtRest = !anchor.isMoving() && !anchor.isHandingOver();
         for (int id : state.replicas()) {
-            if (seats.size() < wanted
+            if (assigned.size() < wanted
                     && ((stays(brokers, id, state.resource()) && !brokers.isLost(state, id)) || !isAnchorAtRest)) {
-                seats.add(id);
+                assigned.add(id);
             }
         }
         int enough = isAnyExpectedBack(state, anchor, brokers) ? Math.min(wanted, state.replicaCount()) : wanted;
-        while (seats.size() < enough) {
-            IntPredicate isFree = b -> !seats.contains(brokers.id(b));
+        while (assigned.size() < enough) {
+            IntPredicate isFree = b -> !assigned.contains(brokers.id(b));
             int other = leastLoaded(
-                    state, brokers, isFree.and(b -> !brokers.setbacks().avoids(brokers.id(b))));
+                    state, brokers, isFree.and(b -> !brokers.recentFailures().avoids(brokers.id(b))));
             if (other == PartitionState.NONE) {
                 other = besideOrLeastLoaded(state, anchor, brokers, isFree);
             }
             if (other == PartitionState.NONE) {
                 break;
             }
-            seats.add(other);
+            assigned.add(other);
         }
         for (int id : state.replicas()) {
-            if (seats.size() < enough) {
-                seats.add(id);
+            if (assigned.size() < enough) {
+                assigned.add(id);
             }
         }
-        return List.copyOf(seats);
+        return List.copyOf(assigned);
     }
 
     /** The brokers that are to hold a new partition, its first leader first; too few if its anchor has too few that may get a replica. */
     public static List<Integer> replicas(Resource resource, PartitionState anchor, BrokerIndex brokers) {
-        List<Integer> seats =
-                new ArrayList<>(ofAnchor(anchor, resource, brokers, id -> mayGetReplica(resource, brokers, id)));
+        List<Integer> assigned =
+                new ArrayList<>(ofAnchor(anchor, resource, brokers, id -> mayReceive(resource, brokers, id)));
         Integer leader = leader(anchor);
-        if (seats.remove(leader)) {
-            seats.add(0, leader);
+        if (assigned.remove(leader)) {
+            assigned.add(0, leader);
         }
-        return seats;
+        return assigned;
     }
 
     /**
@@ -122,22 +122,22 @@ public final class Colocation {
     private static List<Integer> ofAnchor(
             PartitionState anchor, Resource resource, BrokerIndex brokers, IntPredicate isUsable) {
         int wanted = resource.replicationFactor();
-        List<Integer> seats = new ArrayList<>();
+        List<Integer> assigned = new ArrayList<>();
         for (int id : FinalReplicas.of(anchor)) {
             if (stays(brokers, id, resource) && isUsable.test(id)) {
-                seats.add(id);
+                assigned.add(id);
             }
         }
-        if (seats.size() <= wanted) {
-            return seats;
+        if (assigned.size() <= wanted) {
+            return assigned;
         }
         // Work without state is done where the anchor is led. Data is not copied for a leader that is not the preferred
         // one.
-        int leader = seats.indexOf(leader(anchor));
+        int leader = assigned.indexOf(leader(anchor));
         if (leader >= wanted && resource.stateKind() != StateKind.STATE_DURABLE) {
-            seats.set(wanted - 1, seats.get(leader));
+            assigned.set(wanted - 1, assigned.get(leader));
         }
-        return seats.subList(0, wanted);
+        return assigned.subList(0, wanted);
     }
 
     /** False for a broker that is to have nothing. */
@@ -146,8 +146,8 @@ public final class Colocation {
         return b >= 0 && !brokers.isAway(b, resource) && brokers.use(b) != BrokerUse.LEAVING;
     }
 
-    private static boolean mayGetReplica(Resource resource, BrokerIndex brokers, int id) {
-        return brokers.mayGetReplica(brokers.indexOf(id), resource.requiredTags());
+    private static boolean mayReceive(Resource resource, BrokerIndex brokers, int id) {
+        return brokers.mayReceive(brokers.indexOf(id), resource.requiredTags());
     }
 
     /** True if the anchor has a replica on a broker that is gone for a while: then a missing replica waits for that one. */
@@ -176,7 +176,7 @@ public final class Colocation {
         for (int b = 0; b < brokers.size(); b++) {
             if (isWanted.test(b)
                     && !brokers.isLost(state, brokers.id(b))
-                    && mayGetReplica(state.resource(), brokers, brokers.id(b))
+                    && mayReceive(state.resource(), brokers, brokers.id(b))
                     && (best < 0 || brokers.loadWithOneMore(b) < brokers.loadWithOneMore(best))) {
                 best = b;
             }

@@ -48,7 +48,7 @@ public interface Evidence {
     }
 
     /** What has recently failed or stalled. */
-    default Setbacks setbacks() {
-        return Setbacks.NONE;
+    default RecentFailures recentFailures() {
+        return RecentFailures.NONE;
     }
 }

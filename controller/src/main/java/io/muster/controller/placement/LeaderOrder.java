@@ -32,8 +32,8 @@ public final class LeaderOrder {
     private final int[] standby;
 
     /** Each broker leads in proportion to its share of the replicas. */
-    public LeaderOrder(ReplicaTable table, Quotas quotas) {
-        this(table, proportionalShares(table, quotas));
+    public LeaderOrder(ReplicaTable table, FairShares fairShares) {
+        this(table, proportionalShares(table, fairShares));
     }
 
     /** @param shares by broker, how many partitions are to prefer it */
@@ -44,8 +44,8 @@ public final class LeaderOrder {
         this.floor = new int[brokerCount];
         this.ceil = new int[brokerCount];
         for (int b = 0; b < brokerCount; b++) {
-            floor[b] = Quotas.floorOf(shares[b]);
-            ceil[b] = Quotas.ceilOf(shares[b]);
+            floor[b] = FairShares.floorOf(shares[b]);
+            ceil[b] = FairShares.ceilOf(shares[b]);
         }
         this.head = new int[brokerCount];
         this.next = new int[table.partitions()];
@@ -53,14 +53,14 @@ public final class LeaderOrder {
         this.standby = new int[brokerCount];
     }
 
-    private static double[] proportionalShares(ReplicaTable table, Quotas quotas) {
+    private static double[] proportionalShares(ReplicaTable table, FairShares fairShares) {
         double[] shares = new double[table.brokers().size()];
         double total = 0;
         for (int b = 0; b < shares.length; b++) {
-            total += quotas.of(b);
+            total += fairShares.of(b);
         }
         for (int b = 0; b < shares.length && total > 0; b++) {
-            shares[b] = quotas.of(b) * table.partitions() / total;
+            shares[b] = fairShares.of(b) * table.partitions() / total;
         }
         return shares;
     }
@@ -135,7 +135,7 @@ public final class LeaderOrder {
 
     private void run(IntPredicate gives, IntPredicate takes, int limit) {
         if (isAnyInReach(takes)) {
-            shiftDirectly(gives, takes, limit, taker -> {});
+            shiftDirectly(gives, takes, limit, destination -> {});
         }
         while (changes < limit && isAnyInReach(takes) && augment(gives, takes, limit)) {
             // each path lowers what is outside the bands
@@ -158,15 +158,15 @@ public final class LeaderOrder {
      */
     private void shiftDirectly(IntPredicate gives, IntPredicate takes, int limit, IntConsumer onShift) {
         for (int p = 0; p < table.partitions() && changes < limit; p++) {
-            int giver = table.first(p);
-            if (giver < 0 || !gives.test(giver) || table.isFrozen(p)) {
+            int source = table.first(p);
+            if (source < 0 || !gives.test(source) || table.isFrozen(p)) {
                 continue;
             }
             for (int i = 1; i < table.width(); i++) {
-                int taker = table.at(p, i);
-                if (taker >= 0 && takes.test(taker)) {
-                    shift(p, giver, taker);
-                    onShift.accept(taker);
+                int destination = table.at(p, i);
+                if (destination >= 0 && takes.test(destination)) {
+                    shift(p, source, destination);
+                    onShift.accept(destination);
                     break;
                 }
             }
@@ -174,7 +174,7 @@ public final class LeaderOrder {
     }
 
     /**
-     * Breadth-first from all givers at once to the nearest taker. Of a broker that is preferred by very many partitions the search looks
+     * Breadth-first from all sources at once to the nearest destination. Of a broker that is preferred by very many partitions the search looks
      * at some first and at the rest last: the first nearly always show which brokers can be reached from it.
      */
     private boolean augment(IntPredicate gives, IntPredicate takes, int limit) {
@@ -207,7 +207,7 @@ public final class LeaderOrder {
                     via[other] = p;
                     from[other] = b;
                     if (takes.test(other)) {
-                        shift(other, via, from, giver -> changes < limit && gives.test(giver) && takes.test(other));
+                        shift(other, via, from, source -> changes < limit && gives.test(source) && takes.test(other));
                         return true;
                     }
                     queue[(first + count++) % brokerCount] = other;
@@ -223,18 +223,18 @@ public final class LeaderOrder {
     }
 
     /** Shifts one partition for each step of the path, and goes on while there are more between the same brokers and it is wanted. */
-    private void shift(int taker, int[] via, int[] from, IntPredicate goesOn) {
+    private void shift(int destination, int[] via, int[] from, IntPredicate goesOn) {
         boolean found = true;
         while (found) {
-            int giver = taker;
-            for (int b = taker; from[b] >= 0; b = from[b]) {
+            int source = destination;
+            for (int b = destination; from[b] >= 0; b = from[b]) {
                 int p = via[b];
-                giver = from[b];
+                source = from[b];
                 via[b] = next[p];
-                shift(p, giver, b);
+                shift(p, source, b);
             }
-            found = goesOn.test(giver);
-            for (int b = taker; found && from[b] >= 0; b = from[b]) {
+            found = goesOn.test(source);
+            for (int b = destination; found && from[b] >= 0; b = from[b]) {
                 while (via[b] >= 0 && !table.holds(via[b], b)) {
                     via[b] = next[via[b]];
                 }
@@ -243,12 +243,12 @@ public final class LeaderOrder {
         }
     }
 
-    private void shift(int p, int giver, int taker) {
-        unlink(p, giver);
-        table.prefer(p, taker);
-        linkTo(p, taker);
-        standby[giver]++;
-        standby[taker]--;
+    private void shift(int p, int source, int destination) {
+        unlink(p, source);
+        table.prefer(p, destination);
+        linkTo(p, destination);
+        standby[source]++;
+        standby[destination]--;
         if (!changed.get(p)) {
             changes++;
             changed.set(p);

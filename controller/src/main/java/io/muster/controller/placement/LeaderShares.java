@@ -34,17 +34,17 @@ final class LeaderShares {
     LeaderOrder orderOf(ReplicaMoves group) {
         ReplicaTable table = group.table();
         if (!hasHeavier || table.width() < 2) {
-            return new LeaderOrder(table, group.quotas());
+            return new LeaderOrder(table, group.fairShares());
         }
         boolean[] counted = new boolean[brokers.size()];
         for (int b = 0; b < counted.length; b++) {
-            counted[b] = group.quotas().isCounted(b);
+            counted[b] = group.fairShares().isCounted(b);
         }
         double[] left = capacity.share(counted, table.group().load(1), ledLoad(table));
         double[] most = new double[left.length];
-        Arrays.setAll(most, group.quotas()::of);
+        Arrays.setAll(most, group.fairShares()::of);
         Arrays.setAll(left, b -> counted[b] ? left[b] : 0);
-        return new LeaderOrder(table, Quotas.fill(table.partitions(), left, most));
+        return new LeaderOrder(table, FairShares.fill(table.partitions(), left, most));
     }
 
     /** The next groups are lighter than this one. */

@@ -71,26 +71,26 @@ public final class MoveBudget {
     }
 
     /** The number of moves and hand-overs that hold a place in the budget of the cluster. */
-    public static int used(MetadataImage image, Setbacks setbacks) {
+    public static int used(MetadataImage image, RecentFailures recentFailures) {
         int used = 0;
         PrimitiveIterator.OfInt slots = image.sets().unsettled();
         while (slots.hasNext()) {
             PartitionState state = image.partitionAt(slots.nextInt());
-            boolean isStalled = stalledTarget(image, state, setbacks) != PartitionState.NONE;
-            used += isIdle(state) || isStalled || awaitsOwner(image, state, setbacks) ? 0 : 1;
+            boolean isStalled = stalledTarget(image, state, recentFailures) != PartitionState.NONE;
+            used += isIdle(state) || isStalled || awaitsOwner(image, state, recentFailures) ? 0 : 1;
         }
         return used;
     }
 
     /** A co-located partition waits with its anchor. */
-    private static boolean awaitsOwner(MetadataImage image, PartitionState state, Setbacks setbacks) {
-        if (state.isHandingOver() || setbacks.awaitingOwner().isEmpty()) {
+    private static boolean awaitsOwner(MetadataImage image, PartitionState state, RecentFailures recentFailures) {
+        if (state.isHandingOver() || recentFailures.awaitingOwner().isEmpty()) {
             return false;
         }
         PartitionState anchor = Colocation.anchor(image, state);
         boolean isCopied = (state.addingMask() & ~state.readyMask()) == 0;
-        return setbacks.awaitingOwner().contains(state.slot())
-                || (anchor != null && isCopied && setbacks.awaitingOwner().contains(anchor.slot()));
+        return recentFailures.awaitingOwner().contains(state.slot())
+                || (anchor != null && isCopied && recentFailures.awaitingOwner().contains(anchor.slot()));
     }
 
     /** True for a durable partition that nobody leads or releases. */
@@ -109,8 +109,8 @@ public final class MoveBudget {
     public void count(PartitionState state) {
         if (isIdle(state)) {
             roomWithoutLeader -= state.isMoving() && !Blocker.blocksMoves(image, state) ? 1 : 0;
-        } else if ((state.isMoving() || state.isHandingOver()) && !awaitsOwner(image, state, brokers.setbacks())) {
-            int stalledOn = brokers.indexOf(stalledTarget(image, state, brokers.setbacks()));
+        } else if ((state.isMoving() || state.isHandingOver()) && !awaitsOwner(image, state, brokers.recentFailures())) {
+            int stalledOn = brokers.indexOf(stalledTarget(image, state, brokers.recentFailures()));
             if (stalledOn >= 0) {
                 stalled[stalledOn]++;
             } else {
@@ -154,12 +154,12 @@ public final class MoveBudget {
     }
 
     /** A broker that cannot copy the replica that the move waits for; {@link PartitionState#NONE} if there is none. */
-    private static int stalledTarget(MetadataImage image, PartitionState state, Setbacks setbacks) {
+    private static int stalledTarget(MetadataImage image, PartitionState state, RecentFailures recentFailures) {
         for (int i = 0; i < state.replicaCount(); i++) {
             int id = state.replica(i);
             if (state.isAdding(id)
                     && !state.isReady(id)
-                    && (setbacks.stall(state, id) != null || !Blocker.runs(image, id))) {
+                    && (recentFailures.stall(state, id) != null || !Blocker.runs(image, id))) {
                 return id;
             }
         }
@@ -175,7 +175,7 @@ public final class MoveBudget {
     public boolean accepts(int broker) {
         return stalled[broker] < Math.min(all, perBroker)
                 && (priority != REPAIR || hasRoomForRepair(broker))
-                && (priority != BALANCE || brokers.setbacks().admitsOptionalWork(brokers.id(broker)));
+                && (priority != BALANCE || brokers.recentFailures().admitsOptionalWork(brokers.id(broker)));
     }
 
     /**

@@ -11,17 +11,17 @@ import io.muster.metadata.image.resource.Resource;
  * each rack the next broker of a shuffled deal. When there are fewer racks than replicas a rack serves a partition twice; then
  * brokers stand in one line, each as long as its target, and partition {@code p} takes those at {@code p, p + P, p + 2P …}: no
  * stretch is longer than {@code P}, so no broker is taken twice. That puts the same brokers together again and again, so partitions
- * then exchange seats wherever the rules allow it. Costs partitions × replicas.
+ * then exchange replicas wherever the rules allow it. Costs partitions × replicas.
  */
 public final class NewPlacement {
     private final BrokerIndex brokers;
-    private final Quotas quotas;
+    private final FairShares fairShares;
     private final int partitions;
     private final int width;
     private final long seed;
 
     /**
-     * Chooses the seats of a new resource.
+     * Chooses the replicas of a new resource.
      *
      * @param resource what is to be placed
      * @param image the other resources
@@ -40,14 +40,14 @@ public final class NewPlacement {
     public static ReplicaTable place(
             MetadataImage image, Resource resource, int first, BrokerIndex brokers, boolean[] eligible) {
         PartitionGroup group = PartitionGroup.whole(resource);
-        Quotas quotas = new Quotas(
+        FairShares fairShares = new FairShares(
                 brokers,
                 CapacityLeft.forNew(image, brokers, group, eligible),
                 eligible,
                 resource.partitions(),
                 resource.replicationFactor(),
                 b -> Math.min(resource.partitions(), brokers.room(b)));
-        NewPlacement placement = new NewPlacement(resource, brokers, quotas);
+        NewPlacement placement = new NewPlacement(resource, brokers, fairShares);
         ReplicaTable table = new ReplicaTable(group, brokers);
         int[] lists = placement.lists();
         placement.preferLeaders(lists);
@@ -55,26 +55,26 @@ public final class NewPlacement {
             table.fill(p, lists, p * resource.replicationFactor());
         }
         if (resource.affinity().isApart()) {
-            Separation.apply(image, table, first, quotas);
+            Separation.apply(image, table, first, fairShares);
         }
-        new LeaderOrder(table, quotas).even(Integer.MAX_VALUE);
+        new LeaderOrder(table, fairShares).even(Integer.MAX_VALUE);
         return table;
     }
 
-    private NewPlacement(Resource resource, BrokerIndex brokers, Quotas quotas) {
+    private NewPlacement(Resource resource, BrokerIndex brokers, FairShares fairShares) {
         this.brokers = brokers;
-        this.quotas = quotas;
+        this.fairShares = fairShares;
         this.partitions = resource.partitions();
         this.width = resource.replicationFactor();
         this.seed = StableHash.mix(resource.name().hashCode());
     }
 
     private int[] lists() {
-        Targets targets = new Targets(brokers, quotas, partitions * width, seed);
+        Targets targets = new Targets(brokers, fairShares, partitions * width, seed);
         int[] lists = new int[partitions * width];
-        if (quotas.perRack() > 1) {
+        if (fairShares.perRack() > 1) {
             standInLine(targets, lists);
-            exchangeSeats(lists);
+            exchangeReplicas(lists);
         } else {
             deal(targets, lists);
         }
@@ -123,28 +123,28 @@ public final class NewPlacement {
         }
     }
 
-    private void exchangeSeats(int[] lists) {
-        for (int seat = lists.length - 1; seat > 0; seat--) {
-            int other = StableHash.below(seat + 1, StableHash.mix(~seed, seat));
-            int broker = lists[seat];
-            if (mayTake(lists, seat, lists[other]) && mayTake(lists, other, broker)) {
-                lists[seat] = lists[other];
+    private void exchangeReplicas(int[] lists) {
+        for (int position = lists.length - 1; position > 0; position--) {
+            int other = StableHash.below(position + 1, StableHash.mix(~seed, position));
+            int broker = lists[position];
+            if (mayTake(lists, position, lists[other]) && mayTake(lists, other, broker)) {
+                lists[position] = lists[other];
                 lists[other] = broker;
             }
         }
     }
 
     /** Whether a broker may sit there: the partition has no other replica on it, and not too many in its rack. */
-    private boolean mayTake(int[] lists, int seat, int broker) {
-        int start = seat - seat % width;
+    private boolean mayTake(int[] lists, int position, int broker) {
+        int start = position - position % width;
         int inRack = 0;
         for (int i = start; i < start + width; i++) {
             if (lists[i] == broker) {
                 return false;
             }
-            inRack += i != seat && brokers.rack(lists[i]) == brokers.rack(broker) ? 1 : 0;
+            inRack += i != position && brokers.rack(lists[i]) == brokers.rack(broker) ? 1 : 0;
         }
-        return inRack < quotas.perRack();
+        return inRack < fairShares.perRack();
     }
 
     private static void shuffle(int[] deck, long seed) {
@@ -161,7 +161,7 @@ public final class NewPlacement {
         double[] weight = new double[brokers.size()];
         int[] led = new int[brokers.size()];
         for (int b = 0; b < weight.length; b++) {
-            weight[b] = quotas.of(b) > 0 ? 1 / quotas.of(b) : 0;
+            weight[b] = fairShares.of(b) > 0 ? 1 / fairShares.of(b) : 0;
         }
         for (int p = 0; p < partitions; p++) {
             int start = p * width;

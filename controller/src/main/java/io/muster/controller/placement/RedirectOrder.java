@@ -11,13 +11,13 @@ final class RedirectOrder {
 
     /** The first result of {@code best} that is not negative, or -1. Its argument selects brokers by index, and never an avoided one. */
     static int choose(PartitionState state, BrokerIndex brokers, ToIntFunction<IntPredicate> best) {
-        Setbacks setbacks = brokers.setbacks();
-        List<Integer> tried = setbacks.triedTargets().getOrDefault(state.slot(), List.of());
-        IntPredicate isFree = b -> !state.hasReplica(brokers.id(b)) && !setbacks.avoids(brokers.id(b));
+        RecentFailures recentFailures = brokers.recentFailures();
+        List<Integer> tried = recentFailures.triedTargets().getOrDefault(state.slot(), List.of());
+        IntPredicate isFree = b -> !state.hasReplica(brokers.id(b)) && !recentFailures.avoids(brokers.id(b));
         IntPredicate isUntried = b -> !tried.contains(brokers.id(b));
         // New brokers are the least loaded, and may share a fault. So the third target is one that leads something.
         IntPredicate isProven = b ->
-                setbacks.trust(brokers.id(b)) == Setbacks.Trust.FULL && (tried.isEmpty() || brokers.leaders(b) > 0);
+                recentFailures.trust(brokers.id(b)) == RecentFailures.Trust.FULL && (tried.isEmpty() || brokers.leaders(b) > 0);
         int next = best.applyAsInt(isFree.and(isUntried).and(isProven));
         for (int i = -1; next < 0 && i < tried.size(); i++) {
             int lastTry = i;

@@ -8,21 +8,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses which replicas of one resource move: only brokers outside the band [floor, ceil] of their fair share give or take, so
- * what moves is the least possible unless a rule forces more. When a rule blocks every direct move of a giver, a chain of two
+ * what moves is the least possible unless a rule forces more. When a rule blocks every direct move of a source, a chain of two
  * moves through a third broker is tried. Not thread-safe.
  */
 final class ReplicaMoves {
     /**
-     * Seats that the search for chains may look at. Where the rules block nearly everything it would look at all of them for each pair of
+     * Replicas that the search for chains may look at. Where the rules block nearly everything it would look at all of them for each pair of
      * brokers, and the controller would do nothing else.
      */
     private static final long MOST_LOOKS = 4_000_000;
 
-    /** Gives nothing: the taker's seat was empty. */
+    /** Gives nothing: the partition lacks a replica. */
     static final int NOBODY = -1;
 
     private final ReplicaTable table;
-    private final Quotas quotas;
+    private final FairShares fairShares;
     private final MoveSink sink;
     private int @Nullable [][] byBroker;
     private long looks;
@@ -37,13 +37,13 @@ final class ReplicaMoves {
             return true;
         }
 
-        /** {@code to} takes the seat of {@code from}, or an empty one if that is {@link #NOBODY}. */
+        /** {@code to} takes the replica of {@code from}, or a missing one if that is {@link #NOBODY}. */
         void move(ReplicaTable table, int partition, int from, int to);
     }
 
-    ReplicaMoves(ReplicaTable table, Quotas quotas, MoveSink sink) {
+    ReplicaMoves(ReplicaTable table, FairShares fairShares, MoveSink sink) {
         this.table = table;
-        this.quotas = quotas;
+        this.fairShares = fairShares;
         this.sink = sink;
     }
 
@@ -51,8 +51,8 @@ final class ReplicaMoves {
         return table;
     }
 
-    Quotas quotas() {
-        return quotas;
+    FairShares fairShares() {
+        return fairShares;
     }
 
     /** Moves until every broker is inside its band, nothing more can move, or the sink is full. */
@@ -65,7 +65,7 @@ final class ReplicaMoves {
     /** As {@link #even}, within the {@link RolloutShares}. Outgoing brokers give first, because their replicas move anyway. */
     void evenInRollout() {
         VersionPreference versions = table.brokers().versions();
-        RolloutShares shares = new RolloutShares(table.brokers(), b -> quotas.floor(b) - table.replicas(b));
+        RolloutShares shares = new RolloutShares(table.brokers(), b -> fairShares.floor(b) - table.replicas(b));
         IntPredicate takes = b -> isUnder(b) && shares.mayTake(b);
         run(b -> canGive(b) && !versions.isIncoming(b), takes, false, shares::onTaken);
         run(b -> canGive(b) && shares.mayGive(b), takes, false, shares::onTaken);
@@ -81,32 +81,32 @@ final class ReplicaMoves {
     }
 
     private boolean isAvoided(int b) {
-        return table.brokers().setbacks().avoids(table.brokers().id(b));
+        return table.brokers().recentFailures().avoids(table.brokers().id(b));
     }
 
     /** True if a broker above its ceiling has partitions that cannot move just now: what others lack comes from it later. */
     private boolean isSurplusOnTheWay() {
-        return table.seatsOnTheWay().anyMatch(b -> b >= 0 && isOver(b));
+        return table.movingReplicas().anyMatch(b -> b >= 0 && isOver(b));
     }
 
     private boolean isOver(int b) {
-        return mayGive(b) && table.replicas(b) > quotas.ceil(b);
+        return mayGive(b) && table.replicas(b) > fairShares.ceil(b);
     }
 
     boolean canGive(int b) {
-        return mayGive(b) && table.replicas(b) > quotas.floor(b);
+        return mayGive(b) && table.replicas(b) > fairShares.floor(b);
     }
 
     private boolean isUnder(int b) {
-        return mayGet(b) && table.replicas(b) < quotas.floor(b);
+        return mayGet(b) && table.replicas(b) < fairShares.floor(b);
     }
 
     boolean hasRoom(int b) {
-        return mayGet(b) && table.replicas(b) < quotas.ceil(b);
+        return mayGet(b) && table.replicas(b) < fairShares.ceil(b);
     }
 
     private boolean mayGet(int b) {
-        return table.brokers().mayGetReplica(b, table.resource().requiredTags()) && sink.accepts(b);
+        return table.brokers().mayReceive(b, table.resource().requiredTags()) && sink.accepts(b);
     }
 
     private boolean mayGive(int b) {
@@ -114,26 +114,26 @@ final class ReplicaMoves {
     }
 
     private void run(IntPredicate gives, IntPredicate takes, boolean byChainToo) {
-        run(gives, takes, byChainToo, taker -> {});
+        run(gives, takes, byChainToo, destination -> {});
     }
 
     /** @param byChainToo whether to search for a chain, which takes long, where nothing can move directly */
     private void run(IntPredicate gives, IntPredicate takes, boolean byChainToo, IntConsumer onDirectMove) {
         BitSet stuck = new BitSet();
         while (sink.hasRoom()) {
-            int giver = mostLoaded(gives, stuck);
-            if (giver < 0) {
+            int source = mostLoaded(gives, stuck);
+            if (source < 0) {
                 return;
             }
-            int[] takers = leastLoadedFirst(takes);
-            if (takers.length == 0) {
+            int[] destinations = leastLoadedFirst(takes);
+            if (destinations.length == 0) {
                 return;
             }
-            int taker = moveDirectly(giver, takers);
-            if (taker != NOBODY) {
-                onDirectMove.accept(taker);
-            } else if (!(byChainToo && moveByChain(giver, takers))) {
-                stuck.set(giver);
+            int destination = moveDirectly(source, destinations);
+            if (destination != NOBODY) {
+                onDirectMove.accept(destination);
+            } else if (!(byChainToo && moveByChain(source, destinations))) {
+                stuck.set(source);
             }
         }
     }
@@ -149,7 +149,7 @@ final class ReplicaMoves {
     }
 
     private double surplus(int b) {
-        return table.replicas(b) - quotas.of(b);
+        return table.replicas(b) - fairShares.of(b);
     }
 
     private int[] leastLoadedFirst(IntPredicate takes) {
@@ -165,46 +165,46 @@ final class ReplicaMoves {
     }
 
     private double fullness(int b) {
-        double quota = quotas.of(b);
+        double quota = fairShares.of(b);
         return quota <= 0 ? Double.MAX_VALUE : (table.replicas(b) + 1) / quota;
     }
 
-    /** To a broker of the same rack if there is one: that changes nothing for the racks, so a partition is found at once. Returns the taker. */
-    private int moveDirectly(int giver, int[] takers) {
-        int taker = moveDirectly(giver, takers, true);
-        return taker != NOBODY ? taker : moveDirectly(giver, takers, false);
+    /** To a broker of the same rack if there is one: that changes nothing for the racks, so a partition is found at once. Returns the destination. */
+    private int moveDirectly(int source, int[] destinations) {
+        int destination = moveDirectly(source, destinations, true);
+        return destination != NOBODY ? destination : moveDirectly(source, destinations, false);
     }
 
-    private int moveDirectly(int giver, int[] takers, boolean inRack) {
-        for (int taker : takers) {
-            boolean isInRack = table.brokers().rack(taker) == table.brokers().rack(giver);
-            int p = isInRack == inRack ? find(giver, taker, -1) : -1;
+    private int moveDirectly(int source, int[] destinations, boolean inRack) {
+        for (int destination : destinations) {
+            boolean isInRack = table.brokers().rack(destination) == table.brokers().rack(source);
+            int p = isInRack == inRack ? find(source, destination, -1) : -1;
             if (p >= 0) {
-                move(p, giver, taker);
-                return taker;
+                move(p, source, destination);
+                return destination;
             }
         }
         return NOBODY;
     }
 
-    private boolean moveByChain(int giver, int[] takers) {
-        if (Arrays.stream(partitionsOf(giver)).noneMatch(p -> !table.isFrozen(p) && table.holds(p, giver))) {
+    private boolean moveByChain(int source, int[] destinations) {
+        if (Arrays.stream(partitionsOf(source)).noneMatch(p -> !table.isFrozen(p) && table.holds(p, source))) {
             return false;
         }
-        for (int taker : takers) {
+        for (int destination : destinations) {
             for (int middle = 0; middle < table.brokers().size(); middle++) {
-                if (middle == giver || middle == taker || !mayGive(middle) || !quotas.isCounted(middle)) {
+                if (middle == source || middle == destination || !mayGive(middle) || !fairShares.isCounted(middle)) {
                     continue;
                 }
                 looks += partitionsOf(middle).length;
                 if (looks > MOST_LOOKS) {
                     return false;
                 }
-                int second = find(middle, taker, -1);
-                int first = second < 0 ? -1 : find(giver, middle, second);
+                int second = find(middle, destination, -1);
+                int first = second < 0 ? -1 : find(source, middle, second);
                 if (first >= 0) {
-                    move(second, middle, taker);
-                    move(first, giver, middle);
+                    move(second, middle, destination);
+                    move(first, source, middle);
                     return true;
                 }
             }
@@ -213,7 +213,7 @@ final class ReplicaMoves {
     }
 
     /**
-     * A partition whose seat can go from {@code from} to {@code to}, or -1. One that does not prefer {@code from} as its leader
+     * A partition whose replica can go from {@code from} to {@code to}, or -1. One that does not prefer {@code from} as its leader
      * comes first: moving a standby interrupts nobody. The search starts at a stable hash, so that gifts are spread.
      */
     int find(int from, int to, int except) {
@@ -231,7 +231,7 @@ final class ReplicaMoves {
                 continue;
             }
             boolean leads = table.first(p) == from;
-            if ((!leads || leading < 0) && SeatRule.allAllow(table.candidate(p, from, to, quotas.perRack()))) {
+            if ((!leads || leading < 0) && ReplicaRule.allAllow(table.candidate(p, from, to, fairShares.perRack()))) {
                 if (!leads) {
                     return p;
                 }
@@ -249,18 +249,18 @@ final class ReplicaMoves {
 
     /** Moves replicas out of racks that hold more of one partition than they have to. */
     void spreadOverRacks() {
-        if (quotas.perRack() >= table.width()) {
+        if (fairShares.perRack() >= table.width()) {
             return;
         }
         for (int p = 0; p < table.partitions() && sink.hasRoom(); p++) {
-            if (!table.isCrowded(p, quotas.perRack())) {
+            if (!table.isCrowded(p, fairShares.perRack())) {
                 continue;
             }
             for (int i = 0; i < table.width() && !table.isFrozen(p); i++) {
                 int from = table.at(p, i);
                 if (from >= 0
                         && mayGive(from)
-                        && table.candidate(p, -1, from, 0).stayingInRackOf(from) > quotas.perRack()) {
+                        && table.candidate(p, -1, from, 0).stayingInRackOf(from) > fairShares.perRack()) {
                     replace(p, from, true);
                 }
             }
@@ -282,7 +282,7 @@ final class ReplicaMoves {
     }
 
     /**
-     * Gives the seat of {@code from} to the broker that is fullest least and passes every rule; false if there is none. One that holds what
+     * Gives the replica of {@code from} to the broker that is fullest least and passes every rule; false if there is none. One that holds what
      * the partition is kept apart from comes last.
      *
      * @param otherRack only to another rack
@@ -296,7 +296,7 @@ final class ReplicaMoves {
         return true;
     }
 
-    /** Gives an empty seat to the broker that is fullest least and passes every rule, if there is one. */
+    /** Gives a missing replica to the broker that is fullest least and passes every rule, if there is one. */
     void add(int p) {
         int best = bestWithRoom(p, NOBODY);
         if (best >= 0) {
@@ -306,7 +306,7 @@ final class ReplicaMoves {
         }
     }
 
-    /** Gives the seat of a move's target to another broker. Returns it, or -1. */
+    /** Gives the replica of a move's target to another broker. Returns it, or -1. */
     int redirect(int p, int target, IntPredicate isWanted) {
         int to = trusted(p, target, isWanted);
         if (to >= 0) {
@@ -321,7 +321,7 @@ final class ReplicaMoves {
             return NOBODY;
         }
         int best = best(p, from, false);
-        for (int perRack = quotas.perRack();
+        for (int perRack = fairShares.perRack();
                 best < 0 && perRack < table.width() && isAnyCandidateFull(p, from, perRack);
                 perRack++) {
             best = best(p, from, perRack + 1, b -> !isAvoided(b));
@@ -332,7 +332,7 @@ final class ReplicaMoves {
     private boolean isAnyCandidateFull(int p, int from, int perRack) {
         for (int b = 0; b < table.brokers().size(); b++) {
             if (table.brokers().lacksOnlyRoom(b, table.resource().requiredTags())
-                    && SeatRule.allButApartAllow(table.candidate(p, from, b, perRack))) {
+                    && ReplicaRule.allButApartAllow(table.candidate(p, from, b, perRack))) {
                 return true;
             }
         }
@@ -342,9 +342,9 @@ final class ReplicaMoves {
     private int best(int p, int from, boolean otherRack) {
         BrokerIndex brokers = table.brokers();
         IntPredicate isWanted = b -> !(otherRack && brokers.rack(b) == brokers.rack(from));
-        int best = best(p, from, quotas.perRack(), isWanted);
+        int best = best(p, from, fairShares.perRack(), isWanted);
         boolean replacesFailed = from >= 0
-                && brokers.setbacks()
+                && brokers.recentFailures()
                         .stalls()
                         .containsKey(new ReplicaId(table.group().slot(p), brokers.id(from)));
         if (otherRack || !(replacesFailed || (best >= 0 && isAvoided(best)))) {
@@ -357,17 +357,17 @@ final class ReplicaMoves {
     /** The best broker that is not avoided. If the rack rule leaves none, one more copy in a rack is better than a missing copy. */
     private int trusted(int p, int from, IntPredicate isWanted) {
         IntPredicate isTrusted = b -> isWanted.test(b) && !isAvoided(b);
-        int best = best(p, from, quotas.perRack(), isTrusted);
-        return best >= 0 ? best : best(p, from, quotas.perRack() + 1, isTrusted);
+        int best = best(p, from, fairShares.perRack(), isTrusted);
+        return best >= 0 ? best : best(p, from, fairShares.perRack() + 1, isTrusted);
     }
 
     private int best(int p, int from, int perRack, IntPredicate isWanted) {
         int best = -1;
         for (int b = 0; b < table.brokers().size(); b++) {
-            if (quotas.isCounted(b)
+            if (fairShares.isCounted(b)
                     && mayGet(b)
                     && isWanted.test(b)
-                    && SeatRule.allButApartAllow(table.candidate(p, from, b, perRack))
+                    && ReplicaRule.allButApartAllow(table.candidate(p, from, b, perRack))
                     && (best < 0 || isBetter(p, from, b, best))) {
                 best = b;
             }
@@ -398,7 +398,7 @@ final class ReplicaMoves {
         return byBroker[broker];
     }
 
-    /** Partitions of each broker that may move, as the seats are now; later moves only make entries stale, which {@link #find} checks. */
+    /** Partitions of each broker that may move, as the replicas are now; later moves only make entries stale, which {@link #find} checks. */
     private int[][] list() {
         int[][] lists = new int[table.brokers().size()][];
         Arrays.setAll(lists, b -> new int[table.replicas(b)]);

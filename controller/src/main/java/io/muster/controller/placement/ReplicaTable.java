@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Who holds the replicas of a group of partitions when all moves under way are done: what planning counts with. Each partition has a
- * row of seats, the preferred leader in the first, and is named by its position in the group. Brokers are named by their {@link BrokerIndex}. Not thread-safe.
+ * row of replicas, the preferred leader in the first, and is named by its position in the group. Brokers are named by their {@link BrokerIndex}. Not thread-safe.
  */
 public final class ReplicaTable {
     private static final int EMPTY = -1;
@@ -18,10 +18,10 @@ public final class ReplicaTable {
     private final PartitionGroup group;
     private final BrokerIndex brokers;
     private final int width;
-    private final int[] seats;
+    private final int[] assigned;
     private final BitSet frozen;
-    /** Frozen when it was seated, for it will soon be elsewhere. */
-    private final BitSet onTheWay = new BitSet();
+    /** Frozen when it was entered, for it will soon be elsewhere. */
+    private final BitSet moving = new BitSet();
 
     private final int[] replicas;
     private final int[] firsts;
@@ -33,14 +33,14 @@ public final class ReplicaTable {
         this.group = group;
         this.brokers = brokers;
         this.width = group.resource().replicationFactor();
-        this.seats = new int[group.size() * width];
+        this.assigned = new int[group.size() * width];
         this.frozen = new BitSet(group.size());
         this.replicas = new int[brokers.size()];
         this.firsts = new int[brokers.size()];
-        Arrays.fill(seats, EMPTY);
+        Arrays.fill(assigned, EMPTY);
     }
 
-    /** Seats a partition; one that is under way, or has more replicas than there is room for, is frozen. */
+    /** Enters a partition; one that is under way, or has more replicas than there is room for, is frozen. */
     void fill(int partition, PartitionState state) {
         int start = partition * width;
         int count;
@@ -48,36 +48,36 @@ public final class ReplicaTable {
             int[] list = FinalReplicas.of(state);
             count = list.length;
             for (int i = 0; i < count && i < width; i++) {
-                seat(start + i, list[i]);
+                assign(start + i, list[i]);
             }
         } else {
             // Nearly all are at rest, and each round of balance reads all.
             count = state.replicaCount();
             for (int i = 0; i < count && i < width; i++) {
-                seat(start + i, state.replica(i));
+                assign(start + i, state.replica(i));
             }
         }
-        if (seats[start] >= 0) {
-            firsts[seats[start]]++;
+        if (assigned[start] >= 0) {
+            firsts[assigned[start]]++;
         }
         if (state.isMoving() || state.isHandingOver() || count > width) {
             frozen.set(partition);
-            onTheWay.set(partition);
+            moving.set(partition);
         }
     }
 
-    private void seat(int place, int id) {
+    private void assign(int place, int id) {
         int b = brokers.indexOf(id);
-        seats[place] = b;
+        assigned[place] = b;
         if (b >= 0) {
             replicas[b]++;
         }
     }
 
-    /** Seats a new partition from {@code list[from..from+width)}. */
+    /** Enters a new partition from {@code list[from..from+width)}. */
     void fill(int partition, int[] list, int from) {
         for (int i = 0; i < width; i++) {
-            seats[partition * width + i] = list[from + i];
+            assigned[partition * width + i] = list[from + i];
             replicas[list[from + i]]++;
         }
         firsts[list[from]]++;
@@ -124,8 +124,8 @@ public final class ReplicaTable {
     }
 
     /** The brokers, -1 for none, of all partitions that are on the way. */
-    IntStream seatsOnTheWay() {
-        return onTheWay.stream().flatMap(p -> Arrays.stream(seats, p * width, (p + 1) * width));
+    IntStream movingReplicas() {
+        return moving.stream().flatMap(p -> Arrays.stream(assigned, p * width, (p + 1) * width));
     }
 
     int width() {
@@ -134,7 +134,7 @@ public final class ReplicaTable {
 
     /** The {@code i}-th broker of a partition, or -1. */
     public int at(int partition, int i) {
-        return seats[partition * width + i];
+        return assigned[partition * width + i];
     }
 
     /** The id of the {@code i}-th broker of a partition that has one there. */
@@ -143,7 +143,7 @@ public final class ReplicaTable {
     }
 
     int first(int partition) {
-        return seats[partition * width];
+        return assigned[partition * width];
     }
 
     /** The partitions that prefer each broker and may change. */
@@ -166,8 +166,8 @@ public final class ReplicaTable {
         int start = partition * width;
         for (int i = start + perRack; i < start + width; i++) {
             int inRack = 1;
-            for (int j = start; j < i && seats[i] >= 0; j++) {
-                inRack += seats[j] >= 0 && brokers.rack(seats[j]) == brokers.rack(seats[i]) ? 1 : 0;
+            for (int j = start; j < i && assigned[i] >= 0; j++) {
+                inRack += assigned[j] >= 0 && brokers.rack(assigned[j]) == brokers.rack(assigned[i]) ? 1 : 0;
             }
             if (inRack > perRack) {
                 return true;
@@ -178,29 +178,29 @@ public final class ReplicaTable {
 
     boolean holds(int partition, int broker) {
         for (int i = partition * width; i < (partition + 1) * width; i++) {
-            if (seats[i] == broker) {
+            if (assigned[i] == broker) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Makes {@code broker}, which holds a seat, the preferred one. */
+    /** Makes {@code broker}, which holds a replica, the preferred one. */
     void prefer(int partition, int broker) {
         int start = partition * width;
         for (int i = start; i < start + width; i++) {
-            if (seats[i] == broker) {
-                firsts[seats[start]]--;
+            if (assigned[i] == broker) {
+                firsts[assigned[start]]--;
                 firsts[broker]++;
-                seats[i] = seats[start];
-                seats[start] = broker;
+                assigned[i] = assigned[start];
+                assigned[start] = broker;
                 return;
             }
         }
         throw new IllegalArgumentException("broker holds no replica of partition " + partition);
     }
 
-    boolean hasEmptySeat(int partition) {
+    boolean lacksReplica(int partition) {
         return holds(partition, EMPTY);
     }
 
@@ -232,11 +232,11 @@ public final class ReplicaTable {
         frozen.clear();
     }
 
-    /** Gives {@code to} an empty seat. */
+    /** Gives {@code to} a missing replica. */
     void take(int partition, int to) {
         for (int i = partition * width; i < (partition + 1) * width; i++) {
-            if (seats[i] == EMPTY) {
-                seats[i] = to;
+            if (assigned[i] == EMPTY) {
+                assigned[i] = to;
                 replicas[to]++;
                 return;
             }
@@ -244,12 +244,12 @@ public final class ReplicaTable {
         throw new IllegalArgumentException("the partition has no unassigned replica");
     }
 
-    /** Gives the seat of {@code from} to {@code to}. */
+    /** Gives the replica of {@code from} to {@code to}. */
     void move(int partition, int from, int to) {
         int start = partition * width;
         for (int i = start; i < start + width; i++) {
-            if (seats[i] == from) {
-                seats[i] = to;
+            if (assigned[i] == from) {
+                assigned[i] = to;
                 replicas[from]--;
                 replicas[to]++;
                 if (i == start) {
@@ -262,15 +262,15 @@ public final class ReplicaTable {
         throw new IllegalArgumentException("broker holds no replica of partition " + partition);
     }
 
-    /** The candidate {@code to} for the seat of {@code from}. */
+    /** The candidate {@code to} for the replica of {@code from}. */
     Candidate candidate(int partition, int from, int to, int perRack) {
         return new Candidate(
-                brokers, seats, partition * width, (partition + 1) * width, from, to, perRack, avoided(partition));
+                brokers, assigned, partition * width, (partition + 1) * width, from, to, perRack, avoided(partition));
     }
 
     /** Broker ids of a partition, preferred first. */
     public int[] ids(int partition) {
-        return Arrays.stream(seats, partition * width, (partition + 1) * width)
+        return Arrays.stream(assigned, partition * width, (partition + 1) * width)
                 .filter(b -> b >= 0)
                 .map(brokers::id)
                 .toArray();

@@ -84,7 +84,7 @@ public final class Rollout {
     boolean hasReplaced(Broker broker) {
         return replaces(broker)
                 && broker.hasStoppedGracefully()
-                && !broker.isHeld()
+                && !broker.isFencedByOperator()
                 && isRecent(newest, broker.absence().stateSinceMs());
     }
 

@@ -65,12 +65,12 @@ public final class Separation {
     int[] avoided(PartitionState state, IntFunction<PartitionState> current, BrokerIndex brokers) {
         return neighbours(state.resource().id()).stream()
                 .flatMap(id -> image.partition(id, state.partition()).stream())
-                .flatMapToInt(other -> seats(current.apply(other.slot()), brokers))
+                .flatMapToInt(other -> finalBrokers(current.apply(other.slot()), brokers))
                 .toArray();
     }
 
     /** The brokers that hold a partition when its move is done. */
-    private static IntStream seats(PartitionState other, BrokerIndex brokers) {
+    private static IntStream finalBrokers(PartitionState other, BrokerIndex brokers) {
         return Arrays.stream(FinalReplicas.of(other)).map(brokers::indexOf);
     }
 
@@ -79,15 +79,15 @@ public final class Separation {
      *
      * @param first the number of the first of them
      */
-    static void apply(MetadataImage image, ReplicaTable table, int first, Quotas quotas) {
+    static void apply(MetadataImage image, ReplicaTable table, int first, FairShares fairShares) {
         long otherId = other(image, table.resource()).map(Resource::id).orElse(0L);
         for (int p = 0; p < table.partitions(); p++) {
             int position = p;
             image.partition(otherId, first + p)
                     .ifPresent(other ->
-                            table.avoid(position, seats(other, table.brokers()).toArray()));
+                            table.avoid(position, finalBrokers(other, table.brokers()).toArray()));
         }
-        ReplicaMoves moves = new ReplicaMoves(table, quotas, new ReplicaMoves.MoveSink() {
+        ReplicaMoves moves = new ReplicaMoves(table, fairShares, new ReplicaMoves.MoveSink() {
             @Override
             public boolean hasRoom() {
                 return true;

@@ -15,7 +15,7 @@ final class Targets {
     /** Replicas of each broker. */
     final int[] ofBroker;
 
-    Targets(BrokerIndex brokers, Quotas quotas, int total, long seed) {
+    Targets(BrokerIndex brokers, FairShares fairShares, int total, long seed) {
         this.seed = seed;
         this.ofRack = new int[brokers.rackCount()];
         this.ofBroker = new int[brokers.size()];
@@ -25,14 +25,14 @@ final class Targets {
         double[] rackShare = new double[ofRack.length];
         for (int r = 0; r < ofRack.length; r++) {
             members.add(new ArrayList<>());
-            rackShare[r] = quotas.ofRack(r);
+            rackShare[r] = fairShares.ofRack(r);
         }
         double[] share = new double[ofBroker.length];
         double[] load = new double[ofBroker.length];
         for (int b = 0; b < ofBroker.length; b++) {
-            if (quotas.isCounted(b)) {
+            if (fairShares.isCounted(b)) {
                 members.get(brokers.rack(b)).add(b);
-                share[b] = quotas.of(b);
+                share[b] = fairShares.of(b);
                 load[b] = brokers.loadWithOneMore(b);
                 rackLoad[brokers.rack(b)] += brokers.replicas(b);
                 rackCapacity[brokers.rack(b)] += brokers.capacity(b);
@@ -55,9 +55,9 @@ final class Targets {
         int left = total;
         List<Integer> fractional = new ArrayList<>();
         for (int i : who) {
-            target[i] = Quotas.floorOf(share[i]);
+            target[i] = FairShares.floorOf(share[i]);
             left -= target[i];
-            if (Quotas.ceilOf(share[i]) > target[i]) {
+            if (FairShares.ceilOf(share[i]) > target[i]) {
                 fractional.add(i);
             }
         }

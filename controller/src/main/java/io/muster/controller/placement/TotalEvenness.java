@@ -40,7 +40,7 @@ final class TotalEvenness {
         int[] held = new int[share.length];
         for (ReplicaMoves each : resources) {
             for (int b = 0; b < share.length; b++) {
-                share[b] += each.quotas().of(b);
+                share[b] += each.fairShares().of(b);
                 held[b] += each.table().replicas(b);
             }
         }
@@ -106,13 +106,13 @@ final class TotalEvenness {
             if (liveOnly && !brokers.isLive(from)) {
                 continue;
             }
-            boolean over = held[from] > Quotas.ceilOf(share[from]);
-            if (!over && held[from] <= Quotas.floorOf(share[from])) {
+            boolean over = held[from] > FairShares.ceilOf(share[from]);
+            if (!over && held[from] <= FairShares.floorOf(share[from])) {
                 continue;
             }
             for (int to = 0; to < held.length; to++) {
-                boolean under = held[to] < Quotas.floorOf(share[to]);
-                boolean room = held[to] < Quotas.ceilOf(share[to]);
+                boolean under = held[to] < FairShares.floorOf(share[to]);
+                boolean room = held[to] < FairShares.ceilOf(share[to]);
                 if (to == from || (liveOnly && !brokers.isLive(to)) || !(under || (over && room))) {
                     continue;
                 }

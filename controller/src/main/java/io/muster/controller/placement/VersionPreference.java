@@ -42,7 +42,7 @@ public final class VersionPreference {
                 && rollout.isOutgoing(brokers.broker(b))
                 && (isStopping(b)
                         || brokers.use(b) == BrokerUse.LEAVING
-                        || brokers.use(b) == BrokerUse.STANDBY
+                        || brokers.use(b) == BrokerUse.MAINTENANCE
                         || isReplaced(b));
     }
 

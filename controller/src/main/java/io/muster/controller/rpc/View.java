@@ -120,7 +120,7 @@ public final class View {
     public static PartitionInfo partition(Observation observation, PartitionState state) {
         PartitionInfo.Builder info = assignment(observation.image(), state);
         if (info.getReason().isEmpty()) {
-            info.setReason(observation.setbacks().leadFailures(state).reason());
+            info.setReason(observation.recentFailures().leadFailures(state).reason());
         }
         return info.setObserved(observation.status(state)).build();
     }

@@ -47,7 +47,7 @@ final class WaitReasons {
         for (Broker broker : image.brokers()) {
             BrokerStanding standing =
                     BrokerStanding.of(image, broker, state.resource().requiredTags());
-            if (PlacementRules.STANDARD.allow(Question.GET_REPLICA, standing)
+            if (PlacementRules.STANDARD.allow(Question.RECEIVE, standing)
                     && PlacementRules.STANDARD.allow(Question.LEAD, standing)) {
                 return true;
             }

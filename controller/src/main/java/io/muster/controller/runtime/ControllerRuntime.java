@@ -176,7 +176,7 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
 
     private DecisionContext decisionContext(MetadataImage image, long clockMs, int pieceBytes) {
         long nowNs = environment.nanoClock().getAsLong();
-        observed.setbacks().absorb(image, nowNs);
+        observed.recentFailures().absorb(image, nowNs);
         Observation observation = observe(image);
         boolean isNew = observed.termAgeNs(nowNs) < settings.now().liveness().sessionTimeoutNs();
         return new DecisionContext(clockMs, pieceBytes)

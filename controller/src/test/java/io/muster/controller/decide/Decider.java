@@ -17,7 +17,7 @@ import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.ReplicaId;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationRecord;
@@ -153,10 +153,10 @@ public final class Decider {
     }
 
     /** From now on these targets of moves cannot copy. */
-    public Setbacks stall(Set<ReplicaId> targets) {
-        return report(new Setbacks(
+    public RecentFailures stall(Set<ReplicaId> targets) {
+        return report(new RecentFailures(
                 1,
-                targets.stream().collect(Collectors.toMap(id -> id, id -> Setbacks.Stall.WAIT)),
+                targets.stream().collect(Collectors.toMap(id -> id, id -> RecentFailures.Stall.WAIT)),
                 Map.of(),
                 Map.of(),
                 Map.of(),
@@ -166,10 +166,10 @@ public final class Decider {
 
     /** From now on these slots have a long guarded action. */
     public void busy(Set<Integer> slots) {
-        report(new Setbacks(1, Map.of(), Map.of(), Map.of(), Map.of(), slots, Set.of()));
+        report(new RecentFailures(1, Map.of(), Map.of(), Map.of(), Map.of(), slots, Set.of()));
     }
 
-    private Setbacks report(Setbacks setbacks) {
+    private RecentFailures report(RecentFailures recentFailures) {
         evidence = new Evidence() {
             @Override
             public boolean isResponding(int broker) {
@@ -182,11 +182,11 @@ public final class Decider {
             }
 
             @Override
-            public Setbacks setbacks() {
-                return setbacks;
+            public RecentFailures recentFailures() {
+                return recentFailures;
             }
         };
-        return setbacks;
+        return recentFailures;
     }
 
     /** From now on decisions are made by these rules. */

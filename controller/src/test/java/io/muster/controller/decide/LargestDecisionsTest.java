@@ -142,7 +142,7 @@ class LargestDecisionsTest {
                     ChangeOptions options =
                             ChangeOptions.newBuilder().setRequestId("fence-it").build();
                     d.run(new AdminChange<>(new SetFence(fence), options, ChangeReply.class));
-                    assertThat(d.broker(one).isHeld()).isTrue();
+                    assertThat(d.broker(one).isFencedByOperator()).isTrue();
                     assertThat(d.image().answerTo("fence-it")).isPresent();
                     releaseAll(d, one);
                 },

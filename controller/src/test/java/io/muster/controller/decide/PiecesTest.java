@@ -131,7 +131,7 @@ class PiecesTest {
                 .singleElement()
                 .isEqualTo(decider.lastBatch());
         assertThat(reply.getOffset()).isEqualTo(decider.image().nextOffset() - 1);
-        assertThat(decider.broker(1).isHeld()).isTrue();
+        assertThat(decider.broker(1).isFencedByOperator()).isTrue();
         assertThat(decider.broker(1).losses().count()).isZero();
     }
 

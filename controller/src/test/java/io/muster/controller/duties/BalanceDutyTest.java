@@ -7,7 +7,7 @@ import io.muster.config.Settings;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.resource.CreateResource;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
@@ -26,7 +26,7 @@ class BalanceDutyTest {
     private final BalanceDuty duty = new BalanceDuty(
             new DutyCommands(queue),
             () -> settings,
-            () -> Setbacks.NONE,
+            () -> RecentFailures.NONE,
             new BalancePace(nowNs -> Map.of(), nowNs -> OptionalLong.empty(), 0),
             0);
 

@@ -9,7 +9,7 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.decide.suspicion.Suspicions;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
 import java.util.List;
@@ -127,9 +127,9 @@ class FailingWorkTest {
         c.leadDeadlineSeconds = 20;
         (isTimeout ? c.hungLead : c.failingLead).add(1);
         c.run(25);
-        assertThat(c.setbacks().avoids(1)).isTrue();
+        assertThat(c.recentFailures().avoids(1)).isTrue();
         c.succeedLate(1);
-        assertThat(c.setbacks().avoids(1)).isEqualTo(!isTimeout);
+        assertThat(c.recentFailures().avoids(1)).isEqualTo(!isTimeout);
     }
 
     @Test
@@ -161,7 +161,7 @@ class FailingWorkTest {
             @Override
             public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
                 Suspicions suspicions = new Suspicions(image, Parking.DEFAULTS, context.clockMs());
-                suspicions.strike(c.first(), died, epoch, "its process died", Setbacks.NONE);
+                suspicions.strike(c.first(), died, epoch, "its process died", RecentFailures.NONE);
                 return new Decision<>(
                         Decision.cause(CauseKind.LEAD_FAILED, Decision.actor(died), suspicions.summary()),
                         suspicions.records(),

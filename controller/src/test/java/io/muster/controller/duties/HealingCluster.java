@@ -18,7 +18,7 @@ import io.muster.controller.observed.DepartedBrokers;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.ReplicaId;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
@@ -83,7 +83,7 @@ final class HealingCluster {
     private final Map<ReplicaId, Integer> copied = new HashMap<>();
     private final Map<Long, Long> grantedMs = new HashMap<>();
     private ObservedStatus observed;
-    private SetbackDuty duty;
+    private StallDuty duty;
 
     HealingCluster(int brokers, int partitions, int replicas, StateKind kind) {
         this(Decider.cluster(brokers), partitions, replicas, kind);
@@ -125,7 +125,7 @@ final class HealingCluster {
                 new DepartedBrokers((image, broker) -> false),
                 decider.image(),
                 nowNs());
-        duty = new SetbackDuty(observed, this::settings, nowNs());
+        duty = new StallDuty(observed, this::settings, nowNs());
     }
 
     private DutySettings settings() {
@@ -137,8 +137,8 @@ final class HealingCluster {
         return decider.wallMs() * 1_000_000;
     }
 
-    Setbacks setbacks() {
-        return observed.setbacks().current();
+    RecentFailures recentFailures() {
+        return observed.recentFailures().current();
     }
 
     PartitionState first() {
@@ -228,7 +228,7 @@ final class HealingCluster {
     }
 
     void succeedLate(int id) {
-        observed.setbacks().report(id, List.of(), List.of(), true);
+        observed.recentFailures().report(id, List.of(), List.of(), true);
         run(1);
     }
 
@@ -248,7 +248,7 @@ final class HealingCluster {
         observed.ownerRequests().registered(id, null);
         decider.partitions().stream().filter(state -> state.concerns(id)).forEach(state -> work(id, state, beat));
         observed.publish(id, BrokerReport.empty(broker.epoch(), true, nowNs()).with(beat.build(), nowNs()));
-        observed.setbacks().report(id, beat.getFailedLeadsList(), beat.getBecameUnreadyList(), false);
+        observed.recentFailures().report(id, beat.getFailedLeadsList(), beat.getBecameUnreadyList(), false);
         decide(new ReportReady(id, broker.epoch(), beat.getBecameReadyList(), beat.getBecameUnreadyList()));
         decide(new ReportLeads(id, broker.epoch(), beat.getFailedLeadsList(), List.of(), Parking.DEFAULTS));
         decide(new ReportReleased(id, broker.epoch(), beat.getReleasedList()));
@@ -327,7 +327,7 @@ final class HealingCluster {
     }
 
     private void decide(Command<?> command) {
-        observed.setbacks().absorb(decider.image(), nowNs());
+        observed.recentFailures().absorb(decider.image(), nowNs());
         decider.reports(observed.observe(decider.image(), nowNs(), decider.wallMs()), CopyReports.ASSUMED);
         decider.run(command);
     }

@@ -347,7 +347,7 @@ class MoveProgressTest {
         one.kill(one.first().replica(1));
         one.run(65);
         assertThat(one.copiesStarted).isEqualTo(3);
-        assertThat(one.setbacks().trust()).hasSize(1);
+        assertThat(one.recentFailures().trust()).hasSize(1);
     }
 
     @ParameterizedTest
@@ -390,12 +390,12 @@ class MoveProgressTest {
         c.failingPrepare.add(5);
         c.failingLead.add(2);
         c.run(5);
-        assertThat(c.setbacks().stalls()).isNotEmpty();
+        assertThat(c.recentFailures().stalls()).isNotEmpty();
         c.decider.run(new DeleteResource(
                 DeleteResourceRequest.newBuilder().setName("orders").build()));
         c.run(1);
-        assertThat(c.setbacks().stalls()).isEmpty();
-        assertThat(c.setbacks().leads()).isEmpty();
+        assertThat(c.recentFailures().stalls()).isEmpty();
+        assertThat(c.recentFailures().leads()).isEmpty();
     }
 
     @ParameterizedTest

@@ -6,7 +6,7 @@ import io.muster.config.Settings;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.StartOperation;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.log.v1.OperationKind;
 import io.muster.rpc.v1.StartOperationRequest;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class OperationsDutyTest {
 
     private final CountingQueue queue = new CountingQueue(AdvanceOperations.class);
     private final OperationsDuty duty = new OperationsDuty(
-            new DutyCommands(queue), () -> DutySettings.of(Settings.DEFAULTS), () -> Setbacks.NONE, 0);
+            new DutyCommands(queue), () -> DutySettings.of(Settings.DEFAULTS), () -> RecentFailures.NONE, 0);
     private final Decider decider = Decider.cluster(3);
 
     private int roundsWithin(long ms) {

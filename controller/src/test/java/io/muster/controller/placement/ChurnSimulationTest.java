@@ -116,7 +116,7 @@ class ChurnSimulationTest {
                         .isZero();
             }
         }
-        Quotas quotas = new Quotas(
+        FairShares fairShares = new FairShares(
                 brokers,
                 new CapacityLeft(brokers, 0).share(counted),
                 counted,
@@ -124,7 +124,7 @@ class ChurnSimulationTest {
                 resource.replicationFactor());
         for (int p = 0; p < resource.partitions(); p++) {
             Set<Integer> inRack = new HashSet<>();
-            for (int i = 0; i < table.width() && quotas.perRack() == 1 && allLive; i++) {
+            for (int i = 0; i < table.width() && fairShares.perRack() == 1 && allLive; i++) {
                 assertThat(inRack.add(brokers.rack(table.at(p, i))))
                         .as("seed %d: %s/%d spreads over racks", seed, resource.name(), p)
                         .isTrue();
@@ -135,8 +135,8 @@ class ChurnSimulationTest {
                 assertThat(table.replicas(b))
                         .as(
                                 "seed %d: replicas of %s on %s, share %s",
-                                seed, resource.name(), brokers.broker(b), quotas.of(b))
-                        .isBetween(quotas.floor(b), quotas.ceil(b));
+                                seed, resource.name(), brokers.broker(b), fairShares.of(b))
+                        .isBetween(fairShares.floor(b), fairShares.ceil(b));
             }
         }
     }

@@ -36,11 +36,11 @@ class NewPlacementTest {
     void everyBrokerHoldsItsShareOfReplicasAndLeaders(int partitions, int replicas, int count, int racks) {
         BrokerIndex brokers = brokers(count, racks, 7);
         ReplicaTable table = place(brokers, partitions, replicas);
-        Quotas quotas = new Quotas(
+        FairShares fairShares = new FairShares(
                 brokers, new CapacityLeft(brokers, 0).share(all(brokers)), all(brokers), partitions, replicas);
-        LeaderOrder bands = new LeaderOrder(table, quotas);
+        LeaderOrder bands = new LeaderOrder(table, fairShares);
         for (int b = 0; b < brokers.size(); b++) {
-            assertThat(table.replicas(b)).isBetween(quotas.floor(b), quotas.ceil(b));
+            assertThat(table.replicas(b)).isBetween(fairShares.floor(b), fairShares.ceil(b));
             // One off where the replica sets allow no better.
             assertThat(table.firsts(b)).isBetween(bands.floor(b) - 1, bands.ceil(b) + 1);
         }
@@ -49,7 +49,7 @@ class NewPlacementTest {
             assertThat(Arrays.stream(ids).distinct().count()).isEqualTo(replicas);
             for (int i = 0; i < replicas; i++) {
                 assertThat(table.candidate(p, -1, table.at(p, i), 0).stayingInRackOf(table.at(p, i)))
-                        .isLessThanOrEqualTo(quotas.perRack());
+                        .isLessThanOrEqualTo(fairShares.perRack());
             }
         }
     }
@@ -127,8 +127,8 @@ class NewPlacementTest {
         for (int p = 0; p < 4; p++) {
             table.fill(p, seats, 2 * p);
         }
-        Quotas quotas = new Quotas(brokers, new double[] {1, 1, 1, 1}, all(brokers), 4, 2);
+        FairShares fairShares = new FairShares(brokers, new double[] {1, 1, 1, 1}, all(brokers), 4, 2);
 
-        assertThat(new LeaderOrder(table, quotas).even(10).toArray()).containsExactly(3, 2, 0);
+        assertThat(new LeaderOrder(table, fairShares).even(10).toArray()).containsExactly(3, 2, 0);
     }
 }

@@ -106,8 +106,8 @@ class PlacementRulesTest {
     @Test
     void eachRuleSaysWhyInASentence() {
         BrokerIndex brokers = new BrokerIndex(decider.image(), planted);
-        assertThat(brokers.objection(Question.GET_REPLICA, 0, Map.of())).isEmpty();
-        assertThat(brokers.objection(Question.GET_REPLICA, 0, Map.of("disk", "ssd")))
+        assertThat(brokers.objection(Question.RECEIVE, 0, Map.of())).isEmpty();
+        assertThat(brokers.objection(Question.RECEIVE, 0, Map.of("disk", "ssd")))
                 .isEqualTo("broker 1 does not carry the tags {disk=ssd}");
         assertThat(brokers.objection(Question.LEAD, 0, Map.of("disk", "ssd"))).isEmpty();
         assertThat(brokers.objection(Question.LEAD, 2, Map.of())).isEqualTo("broker 3 is out of the question");
@@ -128,12 +128,12 @@ class PlacementRulesTest {
         }
         BrokerIndex brokers = new BrokerIndex(oneRack.image(), PlacementRules.STANDARD);
         Candidate seated = new Candidate(brokers, new int[] {0}, 0, 1, -1, 0, 1, new int[0]);
-        assertThat(SeatRule.ONE_REPLICA.answer(seated)).isEqualTo(Answer.NO);
-        assertThat(SeatRule.ONE_REPLICA.sentence(seated)).isEqualTo("broker 1 has a replica of it already");
+        assertThat(ReplicaRule.ONE_REPLICA.answer(seated)).isEqualTo(Answer.NO);
+        assertThat(ReplicaRule.ONE_REPLICA.sentence(seated)).isEqualTo("broker 1 has a replica of it already");
         Candidate near = new Candidate(brokers, new int[] {0}, 0, 1, -1, 1, 1, new int[0]);
-        assertThat(SeatRule.RACK.answer(near)).isEqualTo(Answer.NO);
-        assertThat(SeatRule.RACK.sentence(near))
+        assertThat(ReplicaRule.RACK.answer(near)).isEqualTo(Answer.NO);
+        assertThat(ReplicaRule.RACK.sentence(near))
                 .isEqualTo("rack r0 of broker 2 would hold 2 of its replicas, the limit is 1");
-        assertThat(SeatRule.allAllow(near)).isFalse();
+        assertThat(ReplicaRule.allAllow(near)).isFalse();
     }
 }

@@ -78,7 +78,7 @@ class ResourcePoolsTest {
         create("a", 20, 1, 1);
         BrokerIndex brokers = new BrokerIndex(decider.image(), PlacementRules.STANDARD);
 
-        assertThat(new Seating(decider.image(), brokers, decider.partition("a7", 0)).share(1))
+        assertThat(new ReplicaPlacement(decider.image(), brokers, decider.partition("a7", 0)).share(1))
                 .isEqualTo("it has 10 replicas of a7 and small resources like it, and its fair share is 10");
     }
 }

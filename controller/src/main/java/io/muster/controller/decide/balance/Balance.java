@@ -72,7 +72,7 @@ public record Balance(
         Set<ReplacementDelay> delays = replacementDelay().all(image);
         for (Broker broker : image.brokers()) {
             if (broker.isFenced()
-                    && !ReplacementDelay.isSeenTo(image, broker)
+                    && !ReplacementDelay.isReplacementDeferred(image, broker)
                     && image.work(broker.id()).replicas() > 0) {
                 for (ReplacementDelay each : delays) {
                     due = each.isOver(image, broker, clockMs) ? due : Math.min(due, each.overFromMs(broker));

@@ -12,7 +12,7 @@ import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.ClusterPlan;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.MovePriority;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.PinRecord;
@@ -72,7 +72,7 @@ final class BalanceRound {
         this.policies = new PolicyRound(image, transitions);
         transitions.brokers().setAbsences(this::isAway);
         this.review = new MoveReview(image, transitions);
-        this.throttle = limits.throttle().with(transitions.brokers().setbacks());
+        this.throttle = limits.throttle().with(transitions.brokers().recentFailures());
         this.returns = new LeaderReturns(image, transitions, throttle);
         this.clockMs = context.clockMs();
         this.budget =
@@ -141,7 +141,7 @@ final class BalanceRound {
         for (Suspect suspect : image.suspects()) {
             plan.freeze(transitions.now(suspect.slot()));
         }
-        for (int slot : transitions.brokers().setbacks().leads().keySet()) {
+        for (int slot : transitions.brokers().recentFailures().leads().keySet()) {
             if (image.isUsed(slot)) {
                 plan.freeze(transitions.now(slot));
             }
@@ -170,7 +170,7 @@ final class BalanceRound {
 
     /** Evenness prefers the partitions that can be handed over now. */
     private void leaveBusy(ClusterPlan plan) {
-        for (int slot : transitions.brokers().setbacks().busy()) {
+        for (int slot : transitions.brokers().recentFailures().busy()) {
             hasLeftBusy |= !movesBusy && image.isUsed(slot) && plan.freeze(transitions.now(slot));
         }
     }
@@ -185,7 +185,7 @@ final class BalanceRound {
 
     /** An anchor that left without its busy follower would be apart from it for as long as the action runs. */
     private void leaveUnmovable(ClusterPlan plan) {
-        for (int slot : transitions.brokers().setbacks().busy()) {
+        for (int slot : transitions.brokers().recentFailures().busy()) {
             if (image.isUsed(slot)) {
                 PartitionState state = transitions.now(slot);
                 PartitionState anchor = transitions.anchor(state);
@@ -198,8 +198,8 @@ final class BalanceRound {
 
     /** The verdict on a cancelled replacement lasts until a sample finds its target gone. It would cancel a new move to that target too. */
     private void leaveCancelled(ClusterPlan plan) {
-        transitions.brokers().setbacks().stalls().forEach((id, stall) -> {
-            if (stall == Setbacks.Stall.CANCEL && image.isUsed(id.slot())) {
+        transitions.brokers().recentFailures().stalls().forEach((id, stall) -> {
+            if (stall == RecentFailures.Stall.CANCEL && image.isUsed(id.slot())) {
                 plan.freeze(transitions.now(id.slot()));
             }
         });
@@ -248,18 +248,18 @@ final class BalanceRound {
      * avoidance of the brokers that it has tried, so a partition that always fails does not stop balancing.
      */
     private boolean isWorkSearchingForABroker() {
-        Setbacks setbacks = transitions.brokers().setbacks();
-        return setbacks.leads().entrySet().stream()
+        RecentFailures recentFailures = transitions.brokers().recentFailures();
+        return recentFailures.leads().entrySet().stream()
                 .anyMatch(failed -> image.isUsed(failed.getKey())
                         && image.partitionAt(failed.getKey()).resource().stateKind() != StateKind.STATE_DURABLE
-                        && failed.getValue().brokers().stream().anyMatch(setbacks::avoids));
+                        && failed.getValue().brokers().stream().anyMatch(recentFailures::avoids));
     }
 
     private boolean isAdvancingRepair(PartitionState state) {
         return state.leader() != PartitionState.NONE
                 && Arrays.stream(state.brokersIn(state.removingMask())).anyMatch(id -> isLostDurableReplica(state, id))
                 && Arrays.stream(state.brokersIn(state.addingMask() & ~state.readyMask()))
-                        .anyMatch(id -> transitions.brokers().setbacks().stall(state, id) == null);
+                        .anyMatch(id -> transitions.brokers().recentFailures().stall(state, id) == null);
     }
 
     private boolean isLostDurableReplica(PartitionState state, int id) {
@@ -288,8 +288,8 @@ final class BalanceRound {
 
     /** Replicas that do not recover on a running broker get another one. */
     private void replaceFailed(ClusterPlan plan) {
-        transitions.brokers().setbacks().stalls().forEach((id, stall) -> {
-            if (stall == Setbacks.Stall.REPLACE && plan.hasRoom() && image.isUsed(id.slot())) {
+        transitions.brokers().recentFailures().stalls().forEach((id, stall) -> {
+            if (stall == RecentFailures.Stall.REPLACE && plan.hasRoom() && image.isUsed(id.slot())) {
                 PartitionState state = transitions.now(id.slot());
                 if (state.hasReplica(id.broker())
                         && !state.isReady(id.broker())
@@ -355,7 +355,7 @@ final class BalanceRound {
             }
             PartitionState state = transitions.now(reorder.slot());
             int[] ids = reorder.replicas().stream().mapToInt(Integer::intValue).toArray();
-            transitions.put(state.edit().replicas(ids).build());
+            transitions.moves().reorder(state, ids);
             reordered++;
         }
         for (ClusterPlan.Move move : plan.moves()) {
@@ -364,14 +364,10 @@ final class BalanceRound {
             }
             // The new replica takes the room that the plan has reserved.
             transitions.brokers().reserve(transitions.brokers().indexOf(move.to()), -1);
-            PartitionEdit edit = transitions.now(move.slot()).edit().addReplica(move.to());
+            transitions.moves().start(transitions.now(move.slot()), move.from(), move.to());
             if (move.from() == PartitionState.NONE) {
-                transitions.settle(edit.build());
                 added++;
-                continue;
-            }
-            transitions.settle(edit.removing(move.from(), true).build());
-            if (replaced < replacements) {
+            } else if (replaced < replacements) {
                 replaced++;
             } else {
                 moved++;

@@ -1,7 +1,6 @@
 package io.muster.controller.decide.balance;
 
 import io.muster.controller.decide.handover.PartitionTransitions;
-import io.muster.controller.decide.handover.PlannedMove;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.MoveBudget;
@@ -60,9 +59,7 @@ final class ColocationRound {
         if (wanted.equals(held)) {
             lead(state, anchor);
         } else if (wanted.size() == held.size() && held.containsAll(wanted)) {
-            transitions.put(state.edit()
-                    .replicas(wanted.stream().mapToInt(Integer::intValue).toArray())
-                    .build());
+            transitions.moves().reorder(state, wanted.stream().mapToInt(Integer::intValue).toArray());
             followed++;
         } else if (budget.hasRoom()) {
             move(state, held, wanted);
@@ -74,7 +71,7 @@ final class ColocationRound {
         BrokerIndex brokers = transitions.brokers();
         return (image.suspect(state.slot()).isEmpty()
                         && !transitions.handOvers().isBusyAndCannotBeAsked(state)
-                        && brokers.setbacks().leadFailures(state).brokers().isEmpty())
+                        && brokers.recentFailures().leadFailures(state).brokers().isEmpty())
                 || held.stream()
                         .anyMatch(id ->
                                 BalanceRound.isLeaving(brokers, brokers.indexOf(id)) || brokers.isLost(state, id));
@@ -119,7 +116,7 @@ final class ColocationRound {
         budget.take();
         followed++;
         coming.forEach(id -> brokers.addReplica(brokers.indexOf(id), 1));
-        transitions.settle(PlannedMove.to(state, inOneMove(held, wanted)));
+        transitions.moves().start(state, inOneMove(held, wanted));
     }
 
     /** {@code wanted}, with some of the replicas that are to go if there would be too many on the way. */

@@ -3,7 +3,7 @@ package io.muster.controller.decide.balance;
 import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.placement.Owners;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 
@@ -44,8 +44,8 @@ final class LeaderReturns {
     }
 
     private boolean isTrusted(PartitionState state, int to) {
-        Setbacks setbacks = transitions.brokers().setbacks();
-        return setbacks.admitsOptionalWork(to) && setbacks.trustsToLead(state, to);
+        RecentFailures recentFailures = transitions.brokers().recentFailures();
+        return recentFailures.admitsOptionalWork(to) && recentFailures.trustsToLead(state, to);
     }
 
     private boolean hasTime(int broker) {

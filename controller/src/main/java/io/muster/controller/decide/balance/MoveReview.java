@@ -9,8 +9,8 @@ import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.ReplicaId;
-import io.muster.controller.placement.Setbacks;
-import io.muster.controller.placement.Setbacks.Stall;
+import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.RecentFailures.Stall;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
@@ -64,14 +64,13 @@ final class MoveReview {
      * and leaves in place of a source once enough other copies are ready.
      */
     private void reviewCopied(PartitionState state, int target) {
-        if (!state.isReady(target) && brokers.setbacks().stall(state, target) == Stall.REDIRECT) {
-            PartitionEdit edit = state.edit().adding(target, false);
-            Arrays.stream(state.brokersIn(state.removingMask()))
+        if (!state.isReady(target) && brokers.recentFailures().stall(state, target) == Stall.REDIRECT) {
+            int source = Arrays.stream(state.brokersIn(state.removingMask()))
                     .filter(id -> !brokers.isLost(state, id))
                     .boxed()
                     .max(Comparator.comparing(state::isReady).thenComparing(brokers::isLiveId))
-                    .ifPresent(source -> edit.removing(source, false).removing(target, true));
-            transitions.put(edit.build());
+                    .orElse(PartitionState.NONE);
+            transitions.moves().reverse(state, target, source);
         }
     }
 
@@ -103,16 +102,15 @@ final class MoveReview {
             return;
         }
         OptionalInt lost = lostReplica(state);
-        PartitionEdit edit = state.edit().removing(running.getAsInt(), false);
         if (state.finalReplicaCount() < state.resource().replicationFactor()) {
-            transitions.settle(edit.build());
+            transitions.moves().keepSource(state, running.getAsInt(), PartitionState.NONE);
         } else if (lost.isPresent()) {
-            transitions.settle(edit.removing(lost.getAsInt(), true).build());
+            transitions.moves().keepSource(state, running.getAsInt(), lost.getAsInt());
         }
     }
 
     private void review(PartitionState state, int target) {
-        Stall stall = brokers.setbacks().stall(state, target);
+        Stall stall = brokers.recentFailures().stall(state, target);
         boolean isOptional = MovePriority.of(state, brokers) == MovePriority.BALANCE;
         if (BalanceRound.isLeaving(brokers, brokers.indexOf(target))
                 || brokers.isBeingReplaced(target)
@@ -164,36 +162,16 @@ final class MoveReview {
             return;
         }
         if (!isTarget) { // the move already has its place in the budget
-            transitions.settle(
-                    state.edit().addReplica(next).removing(from, true).build());
+            transitions.moves().start(state, from, next);
         } else if (budget.begin(state, PartitionState.NONE, next)) {
-            transitions.settle(state.edit().dropReplica(from).addReplica(next).build());
+            transitions.moves().redirect(state, from, next);
             abandonedTargets.add(from);
             redirected++;
-            changeSourceIfSuspect(transitions.now(state.slot()));
+            int source = transitions.elections().otherCopySource(transitions.now(state.slot()));
+            if (source != PartitionState.NONE) {
+                transitions.grants().revoke(transitions.now(state.slot()), source);
+            }
         }
-    }
-
-    /**
-     * Two stalled replicas point to the leader's link: this target, and an earlier one or an eligible replica. Below the minimum there are
-     * no writes, so the leader cannot detect that itself.
-     */
-    private void changeSourceIfSuspect(PartitionState state) {
-        if (!state.isBelowMinReady() || state.leader() == PartitionState.NONE) {
-            return;
-        }
-        Setbacks setbacks = brokers.setbacks();
-        boolean isSecondTarget =
-                !setbacks.triedTargets().getOrDefault(state.slot(), List.of()).isEmpty();
-        IntStream successors = state.readyCount() > 1
-                ? Arrays.stream(state.readyBrokers()).filter(id -> isSecondTarget && setbacks.trustsToLead(state, id))
-                : Arrays.stream(state.brokersIn(state.eligibleMask()))
-                        .filter(id -> setbacks.stall(state, id) != null
-                                && !setbacks.leadFailures(state).brokers().contains(id));
-        successors
-                .filter(id -> id != state.leader() && brokers.mayLead(state, id))
-                .findFirst()
-                .ifPresent(id -> transitions.grants().revoke(state, id));
     }
 
     /** For the history; empty if no move has lost its target. */

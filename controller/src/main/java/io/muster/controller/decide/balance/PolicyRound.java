@@ -65,16 +65,11 @@ final class PolicyRound {
             }
             while (state.replicaCount() > state.resource().replicationFactor()) {
                 int id = worst(state);
-                if (id == PartitionState.NONE) {
-                    break; // nobody has shown yet which replica has the data
-                }
-                PartitionState smaller = state.edit().dropReplica(id).build();
-                if (!transitions.allowsDrops(state, smaller)) {
-                    break;
+                if (id == PartitionState.NONE || !transitions.moves().drop(state, id)) {
+                    break; // the brokers have not confirmed yet which replicas have the data
                 }
                 held(state.resource())[transitions.brokers().indexOf(id)]--;
-                state = smaller;
-                transitions.put(state);
+                state = transitions.now(state.slot());
                 dropped++;
             }
         }

@@ -45,7 +45,7 @@ public record ReplacementDelay(long ms) {
     /** True if the place of the broker is given to others: it has been away for so long, or is to go. */
     public boolean isOver(MetadataImage image, Broker broker, long clockMs) {
         return broker.isFenced()
-                && !isSeenTo(image, broker)
+                && !isReplacementDeferred(image, broker)
                 && (BrokerUse.of(image, broker) == BrokerUse.LEAVING
                         || isReplacedNow(image, broker)
                         || clockMs >= overFromMs(broker));
@@ -65,7 +65,7 @@ public record ReplacementDelay(long ms) {
     }
 
     /** A broker in maintenance is not replaced before that ends, and one that has a successor is replaced by that. */
-    static boolean isSeenTo(MetadataImage image, Broker broker) {
+    static boolean isReplacementDeferred(MetadataImage image, Broker broker) {
         return image.operations()
                 .openOn(broker.id())
                 .filter(operation -> operation.getKind() == OperationKind.MAINTENANCE

@@ -1,6 +1,6 @@
 package io.muster.controller.decide.balance;
 
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -33,10 +33,10 @@ public record Throttle(int changesMax, Map<Integer, Integer> byBroker, boolean p
     }
 
     /** These limits, and one change at a time for each broker on probation. */
-    Throttle with(Setbacks setbacks) {
+    Throttle with(RecentFailures recentFailures) {
         Map<Integer, Integer> limits = new HashMap<>(byBroker);
-        setbacks.trust().forEach((broker, trust) -> {
-            if (trust == Setbacks.Trust.PROBATION) {
+        recentFailures.trust().forEach((broker, trust) -> {
+            if (trust == RecentFailures.Trust.PROBATION) {
                 limits.merge(broker, 1, Math::min);
             }
         });

@@ -2,7 +2,7 @@ package io.muster.controller.decide.handover;
 
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.LeaderChoice;
+import io.muster.controller.placement.Elections;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
 import java.util.Arrays;
@@ -17,7 +17,7 @@ import java.util.Arrays;
  * the first has. After that, each decision gives away only a share, so that the few that live are not overrun; brokers that come
  * back meanwhile find the rest of their work. Not thread-safe; lives for one decision.
  */
-final class Adoption implements LeaderChoice.Adopter {
+final class Adoption {
     /** Those that die together are noticed within this time, milliseconds. */
     static final long LOSS_SETTLES_MS = 1000;
     /** The brokers of a cluster that is started come within this time after the first, milliseconds. */
@@ -33,8 +33,7 @@ final class Adoption implements LeaderChoice.Adopter {
         this.clockMs = clockMs;
     }
 
-    @Override
-    public boolean hasRoom() {
+    boolean hasRoom() {
         if (!isCounted) {
             isCounted = true;
             left = count();
@@ -78,35 +77,35 @@ final class Adoption implements LeaderChoice.Adopter {
     }
 
     /**
-     * Gives the seat of a replica that is gone to {@code broker}: one in its own rack, or else the last, so that racks stay as far
+     * Gives the replica of a replica that is gone to {@code broker}: one in its own rack, or else the last, so that racks stay as far
      * apart as they were and the preferred replica stays where it can be. A move that was under way ends.
      */
     void take(PartitionEdit edit, PartitionState s, int broker) {
         left--;
-        int[] seats = Arrays.stream(s.replicas()).filter(id -> !s.isAdding(id)).toArray();
-        if (seats.length == 0 || LeaderChoice.isExclusive(s)) {
+        int[] assigned = Arrays.stream(s.replicas()).filter(id -> !s.isAdding(id)).toArray();
+        if (assigned.length == 0 || Elections.isExclusive(s)) {
             edit.replicas(broker);
         } else {
-            seats[seat(seats, broker)] = broker;
-            edit.replicas(seats);
-            for (int id : seats) {
+            assigned[replacedIndex(assigned, broker)] = broker;
+            edit.replicas(assigned);
+            for (int id : assigned) {
                 edit.removing(id, false);
             }
         }
         brokers.addReplica(brokers.indexOf(broker), 1);
     }
 
-    private int seat(int[] seats, int broker) {
+    private int replacedIndex(int[] assigned, int broker) {
         int last = -1;
-        for (int i = seats.length - 1; i >= 0; i--) {
-            if (brokers.isLiveId(seats[i])) {
+        for (int i = assigned.length - 1; i >= 0; i--) {
+            if (brokers.isLiveId(assigned[i])) {
                 continue;
             }
-            if (brokers.isSameRack(seats[i], broker)) {
+            if (brokers.isSameRack(assigned[i], broker)) {
                 return i;
             }
             last = last < 0 ? i : last;
         }
-        return last < 0 ? seats.length - 1 : last;
+        return last < 0 ? assigned.length - 1 : last;
     }
 }

@@ -41,7 +41,7 @@ public record CancelHandOver(long resourceId, int partition, long leaderEpoch) i
         int owner = state.releasing();
         if (!image.mayBeLed(state)
                 || !state.isReady(owner)
-                || !transitions.brokers().mayLeadInNeed(state, owner)) {
+                || !transitions.brokers().mayLeadAsLastResort(state, owner)) {
             return Decision.nothing(false);
         }
         PartitionState kept = transitions

@@ -55,7 +55,7 @@ public final class Candidates {
     int best(PartitionTransitions transitions, PartitionState state) {
         return bySlot.getOrDefault(state.slot(), List.of()).stream()
                 .filter(report ->
-                        report.hasPosition() && transitions.brokers().mayLeadInNeed(state, report.getBrokerId()))
+                        report.hasPosition() && transitions.brokers().mayLeadAsLastResort(state, report.getBrokerId()))
                 .mapToInt(ReplicaPosition::getBrokerId)
                 .findFirst()
                 .orElseGet(() -> transitions.lostCopies().bestRemaining(state));

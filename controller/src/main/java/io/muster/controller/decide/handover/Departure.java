@@ -1,5 +1,7 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.placement.Elections;
+import io.muster.controller.placement.Election;
 import io.muster.controller.placement.Blocker;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.MetadataImage;
@@ -20,12 +22,14 @@ public final class Departure {
     private final MetadataImage image;
     private final PartitionTransitions transitions;
     private final Grants grants;
+    private final Elections elections;
     private final int broker;
 
     public Departure(PartitionTransitions transitions, int broker) {
         this.image = transitions.image();
         this.transitions = transitions;
         this.grants = transitions.grants();
+        this.elections = transitions.elections();
         this.broker = broker;
         transitions.exclude(broker);
     }
@@ -122,10 +126,10 @@ public final class Departure {
         PrimitiveIterator.OfInt slots = image.work(broker).iterator();
         while (slots.hasNext()) {
             PartitionState now = transitions.now(slots.nextInt());
-            if (now.leader() == broker && grants.hasSuccessor(now)) {
+            if (now.leader() == broker && elections.hasSuccessor(now)) {
                 busy = true;
                 // A move can take long, so it is awaited only if it brings the successor.
-                boolean waits = now.isMoving() && grants.choice().readyAndFree(now, broker) == PartitionState.NONE;
+                boolean waits = now.isMoving() && elections.elect(Election.PLANNED, now, broker) == PartitionState.NONE;
                 if (room > 0 && !transitions.isFull() && !waits) {
                     startHandOver(now);
                     room -= transitions.now(now.slot()).equals(now) ? 0 : 1;
@@ -181,14 +185,14 @@ public final class Departure {
         } else if (releases && owner != FormerOwner.MAY_STILL_ACT && !declined) {
             grants.grant(s, edit.releasing(PartitionState.NONE), id);
         } else if (s.target() == id) {
-            edit.target(grants.choose(s, id));
+            edit.target(elections.successor(s, id));
         }
         transitions.settle(edit.build());
     }
 
     /**
      * The leader wants to leave. A ready replica gets the partition at once. An exclusive partition has none: another broker
-     * becomes one first, so that nobody waits while it warms up; {@link MoveSteps} goes on when it is ready. A replica that is
+     * becomes one first, so that nobody waits while it warms up; {@link Moves} goes on when it is ready. A replica that is
      * being made ready already is waited for, too.
      */
     private void startHandOver(PartitionState state) {
@@ -202,15 +206,15 @@ public final class Departure {
         // A replica that was being added for a move that has lost its goal would be one too many beside a new one.
         PartitionState s = transitions.moves().withoutLostTargets(state);
         int leader = s.leader();
-        if (grants.choice().awaitsIncomingHost(s)) {
+        if (elections.awaitsIncomingHost(s)) {
             return;
         }
-        int incoming = s.isMoving() ? PartitionState.NONE : grants.choice().incomingHost(s);
-        int next = grants.choice().successor(s, leader);
+        int incoming = s.isMoving() ? PartitionState.NONE : elections.incomingHost(s);
+        int next = elections.elect(Election.WARM_UP, s, leader);
         if (incoming != PartitionState.NONE && !isTied(s)) {
             prepare(s, incoming);
-        } else if (grants.choice().ready(s, leader) != PartitionState.NONE || next == PartitionState.NONE) {
-            int target = grants.choose(s, leader);
+        } else if (elections.elect(Election.CLEAN, s, leader) != PartitionState.NONE || next == PartitionState.NONE) {
+            int target = elections.successor(s, leader);
             if (transitions.handOvers().admit(s, target)) {
                 grants.revoke(s, target);
             }
@@ -222,7 +226,7 @@ public final class Departure {
     private void prepare(PartitionState s, int next) {
         transitions.tally().preparing();
         transitions.brokers().addReplica(transitions.brokers().indexOf(next), 1);
-        transitions.settle(s.edit().addReplica(next).removing(s.leader(), true).build());
+        transitions.moves().start(s, s.leader(), next);
     }
 
     /** True if a pin or a co-location decides where the partition's replicas are. */

@@ -1,11 +1,12 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.placement.Election;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.LeaderChoice;
+import io.muster.controller.placement.Elections;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
@@ -19,27 +20,21 @@ import java.util.PrimitiveIterator;
  */
 public final class Grants {
     private final PartitionTransitions transitions;
-    private final LeaderChoice choice;
+    private final Elections elections;
     private final Adoption adoption;
-    private final FencingHold hold;
     private final MetadataImage image;
     private final BrokerIndex brokers;
     private final ChangeTally tally;
     private final BitSet parkedNow = new BitSet();
     private final BitSet releasedNow = new BitSet();
 
-    Grants(PartitionTransitions transitions, LeaderChoice choice, Adoption adoption, FencingHold hold) {
+    Grants(PartitionTransitions transitions, Adoption adoption) {
         this.transitions = transitions;
-        this.choice = choice;
+        this.elections = transitions.elections();
         this.adoption = adoption;
-        this.hold = hold;
         this.image = transitions.image();
         this.brokers = transitions.brokers();
         this.tally = transitions.tally();
-    }
-
-    LeaderChoice choice() {
-        return choice;
     }
 
     /** Takes leadership back so that {@code target} can have it next, or whoever is best if that is {@link PartitionState#NONE}. */
@@ -50,13 +45,18 @@ public final class Grants {
 
     PartitionEdit revoke(PartitionState s, PartitionEdit edit, int target) {
         tally.revoked();
-        int next = target != NONE ? target : choose(s, s.leader());
+        int next = target != NONE ? target : elections.successor(s, s.leader());
         int index = brokers.indexOf(next);
         if (index >= 0) {
             // Counted now, so that the partitions of one decision spread; what is granted later is not counted twice.
             brokers.addLeader(index, 1);
         }
         return edit.leader(NONE).releasing(s.leader()).target(next);
+    }
+
+    /** Changes the broker that leads when the hand-over in progress ends. */
+    void retarget(PartitionState s, int target) {
+        transitions.put(s.edit().target(target).build());
     }
 
     /** Takes leadership back and gives it to nobody until the partition is released. */
@@ -87,15 +87,15 @@ public final class Grants {
                 || (image.isParked(s.slot()) && !releasedNow.get(s.slot()));
     }
 
-    /** The last owner has released, or its lease is over: grants to the target, or to who can lead instead. */
+    /** The last owner has released, or its lease is over: grants the partition to the target, or to another candidate. */
     void released(PartitionState s) {
         transitions.settle(grant(s, s.edit().releasing(NONE), s.releasing()).build());
     }
 
     /**
-     * Grants what nobody leads or releases, as of this decision; false if it is full before all was looked at.
+     * Elects leaders for leaderless partitions. Returns false if the batch is full first.
      *
-     * @param unreadyToo also to replicas that live and are not ready
+     * @param unreadyToo also elects stateless replicas that are not ready
      */
     public boolean grantLeaderless(boolean unreadyToo) {
         PrimitiveIterator.OfInt leaderless = image.sets().leaderless();
@@ -111,7 +111,7 @@ public final class Grants {
         return true;
     }
 
-    /** Grants a partition that nobody leads or releases. True if somebody can lead it. */
+    /** Elects a leader for a leaderless partition. Returns false if there is no candidate. */
     boolean grantLeaderless(PartitionState s, boolean unreadyToo) {
         if (isParked(s)) {
             return false;
@@ -124,15 +124,15 @@ public final class Grants {
         if (blocker == Blocker.UNCONFIRMED) {
             return grantRestored(s);
         }
-        int next = choice.ready(s);
+        int next = elections.elect(Election.CLEAN, s, NONE);
         if (next == NONE && (unreadyToo || noReplicaMayLead(s))) {
-            next = choice.unready(s, NONE);
+            next = elections.elect(Election.STATELESS, s, NONE);
         }
         if (next == NONE && blocker != Blocker.NONE && transitions.lostCopies().recover(s)) {
             return true;
         }
         if (next == NONE) {
-            next = unclean(s, NONE);
+            next = elections.byUncleanPolicy(s, NONE);
         }
         if (next == NONE) {
             return false;
@@ -148,7 +148,7 @@ public final class Grants {
             NewestCopy.Choice newest = transitions.newestCopy().afterRestore(s);
             next = newest.doubt().isEmpty() ? newest.broker() : NONE;
         }
-        if (next == NONE || !brokers.mayLeadInNeed(s, next)) {
+        if (next == NONE || !brokers.mayLeadAsLastResort(s, next)) {
             return false;
         }
         grantTo(transitions.lostCopies().choose(s, next), next);
@@ -160,11 +160,6 @@ public final class Grants {
         if (!isParked(s)) {
             transitions.settle(give(s, s.edit(), next).build());
         }
-    }
-
-    /** The winner of an unclean election by policy. There is none during a fencing hold, because the data may be back soon. */
-    int unclean(PartitionState s, int except) {
-        return hold.isActive() ? NONE : choice.unclean(s, except);
     }
 
     /** True if the partition has no state, no owner and no replica that may lead, and another broker may adopt it now. */
@@ -191,23 +186,10 @@ public final class Grants {
         if (isParked(s)) {
             return edit.leader(NONE).target(NONE);
         }
-        int next = mayLead(s, s.target(), except) ? s.target() : NONE;
-        boolean hasFailed = brokers.setbacks().hasLastLeaderFailed(s);
-        if (next == NONE) {
-            next = hasFailed ? choice.afterFailure(s, except) : choice.ready(s, except);
-        }
-        if (hasFailed && next != NONE && s.resource().isReplicated() && s.isReady(except)) {
+        int next = elections.afterRelease(s, except);
+        boolean replacesFailed = next != NONE && next != except && brokers.recentFailures().hasLastLeaderFailed(s);
+        if (replacesFailed && s.resource().isReplicated() && s.isReady(except)) {
             edit.ready(except, false); // or its successor's writes would wait for it until the lag time is over
-        }
-        if (next == NONE && s.isReady(except) && brokers.mayLeadInNeed(s, except)) {
-            // The owner gave it back for somebody who is gone since; it is ready and may have it again.
-            next = except;
-        }
-        if (next == NONE) {
-            next = choice.unready(s, except);
-        }
-        if (next == NONE) {
-            next = unclean(s, except);
         }
         if (next == NONE) {
             tally.ownerless();
@@ -229,36 +211,10 @@ public final class Grants {
         return edit.ready(next, true).leader(next).target(NONE);
     }
 
-    /** Who is to lead after {@code except}: the best ready replica, else who can lead without. */
-    int choose(PartitionState s, int except) {
-        if (brokers.setbacks().hasLastLeaderFailed(s)) {
-            return choice.afterFailure(s, except);
-        }
-        int next = choice.ready(s, except);
-        return next != NONE ? next : choice.unready(s, except);
-    }
-
-    /** True if another broker could lead what its leader cannot serve, and the backoff allows trying it now. */
-    public boolean mayRetryElsewhere(PartitionState s) {
-        return brokers.setbacks().leadFailures(s).isDue() && choice.afterFailure(s, s.leader()) != NONE;
-    }
-
-    boolean mayLead(PartitionState s, int broker, int except) {
-        if (broker == NONE || broker == except || !brokers.mayLead(s, broker)) {
-            return false;
-        }
-        return s.hasReplica(broker) ? s.isReady(broker) : choice.mayTake(s, broker, except);
-    }
-
     void count(int id, int by) {
         int index = brokers.indexOf(id);
         if (index >= 0) {
             brokers.addLeader(index, by);
         }
-    }
-
-    /** True if a broker that may lead can follow the partition's leader, at once or when it is ready. */
-    public boolean hasSuccessor(PartitionState s) {
-        return choice.readyAndFree(s, s.leader()) != NONE || choice.successor(s, s.leader()) != NONE;
     }
 }

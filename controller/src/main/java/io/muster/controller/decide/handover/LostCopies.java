@@ -1,9 +1,10 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.placement.Election;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.LeaderChoice;
+import io.muster.controller.placement.Elections;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
@@ -14,12 +15,10 @@ import io.muster.metadata.image.PartitionState;
  */
 final class LostCopies {
     private final PartitionTransitions transitions;
-    private final LeaderChoice choice;
     private final Adoption adoption;
 
-    LostCopies(PartitionTransitions transitions, LeaderChoice choice, Adoption adoption) {
+    LostCopies(PartitionTransitions transitions, Adoption adoption) {
         this.transitions = transitions;
-        this.choice = choice;
         this.adoption = adoption;
     }
 
@@ -70,7 +69,7 @@ final class LostCopies {
     boolean unready(PartitionState s, int id) {
         if (s.dependsOn(id)
                 && (s.leader() != id
-                        || (choice.ready(s, id) == NONE && transitions.grants().unclean(s, id) == NONE))) {
+                        || (transitions.elections().elect(Election.CLEAN, s, id) == NONE && transitions.elections().byUncleanPolicy(s, id) == NONE))) {
             return false;
         }
         if (s.leader() == id) {
@@ -83,7 +82,7 @@ final class LostCopies {
 
     /** The broker for an unclean election in which the operator names none; {@link PartitionState#NONE} if none may lead. */
     int bestRemaining(PartitionState s) {
-        return choice.withoutData(s);
+        return transitions.elections().elect(Election.DATA_LOSS, s, NONE);
     }
 
     /**
@@ -140,7 +139,7 @@ final class LostCopies {
         RestartElection.Winners winners = election.of(s, last);
         PartitionEdit candidates = clearReady(s, s.edit());
         winners.brokers().forEach(id -> candidates.ready(id, true));
-        int next = choice.ready(candidates.build());
+        int next = transitions.elections().elect(Election.CLEAN, candidates.build(), NONE);
         if (next == NONE) {
             return false;
         }

@@ -84,9 +84,8 @@ public record MoveLeader(MovePartitionRequest request) implements AdminCommand<C
                         ? "its replica is not ready yet; try again when it is"
                         : blocker.explain(before));
         check(!before.isRemoving(to.id()), what, to, "its replica is about to be removed");
-        PartitionState preferred =
-                before.edit().replicas(inFront(before.replicas(), to.id())).build();
-        String sentence = handOver(transitions, preferred, to.id(), what);
+        transitions.moves().reorder(before, inFront(before.replicas(), to.id()));
+        String sentence = handOver(transitions, transitions.now(before.slot()), to.id(), what);
         return OperatorDecision.of(sentence, transitions.records());
     }
 
@@ -96,11 +95,11 @@ public record MoveLeader(MovePartitionRequest request) implements AdminCommand<C
             return "Broker " + preferred.leader() + " hands " + what + " over to broker " + to;
         }
         if (preferred.isHandingOver()) {
-            transitions.put(preferred.edit().target(to).build());
+            transitions.grants().retarget(preferred, to);
             return "Broker " + to + " gets " + what + " as soon as broker " + preferred.releasing()
                     + " has released it";
         }
-        transitions.settle(preferred.edit().leader(to).target(NONE).build());
+        transitions.grants().grantTo(preferred, to);
         return "Broker " + to + " leads " + what + ", which had no leader";
     }
 

@@ -84,7 +84,7 @@ final class NewestCopy {
                 .stream()
                         .max(age.thenComparing(copy -> copy.report().getPresence() == Presence.STORED)
                                 .thenComparing(copy -> byPosition || state.isReady(copy.broker()))
-                                .thenComparing(copy -> brokers.mayLeadInNeed(state, copy.broker()))
+                                .thenComparing(copy -> brokers.mayLeadAsLastResort(state, copy.broker()))
                                 .thenComparing(copy -> brokers.mayLead(state, copy.broker())))
                         .orElse(null);
         String doubt = missingReports(state, all);

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.placement.Neighbours;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.Attribution;
@@ -8,7 +9,7 @@ import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Evidence;
-import io.muster.controller.placement.LeaderChoice;
+import io.muster.controller.placement.Elections;
 import io.muster.log.v1.PassedOverRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
@@ -22,7 +23,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partition changes of one decision, and the safety rules that each of them passes. {@link Grants}, {@link MoveSteps}, {@link Departure}
+ * The partition changes of one decision, and the safety rules that each of them passes. {@link Grants}, {@link Moves}, {@link Departure}
  * and {@link LostCopies} make the changes. Not thread-safe; lives for one decision.
  */
 public final class PartitionTransitions {
@@ -31,9 +32,10 @@ public final class PartitionTransitions {
     private final MetadataImage image;
     private final DecisionContext context;
     private final Grants grants;
-    private final MoveSteps moves;
+    private final Moves moves;
     private final PlannedHandOvers handOvers;
-    private final Neighbourhood neighbours;
+    private final Neighbours neighbours;
+    private final Elections elections;
     private final LostCopies lostCopies;
     private final ChangeTally tally = new ChangeTally();
 
@@ -47,17 +49,17 @@ public final class PartitionTransitions {
         this.image = image;
         this.context = context;
         this.brokers = new BrokerIndex(image, context.rules());
-        brokers.setSetbacks(context.evidence().setbacks());
+        brokers.setRecentFailures(context.evidence().recentFailures());
         this.silent = new TreeSet<>(context.hold().excluded());
         silent.forEach(id -> brokers.setLive(id, false));
         this.changes = new PartitionChanges(image);
         Adoption adoption = new Adoption(brokers, context.clockMs());
-        this.neighbours = new Neighbourhood(image, changes);
-        LeaderChoice choice = new LeaderChoice(image, brokers, adoption, neighbours);
-        this.grants = new Grants(this, choice, adoption, context.hold());
+        this.neighbours = new Neighbours(image, changes::get);
+        this.elections = new Elections(image, brokers, adoption::hasRoom, neighbours, context.hold().isActive());
+        this.grants = new Grants(this, adoption);
         this.handOvers = new PlannedHandOvers(image, brokers, neighbours, context.evidence());
-        this.moves = new MoveSteps(this, grants, choice, neighbours);
-        this.lostCopies = new LostCopies(this, choice, adoption);
+        this.moves = new Moves(this);
+        this.lostCopies = new LostCopies(this, adoption);
     }
 
     /** The image that the decision began with. */
@@ -69,7 +71,11 @@ public final class PartitionTransitions {
         return grants;
     }
 
-    public MoveSteps moves() {
+    public Elections elections() {
+        return elections;
+    }
+
+    public Moves moves() {
         return moves;
     }
 

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.handover;
 
+import io.muster.controller.placement.Neighbours;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.BrokerIndex;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class PlannedHandOvers {
     private final MetadataImage image;
     private final BrokerIndex brokers;
-    private final Neighbourhood neighbours;
+    private final Neighbours neighbours;
     private final Evidence evidence;
     private final Owners owners;
     /** The partitions for which this decision has made or confirmed a request. */
@@ -28,7 +29,7 @@ public final class PlannedHandOvers {
     /** By broker index, the partitions that it is about to lead and does not serve yet. Null until it is needed. */
     private int @Nullable [] incoming;
 
-    PlannedHandOvers(MetadataImage image, BrokerIndex brokers, Neighbourhood neighbours, Evidence evidence) {
+    PlannedHandOvers(MetadataImage image, BrokerIndex brokers, Neighbours neighbours, Evidence evidence) {
         this.neighbours = neighbours;
         this.image = image;
         this.brokers = brokers;
@@ -41,7 +42,7 @@ public final class PlannedHandOvers {
         Owners.Consent consent = isOptional(state) ? owners.consent(state) : Owners.Consent.NOT_NEEDED;
         return switch (consent) {
             case NOT_NEEDED -> takeRoom(state, target);
-            case GIVEN -> !brokers.setbacks().awaitingOwner().contains(state.slot()) || takeRoom(state, target);
+            case GIVEN -> !brokers.recentFailures().awaitingOwner().contains(state.slot()) || takeRoom(state, target);
             case NOT_ASKED -> {
                 if (!awaitsAnchor(state) && takeRoom(state, target)) {
                     owners.ask(state, target);
@@ -64,7 +65,7 @@ public final class PlannedHandOvers {
 
     /** True if a long guarded action runs on an owner of an earlier release. A revoke would leave the partition unserved until it ends. */
     public boolean isBusyAndCannotBeAsked(PartitionState state) {
-        return brokers.setbacks().busy().contains(state.slot())
+        return brokers.recentFailures().busy().contains(state.slot())
                 && image.operations().openOn(state.leader()).isEmpty()
                 && owners.consent(state) == Owners.Consent.NOT_NEEDED;
     }
@@ -110,7 +111,7 @@ public final class PlannedHandOvers {
     private boolean isPaced(PartitionState state) {
         return brokers.isLiveId(state.leader())
                 || (evidence.pace(state.leader()).getPacesStop()
-                        && !brokers.setbacks().busy().contains(state.slot()));
+                        && !brokers.recentFailures().busy().contains(state.slot()));
     }
 
     private boolean hasRoom(int b) {
@@ -138,7 +139,7 @@ public final class PlannedHandOvers {
 
     /** True if the hand-over waits for a long action or a slow release, and so must not delay others. */
     boolean isWaiting(PartitionState handedOver) {
-        return brokers.setbacks().busy().contains(handedOver.slot()) || evidence.isSlowToRelease(handedOver);
+        return brokers.recentFailures().busy().contains(handedOver.slot()) || evidence.isSlowToRelease(handedOver);
     }
 
     /** The partitions that the broker is about to lead and does not serve yet, apart from stuck ones. */

@@ -55,7 +55,7 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
             return OperatorDecision.nothing(what + " is already pinned to these brokers");
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
-        PartitionState from = blocker == Blocker.NONE ? PlannedMove.cancelled(state) : state;
+        PartitionState from = blocker == Blocker.NONE ? Moves.cancelled(state) : state;
         check(image, transitions, from, blocker);
         String sentence = what + " is placed on " + Sentences.brokers(wanted) + " and pinned there";
         if (blocker == Blocker.UNCONFIRMED) {
@@ -64,7 +64,7 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
             sentence = what + " is pinned to " + Sentences.brokers(wanted) + " and moves when it has a leader again: "
                     + blocker.explain(state);
         } else {
-            transitions.settle(PlannedMove.to(from, wanted));
+            transitions.moves().start(from, wanted);
         }
         List<Record> records = new ArrayList<>(transitions.records());
         records.add(pin(state, wanted));
@@ -139,11 +139,11 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
             int index = transitions.brokers().indexOf(id);
             // After a restore the operator states where the data is, and a cordon or a drain does not change that.
             boolean holds = state.hasReplica(id) || (blocker == Blocker.UNCONFIRMED && id == wanted.get(0));
-            if (!holds && !transitions.brokers().mayGetReplica(index, tags)) {
+            if (!holds && !transitions.brokers().mayReceive(index, tags)) {
                 throw refused(
                         ErrorCode.FAILED_PRECONDITION,
                         what,
-                        transitions.brokers().objection(Question.GET_REPLICA, index, tags));
+                        transitions.brokers().objection(Question.RECEIVE, index, tags));
             }
         }
     }

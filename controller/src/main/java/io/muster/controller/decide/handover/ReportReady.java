@@ -81,10 +81,10 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
             return state.isReady(id);
         }
         if (state.resource().stateKind() != StateKind.STATE_DURABLE) {
-            return transitions.grants().mayRetryElsewhere(state);
+            return transitions.elections().mayRetryElsewhere(state);
         }
         return Integer.bitCount(state.readyMask() | state.eligibleMask()) > 1
-                || transitions.evidence().setbacks().leadFailures(state).isDue();
+                || transitions.evidence().recentFailures().leadFailures(state).isDue();
     }
 
     /** The ready reports without those of durable replicas that may have been removed and added again while the report waited. */

@@ -50,10 +50,10 @@ final class StandbyEviction {
     }
 
     private void place(PartitionState state) {
-        int host = transitions.grants().choice().amongFull(state, b -> standbyOn(b) != null);
+        int host = transitions.elections().amongFull(state, b -> standbyOn(b) != null);
         PartitionState standby = standbyOn(brokers.indexOf(host));
         if (standby != null) {
-            transitions.put(standby.edit().dropReplica(host).build());
+            transitions.moves().drop(standby, host);
             transitions.grants().grantTo(state, host);
             evicted++;
         }

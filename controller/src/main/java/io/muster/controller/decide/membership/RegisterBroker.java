@@ -232,7 +232,7 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         List<Record> records = new ArrayList<>();
         records.add(Record.newBuilder().setBroker(record).build());
         image.broker(record.getBrokerId())
-                .filter(Broker::isHeld)
+                .filter(Broker::isFencedByOperator)
                 .ifPresent(held ->
                         records.add(StateRecords.of(held.id(), image.nextOffset(), BrokerState.FENCED, held.reason())));
         String tail = "";
@@ -291,7 +291,7 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
                         id,
                         report.getLeaderEpoch(),
                         reason,
-                        transitions.evidence().setbacks())) {
+                        transitions.evidence().recentFailures())) {
                     transitions.grants().park(state);
                 }
             }

@@ -44,7 +44,7 @@ public record SetFence(SetBrokerFenceRequest request) implements AdminCommand<Ch
     }
 
     private Decision<ChangeReply> fence(MetadataImage image, Broker broker, PartitionTransitions transitions) {
-        if (broker.isFenced() && broker.isHeld()) {
+        if (broker.isFenced() && broker.isFencedByOperator()) {
             return OperatorDecision.nothing("Broker " + broker.id() + " is already fenced by an operator");
         }
         String reason = "requested by an operator" + (why().isEmpty() ? "" : " (" + why() + ")");
@@ -65,7 +65,7 @@ public record SetFence(SetBrokerFenceRequest request) implements AdminCommand<Ch
     }
 
     private Decision<ChangeReply> removeFence(Broker broker, long clockMs) {
-        if (broker.isHeld()) {
+        if (broker.isFencedByOperator()) {
             return only(
                     // While it is FENCING it stays so, and then is fenced like any other.
                     StateRecords.of(

@@ -8,7 +8,7 @@ import io.muster.log.v1.OperationState;
 import io.muster.metadata.image.MetadataImage;
 
 /**
- * Goes on with the operations that run: hands leaderships over, gives seats to a replacement, removes brokers that are empty, and ends
+ * Goes on with the operations that run: hands leaderships over, gives replicas to a replacement, removes brokers that are empty, and ends
  * what is done or over. What moves for the sake of placement is not done here but by {@link
  * io.muster.controller.decide.balance.Balance}, whose rules read the operations. Asked by a timer; empty if nothing has to change. The
  * reply is the number of partitions and operations that changed.

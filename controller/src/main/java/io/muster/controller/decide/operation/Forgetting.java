@@ -27,7 +27,7 @@ public final class Forgetting {
     /** True if forgetting the broker would undo an operator's fence, cordon or overrides. */
     public static boolean hasOrders(Broker broker) {
         BrokerTraitsRecord traits = broker.orderedTraits();
-        return broker.isHeld()
+        return broker.isFencedByOperator()
                 || broker.isCordonedByOperator()
                 || traits.hasRack()
                 || traits.hasTags()

@@ -6,7 +6,7 @@ import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.PlacementRules;
-import io.muster.controller.placement.Seating;
+import io.muster.controller.placement.ReplicaPlacement;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
@@ -113,7 +113,7 @@ public final class OperationProgress {
             PrimitiveIterator.OfInt slots = image.work(id).iterator();
             while (slots.hasNext()) {
                 PartitionState state = image.partitionAt(slots.nextInt());
-                staying += state.leader() == id && !transitions.grants().hasSuccessor(state) ? 1 : 0;
+                staying += state.leader() == id && !transitions.elections().hasSuccessor(state) ? 1 : 0;
             }
         }
         return staying;
@@ -192,10 +192,10 @@ public final class OperationProgress {
         if (blocker != Blocker.NONE) {
             return blocker.explain(state);
         }
-        Seating seating = new Seating(image, new BrokerIndex(image, PlacementRules.STANDARD), state);
+        ReplicaPlacement placement = new ReplicaPlacement(image, new BrokerIndex(image, PlacementRules.STANDARD), state);
         List<String> objections = new ArrayList<>();
         for (Broker broker : image.brokers()) {
-            String objection = broker.id() == on ? "" : seating.objection(broker.id(), on);
+            String objection = broker.id() == on ? "" : placement.objection(broker.id(), on);
             if (objection.isEmpty() && broker.id() != on) {
                 return "its move is queued";
             }

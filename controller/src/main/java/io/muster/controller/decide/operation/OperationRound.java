@@ -110,7 +110,7 @@ final class OperationRound {
                     + "; the replicas are spread over all brokers");
             return;
         }
-        if (transitions.brokers().setbacks().avoids(to)) {
+        if (transitions.brokers().recentFailures().avoids(to)) {
             put(operation.toBuilder().clearReplacement().build());
             sentences.add(
                     "Work fails on broker " + to + "; the replicas of broker " + old + " are spread over all brokers");
@@ -132,8 +132,7 @@ final class OperationRound {
             hasSeats = true;
             boolean waits = state.isMoving() || state.isHandingOver();
             if (!waits && !transitions.isFull() && transitions.brokers().isLiveId(to) && budget.begin(state, old, to)) {
-                transitions.settle(
-                        state.edit().addReplica(to).removing(old, true).build());
+                transitions.moves().start(state, old, to);
             }
         }
         if (!hasSeats) {

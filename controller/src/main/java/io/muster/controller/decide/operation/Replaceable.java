@@ -57,7 +57,7 @@ final class Replaceable {
             int id = brokers.id(b);
             if (id != from
                     && !state.hasReplica(id)
-                    && brokers.mayGetReplica(b, state.resource().requiredTags())) {
+                    && brokers.mayReceive(b, state.resource().requiredTags())) {
                 return true;
             }
         }

@@ -37,11 +37,11 @@ final class RoomElsewhere {
             }
         }
         for (Resource resource : resourcesOf(image, leaving)) {
-            int takers = 0;
+            int destinations = 0;
             for (int b = 0; b < brokers.size(); b++) {
-                takers += mayTake(brokers, b, resource, gone) ? 1 : 0;
+                destinations += mayTake(brokers, b, resource, gone) ? 1 : 0;
             }
-            if (takers >= resource.replicationFactor()) {
+            if (destinations >= resource.replicationFactor()) {
                 continue;
             }
             for (Broker broker : leaving) {
@@ -77,7 +77,7 @@ final class RoomElsewhere {
                 .distinct()
                 .toList();
         long room = brokers.roomFor(
-                needed, stays.and(b -> requirements.stream().anyMatch(tags -> brokers.mayGetReplica(b, tags))));
+                needed, stays.and(b -> requirements.stream().anyMatch(tags -> brokers.mayReceive(b, tags))));
         return room >= needed
                 ? Optional.empty()
                 : Optional.of(Sentences.count(needed, "replica")
@@ -85,7 +85,7 @@ final class RoomElsewhere {
     }
 
     private static boolean mayTake(BrokerIndex brokers, int b, Resource resource, Set<Integer> gone) {
-        return !gone.contains(brokers.id(b)) && brokers.mayGetReplica(b, resource.requiredTags());
+        return !gone.contains(brokers.id(b)) && brokers.mayReceive(b, resource.requiredTags());
     }
 
     /** The brokers that hold the partition and stay, or could get a replica of it. */
@@ -107,8 +107,8 @@ final class RoomElsewhere {
     static Optional<String> missingTags(MetadataImage image, BrokerIndex brokers, Broker old, Broker to) {
         int index = brokers.indexOf(to.id());
         for (Resource resource : resourcesOf(image, List.of(old))) {
-            if (!brokers.mayGetReplica(index, resource.requiredTags())) {
-                return Optional.of(brokers.objection(Question.GET_REPLICA, index, resource.requiredTags())
+            if (!brokers.mayReceive(index, resource.requiredTags())) {
+                return Optional.of(brokers.objection(Question.RECEIVE, index, resource.requiredTags())
                         + ", and resource " + resource.name() + " is on broker " + old.id());
             }
         }

@@ -118,7 +118,7 @@ public final class StopCheck {
             }
         }
         for (int b = 0; b < brokers.size(); b++) {
-            if (brokers.mayGetReplica(b, state.resource().requiredTags()) && staysAndMayLead(state, brokers.id(b))) {
+            if (brokers.mayReceive(b, state.resource().requiredTags()) && staysAndMayLead(state, brokers.id(b))) {
                 brokers.reserve(b, 1);
                 return true;
             }

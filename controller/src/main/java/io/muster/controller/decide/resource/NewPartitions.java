@@ -103,7 +103,7 @@ final class NewPartitions {
         for (int b = 0; b < eligible.length; b++) {
             // Every first replica leads from the start, and each broker is the first of some.
             eligible[b] =
-                    brokers.mayGetReplica(b, resource.requiredTags()) && brokers.mayLead(b, resource.requiredTags());
+                    brokers.mayReceive(b, resource.requiredTags()) && brokers.mayLead(b, resource.requiredTags());
         }
         return eligible;
     }
@@ -120,7 +120,7 @@ final class NewPartitions {
     private static String objection(Map<String, String> tags, BrokerIndex brokers, boolean[] eligible) {
         for (int b = 0; b < eligible.length; b++) {
             if (!eligible[b]) {
-                Question asked = brokers.mayGetReplica(b, tags) ? Question.LEAD : Question.GET_REPLICA;
+                Question asked = brokers.mayReceive(b, tags) ? Question.LEAD : Question.RECEIVE;
                 return ": " + brokers.objection(asked, b, tags);
             }
         }

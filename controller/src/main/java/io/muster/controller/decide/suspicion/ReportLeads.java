@@ -53,7 +53,7 @@ public record ReportLeads(int id, long epoch, List<LeadReport> failed, List<Lead
         int moved = 0;
         for (LeadReport report : failed) {
             PartitionState state = meant(transitions, report);
-            if (state != null && transitions.grants().mayRetryElsewhere(state)) {
+            if (state != null && transitions.elections().mayRetryElsewhere(state)) {
                 transitions.grants().revoke(state, PartitionState.NONE);
                 head = "Broker " + id + " failed to lead " + Sentences.some(List.of(state.name()), ++moved) + ": "
                         + Sentences.clause(Sentences.brief(report.getReason()));

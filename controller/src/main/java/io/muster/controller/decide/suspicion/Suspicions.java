@@ -1,7 +1,7 @@
 package io.muster.controller.decide.suspicion;
 
 import io.muster.controller.decide.Sentences;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
@@ -61,7 +61,7 @@ public final class Suspicions {
     }
 
     /** The process of {@code owner} ended while it was starting to lead at {@code epoch}. Returns true if the partition is now parked. */
-    public boolean strike(PartitionState state, int owner, long epoch, String reason, Setbacks setbacks) {
+    public boolean strike(PartitionState state, int owner, long epoch, String reason, RecentFailures recentFailures) {
         Suspect before = now.get(state.slot());
         if (before != null && before.parked()) {
             return false;
@@ -76,7 +76,7 @@ public final class Suspicions {
                                         && hasAlternative(
                                                 state,
                                                 owner,
-                                                setbacks.leadFailures(state).brokers())
+                                                recentFailures.leadFailures(state).brokers())
                                 ? 0
                                 : 1);
         if (before != null && epoch <= before.lastEpoch()) {

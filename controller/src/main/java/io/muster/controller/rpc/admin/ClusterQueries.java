@@ -147,7 +147,7 @@ final class ClusterQueries {
                     .setPausedMs(Math.max(0, image.balancePausedUntilMs() - clockMs))
                     .setMoving(image.sets().unsettledCount())
                     .addAllWaiting(hold.isActive() ? List.of(hold.description()) : List.of())
-                    .addAllWaiting(BlockedPartitions.describe(image, observation.setbacks()))
+                    .addAllWaiting(BlockedPartitions.describe(image, observation.recentFailures()))
                     .setMovesAtOnce(duties.movesInFlightMax())
                     .setNotPreferred(image.sets().notPreferredCount())
                     .setNotReady(image.sets().notReadyCount())

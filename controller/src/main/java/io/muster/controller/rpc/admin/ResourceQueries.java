@@ -111,7 +111,7 @@ final class ResourceQueries {
                     state,
                     AdminReads.clockMs(image),
                     controller.settings().duties().movesInFlightMax(),
-                    controller.observed().setbacks().current());
+                    controller.observed().recentFailures().current());
             Observation observation = controller.observe(image);
             ExplainPartitionReply.Builder explained =
                     explanation.reply().setPartition(View.partition(observation, state));

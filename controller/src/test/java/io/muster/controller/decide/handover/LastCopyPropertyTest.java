@@ -143,7 +143,7 @@ class LastCopyPropertyTest {
         private void restart(int id, boolean isBlank) {
             c.kill(id);
             c.decider.run(new LeaseOver(c.decider.expiredLease(id), "it has ended"));
-            if (c.decider.broker(id).isHeld()) {
+            if (c.decider.broker(id).isFencedByOperator()) {
                 return;
             }
             note();

@@ -20,7 +20,7 @@ import io.muster.controller.explain.BlockedPartitions;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.ReplicaId;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.error.ErrorCode;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
@@ -372,7 +372,7 @@ class LastCopyTest {
                 .filteredOn(state -> state.leader() != NONE)
                 .isNotEmpty()
                 .allMatch(state -> state.readyCount() == 2);
-        assertThat(BlockedPartitions.describe(c.decider.image(), Setbacks.NONE))
+        assertThat(BlockedPartitions.describe(c.decider.image(), RecentFailures.NONE))
                 .singleElement()
                 .asString()
                 .contains(" more: only broker ", "start that broker");
@@ -381,7 +381,7 @@ class LastCopyTest {
     @Test
     void movesToABrokerThatCannotPrepareThemDoNotBlockRepairs() {
         DurableCluster c = new DurableCluster(4, 60, 2);
-        Setbacks setbacks = Setbacks.NONE;
+        RecentFailures recentFailures = RecentFailures.NONE;
         c.decider.join(Decider.record(5));
         c.decider.run(new Balance(5, Decider.DELAY_MS));
         c.kill(1);
@@ -391,7 +391,7 @@ class LastCopyTest {
             for (PartitionState state : c.decider.partitions()) {
                 IntStream.of(2, 3, 4).forEach(id -> c.ready(id, state.partition(), state.leaderEpoch()));
             }
-            setbacks = c.decider.stall(c.decider.partitions().stream()
+            recentFailures = c.decider.stall(c.decider.partitions().stream()
                     .filter(state -> state.isAdding(5))
                     .map(state -> new ReplicaId(state.slot(), 5))
                     .collect(Collectors.toSet()));
@@ -402,13 +402,13 @@ class LastCopyTest {
                 .filteredOn(state -> !state.hasReplica(5))
                 .allMatch(state -> state.readyCount() == 2);
         assertThat(c.decider.replicas(5)).isBetween(5, 10);
-        assertThat(BlockedPartitions.describe(c.decider.image(), setbacks))
+        assertThat(BlockedPartitions.describe(c.decider.image(), recentFailures))
                 .singleElement()
                 .asString()
                 .contains("on broker 5 makes no progress");
-        assertThat(MoveBudget.used(c.decider.image(), setbacks))
-                .isEqualTo(MoveBudget.used(c.decider.image(), Setbacks.NONE)
-                        - setbacks.stalls().size());
+        assertThat(MoveBudget.used(c.decider.image(), recentFailures))
+                .isEqualTo(MoveBudget.used(c.decider.image(), RecentFailures.NONE)
+                        - recentFailures.stalls().size());
     }
 
     @Test

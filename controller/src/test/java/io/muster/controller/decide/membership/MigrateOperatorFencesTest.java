@@ -80,7 +80,7 @@ class MigrateOperatorFencesTest {
 
         rig.client(2);
 
-        assertThat(rig.brokerState(2).isHeld()).isTrue();
+        assertThat(rig.brokerState(2).isFencedByOperator()).isTrue();
     }
 
     private void restartController() {

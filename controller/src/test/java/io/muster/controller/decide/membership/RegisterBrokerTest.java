@@ -176,7 +176,7 @@ class RegisterBrokerTest {
                 .build()));
         decider.run(new LeaseOver(decider.expiredLease(1), "it ended"));
         long epoch = decider.run(new RegisterBroker(Decider.record(1, "", 100, "another"), false));
-        assertThat(decider.broker(1).isHeld()).isTrue();
+        assertThat(decider.broker(1).isFencedByOperator()).isTrue();
         assertThat(decider.run(new UnfenceBroker(1, epoch, "ready"))).isFalse();
     }
 

@@ -273,7 +273,7 @@ public record Broker(
     }
 
     /** True if an operator fenced it or is fencing it. It stays fenced until an operator unfences it. */
-    public boolean isHeld() {
+    public boolean isFencedByOperator() {
         return duty == Duty.HELD;
     }
 

@@ -7,7 +7,7 @@ import io.muster.agent.core.LogMemory;
 import io.muster.agent.core.UnfinishedLead;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Settings;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
@@ -245,11 +245,11 @@ public final class SimCluster {
     }
 
     /** The recent failures that the controller remembers. */
-    public Setbacks setbacks() {
+    public RecentFailures recentFailures() {
         SimVoter voter = controller();
         return voter == null
-                ? Setbacks.NONE
-                : voter.unit().observe(voter.image()).setbacks();
+                ? RecentFailures.NONE
+                : voter.unit().observe(voter.image()).recentFailures();
     }
 
     /** False while the controller renews the leases. */

@@ -3,7 +3,7 @@ package io.muster.testkit.sim.run;
 import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
 import io.muster.controller.placement.Colocation;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
@@ -76,8 +76,8 @@ final class HealingCost {
         this.replacementDelaySeconds = replacementDelaySeconds;
         this.require = require;
         this.first = cluster.invariants().image();
-        this.avoidedAtFirst = cluster.setbacks().trust().values().stream()
-                .filter(trust -> trust != Setbacks.Trust.RECOVERED)
+        this.avoidedAtFirst = cluster.recentFailures().trust().values().stream()
+                .filter(trust -> trust != RecentFailures.Trust.RECOVERED)
                 .count();
         this.startNs = cluster.queue().nowNs();
         cluster.invariants().observe(this::committed);

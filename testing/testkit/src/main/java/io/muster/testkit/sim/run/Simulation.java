@@ -3,7 +3,7 @@ package io.muster.testkit.sim.run;
 import io.muster.config.BrokerKeys;
 import io.muster.config.ControllerKeys;
 import io.muster.controller.placement.Rollout;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
@@ -199,7 +199,7 @@ public final class Simulation {
         awaitReverts();
         repair(cluster.liveBrokers(), "before the incidents");
         // Moves that earlier failures have postponed would count as a cost of the incidents.
-        while (!cluster.setbacks().leads().isEmpty() && isBalanceDeferred()) {
+        while (!cluster.recentFailures().leads().isEmpty() && isBalanceDeferred()) {
             cluster.runFor(SECOND);
         }
         quiet(BALANCED_SECONDS);
@@ -340,10 +340,10 @@ public final class Simulation {
 
     /** After a failure the controller leaves the partition and its broker out of balancing for a while, and then needs time for the moves. */
     private boolean isBalanceDeferred() {
-        Setbacks setbacks = cluster.setbacks();
+        RecentFailures recentFailures = cluster.recentFailures();
         long nowNs = cluster.queue().nowNs();
-        if (!setbacks.leads().isEmpty()
-                || !setbacks.trust().values().stream().allMatch(Setbacks.Trust.RECOVERED::equals)) {
+        if (!recentFailures.leads().isEmpty()
+                || !recentFailures.trust().values().stream().allMatch(RecentFailures.Trust.RECOVERED::equals)) {
             deferredUntilNs = nowNs + QUIET_SECONDS * SECOND;
         }
         long longestNs = cluster.settings().common().get(ControllerKeys.PARKING_WINDOW_MS) * 1_000_000;

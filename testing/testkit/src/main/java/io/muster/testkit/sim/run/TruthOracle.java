@@ -265,7 +265,7 @@ final class TruthOracle {
             case "MusterPartitionsUnsettled" ->
                 partitions.anyMatch(facts -> !facts.isHealthy()
                         || facts.state.isMoving()
-                        || (facts.isActing && cluster.setbacks().awaitingOwner().contains(facts.state.slot())));
+                        || (facts.isActing && cluster.recentFailures().awaitingOwner().contains(facts.state.slot())));
             case "MusterMetadataQuota" -> isOverQuota;
             case "MusterOwnershipOverlap", "MusterDiskFull" -> false;
             default -> partitions.anyMatch(facts -> !facts.isHealthy() || facts.state.isMoving());

@@ -15,8 +15,8 @@ import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.Owners;
 import io.muster.controller.placement.ReplicaId;
-import io.muster.controller.placement.Setbacks;
-import io.muster.controller.placement.Setbacks.Stall;
+import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.RecentFailures.Stall;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
@@ -108,7 +108,7 @@ class HealingSimulationTest {
         }
         cluster.runFor(20 * GroundTruth.SECOND);
 
-        assertThat(cluster.setbacks().leads()).hasSize(1);
+        assertThat(cluster.recentFailures().leads()).hasSize(1);
         assertThat(cluster.data().events().get(DataEvent.COPIES)).isEqualTo(copies);
     }
 
@@ -137,7 +137,7 @@ class HealingSimulationTest {
 
     @Test
     void failingWorkHasNoBackoff() {
-        assertCaught("too many log entries", Incident.BROKEN_REPLICAS, setbacks((image, real) -> Setbacks.NONE));
+        assertCaught("too many log entries", Incident.BROKEN_REPLICAS, recentFailures((image, real) -> RecentFailures.NONE));
     }
 
     @Test
@@ -221,10 +221,10 @@ class HealingSimulationTest {
     }
 
     private static PlantedBugs stalls(BiConsumer<MetadataImage, Map<ReplicaId, Stall>> edit) {
-        return setbacks((image, real) -> {
+        return recentFailures((image, real) -> {
             Map<ReplicaId, Stall> stalls = new LinkedHashMap<>(real.stalls());
             edit.accept(image, stalls);
-            return new Setbacks(
+            return new RecentFailures(
                     real.version(),
                     stalls,
                     real.trust(),
@@ -235,18 +235,18 @@ class HealingSimulationTest {
         });
     }
 
-    private static PlantedBugs setbacks(BiFunction<MetadataImage, Setbacks, Setbacks> edit) {
+    private static PlantedBugs recentFailures(BiFunction<MetadataImage, RecentFailures, RecentFailures> edit) {
         return MutantSimulationTest.deciding(new DecisionMaker() {
             @Override
             public <R> Decision<R> decide(Command<R> command, MetadataImage image, DecisionContext context) {
                 Evidence edited = new Edited(
-                        context.evidence(), edit.apply(image, context.evidence().setbacks()));
+                        context.evidence(), edit.apply(image, context.evidence().recentFailures()));
                 return command.decide(image, context.withReports(edited, context.copies()));
             }
         });
     }
 
-    private record Edited(Evidence real, Setbacks setbacks) implements Evidence {
+    private record Edited(Evidence real, RecentFailures recentFailures) implements Evidence {
         @Override
         public boolean isResponding(int broker) {
             return real.isResponding(broker);

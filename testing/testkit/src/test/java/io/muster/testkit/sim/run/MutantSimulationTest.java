@@ -375,7 +375,7 @@ class MutantSimulationTest {
                 mutant(
                         "brokers in maintenance get leaderships",
                         from(1).only(FaultKind.KILL, OperatorCommand.MAINTENANCE),
-                        deciding(DecisionBugs.ignores(BrokerUse.STANDBY))),
+                        deciding(DecisionBugs.ignores(BrokerUse.MAINTENANCE))),
                 mutant("brokers that are drained get work", from(3), deciding(DecisionBugs.ignores(BrokerUse.LEAVING))),
                 mutant(
                         "a snapshot forgets that an operation goes on",

@@ -4,17 +4,17 @@ package io.muster.controller.placement;
  * The rules about the other replicas of a partition, for a broker that {@link PlacementRules} allow a replica of the resource.
  * New resources are dealt out so that they keep them.
  */
-enum SeatRule {
+enum ReplicaRule {
     /** One replica of a partition for each broker. */
     ONE_REPLICA {
         @Override
         Answer answer(Candidate c) {
-            return c.isSeated() ? Answer.NO : Answer.YES;
+            return c.holdsReplica() ? Answer.NO : Answer.YES;
         }
 
         @Override
         String sentence(Candidate c) {
-            return "broker " + id(c) + (c.isSeated() ? " has a replica of it already" : " has no replica of it");
+            return "broker " + id(c) + (c.holdsReplica() ? " has a replica of it already" : " has no replica of it");
         }
     },
     /** Replicas are spread over racks, as evenly as the racks that there are allow; a move may not make it worse. */
@@ -51,7 +51,7 @@ enum SeatRule {
         }
     };
 
-    private static final SeatRule[] ALL = values();
+    private static final ReplicaRule[] ALL = values();
 
     /** Asks one candidate. */
     abstract Answer answer(Candidate candidate);
@@ -61,7 +61,7 @@ enum SeatRule {
 
     /** True if every rule says yes. */
     static boolean allAllow(Candidate candidate) {
-        for (SeatRule rule : ALL) {
+        for (ReplicaRule rule : ALL) {
             if (rule.answer(candidate) != Answer.YES) {
                 return false;
             }
@@ -76,7 +76,7 @@ enum SeatRule {
 
     /** The sentence of the first rule that says no; empty if every one says yes. */
     static String objection(Candidate candidate) {
-        for (SeatRule rule : ALL) {
+        for (ReplicaRule rule : ALL) {
             if (rule.answer(candidate) != Answer.YES) {
                 return rule.sentence(candidate);
             }

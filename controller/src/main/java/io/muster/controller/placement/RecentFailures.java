@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param busy the slots of partitions with a long guarded action
  * @param awaitingOwner the slots of partitions whose owner has not agreed to an optional move within a second; a live view
  */
-public record Setbacks(
+public record RecentFailures(
         long version,
         Map<ReplicaId, Stall> stalls,
         Map<Integer, Trust> trust,
@@ -27,7 +27,7 @@ public record Setbacks(
         Set<Integer> busy,
         Set<Integer> awaitingOwner) {
     /** Nothing has failed. */
-    public static final Setbacks NONE = new Setbacks(0, Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of());
+    public static final RecentFailures NONE = new RecentFailures(0, Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of());
 
     /** What to do about a replica. */
     public enum Stall {

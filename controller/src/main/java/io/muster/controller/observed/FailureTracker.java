@@ -2,7 +2,7 @@ package io.muster.controller.observed;
 
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.ReplicaId;
-import io.muster.controller.placement.Setbacks;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
@@ -22,10 +22,10 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Derives {@link Setbacks} from the reports of one term. {@link #current} is thread-safe, and {@link #report} only queues, so a heartbeat
+ * Derives {@link RecentFailures} from the reports of one term. {@link #current} is thread-safe, and {@link #report} only queues, so a heartbeat
  * never waits for the decision loop. The rest belongs to the loop's thread.
  */
-public final class SetbackTracker {
+public final class FailureTracker {
     /** Further reports are dropped while the loop is busy; brokers repeat them. */
     private static final int QUEUED_MAX = 2_000;
 
@@ -39,14 +39,14 @@ public final class SetbackTracker {
     private final FailedLeads leads = new FailedLeads();
     private final StalledReplicas replicas = new StalledReplicas(avoided);
     private final BusyPartitions busy = new BusyPartitions();
-    private volatile Setbacks current;
+    private volatile RecentFailures current;
 
-    /** @param awaitingOwner see {@link Setbacks#awaitingOwner} */
-    SetbackTracker(Set<Integer> awaitingOwner) {
-        this.current = new Setbacks(0, Map.of(), Map.of(), leads.view(), Map.of(), Set.of(), awaitingOwner);
+    /** @param awaitingOwner see {@link RecentFailures#awaitingOwner} */
+    FailureTracker(Set<Integer> awaitingOwner) {
+        this.current = new RecentFailures(0, Map.of(), Map.of(), leads.view(), Map.of(), Set.of(), awaitingOwner);
     }
 
-    public Setbacks current() {
+    public RecentFailures current() {
         return current;
     }
 
@@ -131,7 +131,7 @@ public final class SetbackTracker {
     /**
      * Judges the progress of replicas, and forgets old failures.
      *
-     * @param brokers with their absences and the current setbacks
+     * @param brokers with their absences and the recent failures
      * @param delayMs the replacement delay of each resource
      * @param longestAvoidanceMs the cap on the time for which a broker is avoided
      */
@@ -145,7 +145,7 @@ public final class SetbackTracker {
         absorb(observation.image(), nowNs);
         boolean isPruned = leads.prune(
                 observation, avoided.firstPeriodNs(), TimeUnit.MILLISECONDS.toNanos(longestAvoidanceMs), nowNs);
-        Map<ReplicaId, Setbacks.Stall> stalls = replicas.sample(observation, brokers, delayMs, nowNs);
+        Map<ReplicaId, RecentFailures.Stall> stalls = replicas.sample(observation, brokers, delayMs, nowNs);
         avoided.updateTrials(id -> replicas.hasUnprovenCopy(id) || hasUnprovenLeader(observation, id), nowNs);
         publish(observation.image(), stalls, isPruned, nowNs);
     }
@@ -159,15 +159,15 @@ public final class SetbackTracker {
                 .anyMatch(partition -> partition.leader() == broker && !current.hasLastLeaderFailed(partition));
     }
 
-    private void publish(MetadataImage image, Map<ReplicaId, Setbacks.Stall> stalls, boolean isPruned, long nowNs) {
-        Setbacks last = current;
-        Map<Integer, Setbacks.Trust> trust = avoided.trust(image, nowNs);
+    private void publish(MetadataImage image, Map<ReplicaId, RecentFailures.Stall> stalls, boolean isPruned, long nowNs) {
+        RecentFailures last = current;
+        Map<Integer, RecentFailures.Trust> trust = avoided.trust(image, nowNs);
         Set<Integer> busySlots = busy.slots(image);
         if (isPruned
                 || !trust.equals(last.trust())
                 || !stalls.equals(last.stalls())
                 || !busySlots.equals(last.busy())) {
-            current = new Setbacks(
+            current = new RecentFailures(
                     last.version() + 1,
                     stalls,
                     trust,

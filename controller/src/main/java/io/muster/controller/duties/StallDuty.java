@@ -10,25 +10,25 @@ import io.muster.metadata.image.MetadataImage;
 import java.util.function.Supplier;
 
 /** Looks for stalled replicas about once a second, while any is not ready. Not thread-safe. */
-final class SetbackDuty {
+final class StallDuty {
     private static final long INTERVAL_NS = 1_000_000_000;
 
     private final ObservedStatus observed;
     private final Supplier<DutySettings> settings;
     private long nextNs;
 
-    SetbackDuty(ObservedStatus observed, Supplier<DutySettings> settings, long nowNs) {
+    StallDuty(ObservedStatus observed, Supplier<DutySettings> settings, long nowNs) {
         this.observed = observed;
         this.settings = settings;
         this.nextNs = nowNs;
     }
 
     void follow(Applied applied, long nowNs) {
-        observed.setbacks().follow(applied, nowNs);
+        observed.recentFailures().follow(applied, nowNs);
     }
 
     void run(MetadataImage committed, long nowNs, long clockMs) {
-        if (nowNs - nextNs < 0 || observed.setbacks().isIdle(committed)) {
+        if (nowNs - nextNs < 0 || observed.recentFailures().isIdle(committed)) {
             return;
         }
         nextNs = nowNs + INTERVAL_NS;
@@ -37,8 +37,8 @@ final class SetbackDuty {
         Observation observation = observed.observe(committed, nowNs, clockMs);
         BrokerIndex brokers = new BrokerIndex(committed, PlacementRules.STANDARD);
         brokers.setAbsences((b, resource) -> delay.of(resource).isOver(committed, brokers, b, clockMs));
-        brokers.setSetbacks(observation.setbacks());
-        observed.setbacks()
+        brokers.setRecentFailures(observation.recentFailures());
+        observed.recentFailures()
                 .sample(
                         observation,
                         brokers,
@@ -48,6 +48,6 @@ final class SetbackDuty {
     }
 
     long nextNs(MetadataImage committed) {
-        return observed.setbacks().isIdle(committed) ? Long.MAX_VALUE : nextNs;
+        return observed.recentFailures().isIdle(committed) ? Long.MAX_VALUE : nextNs;
     }
 }

@@ -10,19 +10,19 @@ import java.util.List;
  * Why brokers hold a replica of one partition or do not. It asks the same rules and counts the same shares as placement, so the
  * explanation cannot differ from the reason. Not thread-safe.
  */
-public final class Seating {
+public final class ReplicaPlacement {
     private final PartitionState state;
     private final PartitionGroup group;
     /** Replicas of the group that each broker holds. */
     private final int[] held;
 
     private final BrokerIndex brokers;
-    private final Quotas quotas;
-    private final int[] seats;
+    private final FairShares fairShares;
+    private final int[] assigned;
     private final int[] avoided;
 
     /** @param partition for a co-located one, its anchor explains where it is */
-    public Seating(MetadataImage image, BrokerIndex brokers, PartitionState partition) {
+    public ReplicaPlacement(MetadataImage image, BrokerIndex brokers, PartitionState partition) {
         PartitionState anchor = Colocation.anchor(image, partition);
         this.state = anchor == null ? partition : anchor;
         this.brokers = brokers;
@@ -40,32 +40,32 @@ public final class Seating {
                     resource.requiredTags(),
                     held[b] > 0 || image.work(brokers.id(b)).replicasIn(resource) > 0);
         }
-        this.quotas = new Quotas(
+        this.fairShares = new FairShares(
                 brokers,
                 CapacityLeft.of(image, groups, 0, brokers, group, counted),
                 counted,
                 group.size(),
                 resource.replicationFactor());
         this.avoided = new Separation(image).avoided(state, image::partitionAt, brokers);
-        this.seats =
+        this.assigned =
                 Arrays.stream(FinalReplicas.of(state)).map(brokers::indexOf).toArray();
     }
 
     /** Why {@code broker} may not get the replica that is on {@code leaving}, a clause; empty if it may. */
     public String objection(int broker, int leaving) {
         int b = brokers.indexOf(broker);
-        if (!brokers.mayGetReplica(b, state.resource().requiredTags())) {
-            return brokers.objection(Question.GET_REPLICA, b, state.resource().requiredTags());
+        if (!brokers.mayReceive(b, state.resource().requiredTags())) {
+            return brokers.objection(Question.RECEIVE, b, state.resource().requiredTags());
         }
-        return SeatRule.objection(
-                new Candidate(brokers, seats, 0, seats.length, brokers.indexOf(leaving), b, quotas.perRack(), avoided));
+        return ReplicaRule.objection(
+                new Candidate(brokers, assigned, 0, assigned.length, brokers.indexOf(leaving), b, fairShares.perRack(), avoided));
     }
 
     /** "it has 33 replicas of orders, and its fair share is 33 to 34". */
     public String share(int broker) {
         int b = brokers.indexOf(broker);
-        int floor = quotas.floor(b);
-        int ceil = quotas.ceil(b);
+        int floor = fairShares.floor(b);
+        int ceil = fairShares.ceil(b);
         return "it has " + held[b] + (held[b] == 1 ? " replica of " : " replicas of ")
                 + state.resource().name() + (group.isPool() ? " and small resources like it" : "")
                 + (group.isPart() ? " of the same weight, and" : ", and")
@@ -75,6 +75,6 @@ public final class Seating {
     /** True if the broker holds more or fewer replicas of the resource than its fair share. */
     public boolean isOutsideShare(int broker) {
         int b = brokers.indexOf(broker);
-        return held[b] < quotas.floor(b) || held[b] > quotas.ceil(b);
+        return held[b] < fairShares.floor(b) || held[b] > fairShares.ceil(b);
     }
 }

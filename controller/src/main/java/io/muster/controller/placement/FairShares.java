@@ -8,7 +8,7 @@ import java.util.function.IntUnaryOperator;
  * partitions may put there, then over the brokers of each rack, no broker above one replica of each partition. The shares are
  * therefore always reachable, however unequal the racks.
  */
-public final class Quotas {
+public final class FairShares {
     /** Shares this close to a whole number are that number. */
     private static final double EPSILON = 1e-6;
 
@@ -25,12 +25,12 @@ public final class Quotas {
      * @param counted which brokers take part
      * @param replicas wanted replicas of each partition; fewer if there are fewer brokers
      */
-    public Quotas(BrokerIndex brokers, double[] capacity, boolean[] counted, int partitions, int replicas) {
+    public FairShares(BrokerIndex brokers, double[] capacity, boolean[] counted, int partitions, int replicas) {
         this(brokers, capacity, counted, partitions, replicas, broker -> partitions);
     }
 
     /** @param most the largest share of each broker, at most {@code partitions} */
-    Quotas(
+    FairShares(
             BrokerIndex brokers,
             double[] capacity,
             boolean[] counted,
@@ -55,11 +55,11 @@ public final class Quotas {
                 rackWeight[brokers.rack(b)] += capacity[b];
             }
         }
-        int seats = Math.min(replicas, countedBrokers);
-        this.perRack = perRack(rackRoom, partitions, seats);
+        int width = Math.min(replicas, countedBrokers);
+        this.perRack = perRack(rackRoom, partitions, width);
         double[] rackCap = new double[inRack.length];
         Arrays.setAll(rackCap, r -> (double) Math.min((long) perRack * partitions, rackRoom[r]));
-        System.arraycopy(fill((double) seats * partitions, rackWeight, rackCap), 0, rackQuota, 0, rackQuota.length);
+        System.arraycopy(fill((double) width * partitions, rackWeight, rackCap), 0, rackQuota, 0, rackQuota.length);
         fillBrokers(inRack);
     }
 
@@ -87,14 +87,14 @@ public final class Quotas {
     }
 
     /** The least number of replicas in one rack with which every partition can be placed. */
-    private static int perRack(long[] rackRoom, long partitions, int seats) {
+    private static int perRack(long[] rackRoom, long partitions, int width) {
         int limit = 1;
-        while (limit < seats) {
+        while (limit < width) {
             long room = 0;
             for (long each : rackRoom) {
                 room += Math.min(limit * partitions, each);
             }
-            if (room >= seats * partitions) {
+            if (room >= width * partitions) {
                 break;
             }
             limit++;

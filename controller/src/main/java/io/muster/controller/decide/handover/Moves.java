@@ -1,11 +1,14 @@
 package io.muster.controller.decide.handover;
 
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.ArrayDeque;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.FinalReplicas;
-import io.muster.controller.placement.LeaderChoice;
+import io.muster.controller.placement.Elections;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
@@ -15,26 +18,76 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
- * Advances replica moves: add → ready → revoke → released → grant → drop. Each step is in the log, so a new controller continues from it. Not
- * thread-safe; lives for one decision.
+ * Starts, redirects, cancels and finishes replica moves: add → ready → revoke → released → grant → drop. Each step is in the log, so a new
+ * controller continues from it. Not thread-safe; lives for one decision.
  */
-public final class MoveSteps {
+public final class Moves {
     private final PartitionTransitions transitions;
     private final Grants grants;
-    private final LeaderChoice choice;
-    private final Neighbourhood neighbours;
     private final MetadataImage image;
     private final BrokerIndex brokers;
-    private final ChangeTally tally;
 
-    MoveSteps(PartitionTransitions transitions, Grants grants, LeaderChoice choice, Neighbourhood neighbours) {
+    Moves(PartitionTransitions transitions) {
         this.transitions = transitions;
-        this.grants = grants;
-        this.choice = choice;
-        this.neighbours = neighbours;
+        this.grants = transitions.grants();
         this.image = transitions.image();
         this.brokers = transitions.brokers();
-        this.tally = transitions.tally();
+    }
+
+    /** Starts to move a replica, or adds one if {@code source} is {@link PartitionState#NONE}. */
+    public void start(PartitionState state, int source, int destination) {
+        PartitionEdit edit = state.edit().addReplica(destination);
+        settle((source == NONE ? edit : edit.removing(source, true)).build());
+    }
+
+    /** Starts the move to the {@code wanted} brokers, preferred first. Each source stands where its destination is wanted. */
+    public void start(PartitionState state, List<Integer> wanted) {
+        Deque<Integer> sources =
+                new ArrayDeque<>(Arrays.stream(state.replicas()).boxed().toList());
+        sources.removeAll(wanted);
+        List<Integer> order = new ArrayList<>();
+        for (int id : wanted) {
+            if (state.hasReplica(id) || !sources.isEmpty()) {
+                order.add(state.hasReplica(id) ? id : sources.removeFirst());
+            }
+        }
+        order.addAll(sources);
+        PartitionEdit edit = state.edit().replicas(order.stream().mapToInt(Integer::intValue).toArray());
+        order.stream().filter(id -> !wanted.contains(id)).forEach(id -> edit.removing(id, true));
+        wanted.stream().filter(id -> !state.hasReplica(id)).forEach(edit::addReplica);
+        settle(edit.build());
+    }
+
+    /** Gives a move another destination. */
+    public void redirect(PartitionState state, int target, int destination) {
+        settle(state.edit().dropReplica(target).addReplica(destination).build());
+    }
+
+    /** Lets the source of a move stay. The new replica replaces {@code instead}, or none if that is {@link PartitionState#NONE}. */
+    public void keepSource(PartitionState state, int source, int instead) {
+        PartitionEdit edit = state.edit().removing(source, false);
+        settle((instead == NONE ? edit : edit.removing(instead, true)).build());
+    }
+
+    /** Makes a target an ordinary replica, which leaves in place of {@code source} unless that is {@link PartitionState#NONE}. */
+    public void reverse(PartitionState state, int target, int source) {
+        PartitionEdit edit = state.edit().adding(target, false);
+        transitions.put((source == NONE ? edit : edit.removing(source, false).removing(target, true)).build());
+    }
+
+    /** Changes the order of the replicas. The first is the preferred leader. */
+    public void reorder(PartitionState state, int[] replicas) {
+        transitions.put(state.edit().replicas(replicas).build());
+    }
+
+    /** Drops a replica at once. Returns false if too few confirmed copies would remain. */
+    public boolean drop(PartitionState state, int id) {
+        PartitionState smaller = state.edit().dropReplica(id).build();
+        boolean isAllowed = transitions.allowsDrops(state, smaller);
+        if (isAllowed) {
+            transitions.put(smaller);
+        }
+        return isAllowed;
     }
 
     /** Records a new state after the next step of its move, if it is in one and the step can be taken. */
@@ -54,7 +107,7 @@ public final class MoveSteps {
         } else if (grants.isParked(s)) {
             transitions.put(finish(s));
         } else if (s.leader() == NONE) {
-            int next = grants.choose(s, NONE);
+            int next = transitions.elections().successor(s, NONE);
             transitions.put(
                     next == NONE ? s : finish(grants.give(s, s.edit(), next).build()));
         } else {
@@ -73,24 +126,39 @@ public final class MoveSteps {
     /** Drops what is to be removed; if the leader is to be removed, takes leadership from it first. */
     private PartitionState finish(PartitionState s) {
         if (!s.isRemoving(s.leader())) {
-            tally.finished();
+            transitions.tally().finished();
             PartitionEdit edit = s.edit();
             for (int id : s.brokersIn(s.addingMask())) {
                 edit.adding(id, false);
             }
             return edit.replicas(FinalReplicas.of(s)).build();
         }
-        int[] wanted = FinalReplicas.of(s);
-        int besideAnchor = neighbours.leaderOfAnchor(s);
-        int first = s.keeps(besideAnchor) ? besideAnchor : wanted.length > 0 ? wanted[0] : NONE;
-        int next = grants.mayLead(s, first, s.leader()) && brokers.setbacks().trustsToLead(s, first)
-                ? first
-                : choice.ready(s, s.leader());
+        int next = transitions.elections().afterMove(s);
         if (next == NONE || s.isRemoving(next) || !transitions.handOvers().admit(s, next)) {
             return s;
         }
         grants.count(s.leader(), -1);
         return grants.revoke(s, s.edit(), next).build();
+    }
+
+    /**
+     * The partition as it was before its move, if none of the new replicas is ready and an old one is left. Otherwise the move cannot be
+     * cancelled, and {@code state} is returned.
+     */
+    static PartitionState cancelled(PartitionState state) {
+        int[] adding = state.brokersIn(state.addingMask());
+        boolean waitsForAll = adding.length > 0 && (state.addingMask() & state.readyMask()) == 0;
+        if (!waitsForAll || adding.length == state.replicaCount() || state.isHandingOver()) {
+            return state;
+        }
+        PartitionEdit edit = state.edit();
+        for (int id : state.brokersIn(state.removingMask())) {
+            edit.removing(id, false);
+        }
+        for (int id : adding) {
+            edit.dropReplica(id);
+        }
+        return edit.build();
     }
 
     /** Cancels the addition of a replica that is not complete. */
@@ -112,7 +180,7 @@ public final class MoveSteps {
     private boolean isExpectedBack(PartitionState s, int id) {
         return s.resource().stateKind() == StateKind.STATE_DURABLE
                 && !brokers.isLost(s, id)
-                && !brokers.broker(brokers.indexOf(id)).isHeld();
+                && !brokers.broker(brokers.indexOf(id)).isFencedByOperator();
     }
 
     /** The cancelled replicas are not added, unless they have the last copy. For each, one that was to make room stays. */
