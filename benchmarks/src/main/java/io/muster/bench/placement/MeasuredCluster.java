@@ -167,7 +167,7 @@ final class MeasuredCluster {
             agentsWork();
             changed = run(new Balance(movesMax, REPLACEMENT_DELAY_MS)) > 0;
             if (!image.operations().open().isEmpty()) {
-                changed |= run(new AdvanceOperations(movesMax)) > 0;
+                changed |= run(new AdvanceOperations()) > 0;
             }
         }
         memberships.add(members());

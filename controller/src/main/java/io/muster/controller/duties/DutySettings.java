@@ -7,6 +7,8 @@ import io.muster.config.Settings;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.membership.Flapping;
 import io.muster.controller.decide.suspicion.Parking;
+import io.muster.controller.placement.AllocationLimits;
+import io.muster.controller.placement.ReplacementDelay;
 
 /**
  * What the controller's duties are told. All times in milliseconds.
@@ -47,6 +49,10 @@ public record DutySettings(
     /** Balance by these settings. */
     public Balance balance() {
         return new Balance(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking);
+    }
+
+    public AllocationLimits limits() {
+        return new AllocationLimits(movesInFlightMax, movesPerBrokerMax, new ReplacementDelay(replacementDelayMs));
     }
 
     long balanceIntervalNs() {

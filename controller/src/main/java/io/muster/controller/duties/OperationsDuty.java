@@ -42,7 +42,7 @@ final class OperationsDuty {
         isResumed = false;
         moves.roundBegins(committed, recentFailures.get());
         commands.normal(
-                new AdvanceOperations(settings.get().movesInFlightMax()),
+                new AdvanceOperations(),
                 nowNs,
                 changed -> {
                     underWay = false;

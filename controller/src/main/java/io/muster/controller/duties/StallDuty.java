@@ -1,10 +1,11 @@
 package io.muster.controller.duties;
 
-import io.muster.controller.decide.balance.ReplacementDelay;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.PlacementRules;
+import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.ReplacementDelay;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import java.util.function.Supplier;
@@ -33,11 +34,13 @@ final class StallDuty {
         }
         nextNs = nowNs + INTERVAL_NS;
         DutySettings now = settings.get();
-        ReplacementDelay delay = new ReplacementDelay(now.replacementDelayMs());
+        ReplacementDelay delay = now.limits().replacementDelay();
         Observation observation = observed.observe(committed, nowNs, clockMs);
-        BrokerIndex brokers = new BrokerIndex(committed, PlacementRules.STANDARD);
-        brokers.setAbsences((b, resource) -> delay.of(resource).isOver(committed, brokers, b, clockMs));
-        brokers.setRecentFailures(observation.recentFailures());
+        // Without the fencing hold: a repair that it delays is still a repair.
+        BrokerIndex brokers = DecisionContext.at(clockMs)
+                .withLimits(now.limits())
+                .withReports(observation, CopyReports.ASSUMED)
+                .brokers(committed);
         observed.recentFailures()
                 .sample(
                         observation,

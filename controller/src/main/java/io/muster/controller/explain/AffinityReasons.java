@@ -54,15 +54,7 @@ final class AffinityReasons {
 
     /** True if a broker holds neither partition and may get a replica. */
     private boolean isAnyFree(PartitionState with) {
-        for (int b = 0; b < brokers.size(); b++) {
-            int id = brokers.id(b);
-            if (!state.hasReplica(id)
-                    && !with.hasReplica(id)
-                    && brokers.mayReceive(b, state.resource().requiredTags())) {
-                return true;
-            }
-        }
-        return false;
+        return brokers.destinations(state).anyMatch(b -> !with.hasReplica(brokers.id(b)));
     }
 
     private List<Integer> shared(PartitionState with) {

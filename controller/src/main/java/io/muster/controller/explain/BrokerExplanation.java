@@ -1,12 +1,12 @@
 package io.muster.controller.explain;
 
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Question;
-import io.muster.controller.placement.Rollout;
 import io.muster.controller.placement.ReplicaPlacement;
+import io.muster.controller.placement.Rollout;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -23,12 +23,8 @@ public final class BrokerExplanation {
 
     private BrokerExplanation() {}
 
-    /**
-     * The reasons, one sentence each.
-     *
-     * @param clockMs the cluster's clock
-     */
-    public static List<String> reasons(MetadataImage image, Broker broker, long clockMs) {
+    /** The reasons, one sentence each. */
+    public static List<String> reasons(MetadataImage image, Broker broker, DecisionContext context) {
         List<String> reasons = new ArrayList<>();
         if (!broker.isUnfenced()) {
             reasons.add(
@@ -39,7 +35,7 @@ public final class BrokerExplanation {
                     "It is cordoned: it gets no new partitions until 'muster brokers uncordon " + broker.id() + "'.");
         }
         image.operations().openOn(broker.id()).ifPresent(operation -> {
-            OperationInfo info = OperationProgress.of(image, operation, clockMs);
+            OperationInfo info = OperationProgress.of(image, operation, context);
             reasons.add("It is part of operation " + info.getId() + " (" + info.getKind() + ", " + info.getDone()
                     + " of " + info.getTotal() + " moved). " + info.getWaitsFor() + ".");
         });
@@ -51,7 +47,7 @@ public final class BrokerExplanation {
                             : ": this broker runs another version, so balancing gives it no more work."));
         }
         addOnTheWay(image, broker, reasons);
-        addShares(image, broker, reasons);
+        addShares(image, context.brokers(image), broker, reasons);
         return reasons;
     }
 
@@ -79,8 +75,7 @@ public final class BrokerExplanation {
         }
     }
 
-    private static void addShares(MetadataImage image, Broker broker, List<String> reasons) {
-        BrokerIndex brokers = new BrokerIndex(image, PlacementRules.STANDARD);
+    private static void addShares(MetadataImage image, BrokerIndex brokers, Broker broker, List<String> reasons) {
         int index = brokers.indexOf(broker.id());
         int told = 0;
         for (Resource resource : image.resources()) {

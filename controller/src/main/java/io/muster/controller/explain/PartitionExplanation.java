@@ -1,15 +1,15 @@
 package io.muster.controller.explain;
 
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.FinalReplicas;
 import io.muster.controller.placement.MoveBudget;
-import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Question;
-import io.muster.controller.placement.Rollout;
-import io.muster.controller.placement.ReplicaPlacement;
 import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.ReplicaPlacement;
+import io.muster.controller.placement.Rollout;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Suspect;
@@ -29,25 +29,12 @@ public final class PartitionExplanation {
     private final ReplicaPlacement placement;
     private final AffinityReasons affinity;
 
-    /** For a cluster in which nothing fails. */
-    public PartitionExplanation(MetadataImage image, PartitionState state, long clockMs, int movesMax) {
-        this(image, state, clockMs, movesMax, RecentFailures.NONE);
-    }
-
-    /**
-     * @param clockMs the cluster's clock
-     * @param movesMax most partitions that may be in a move or a hand-over at once
-     * @param recentFailures what has recently failed
-     */
-    public PartitionExplanation(
-            MetadataImage image, PartitionState state, long clockMs, int movesMax, RecentFailures recentFailures) {
-
+    public PartitionExplanation(MetadataImage image, PartitionState state, DecisionContext context) {
         this.image = image;
-        this.isPaused = clockMs < image.balancePausedUntilMs();
+        this.isPaused = context.clockMs() < image.balancePausedUntilMs();
         this.state = state;
-        this.movesMax = movesMax;
-        this.brokers = new BrokerIndex(image, PlacementRules.STANDARD);
-        brokers.setRecentFailures(recentFailures);
+        this.movesMax = context.limits().movesInFlightMax();
+        this.brokers = context.brokers(image);
         this.placement = new ReplicaPlacement(image, brokers, state);
         this.affinity = new AffinityReasons(image, state, brokers);
     }

@@ -1,14 +1,13 @@
 package io.muster.controller.explain;
 
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
-import io.muster.controller.placement.PlacementRules;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
@@ -32,8 +31,8 @@ public final class ReplicaShortage {
     }
 
     /** For the cluster's health; empty unless work waits for room or a broker is above its limit. */
-    public static String describe(MetadataImage image) {
-        ReplicaShortage shortage = new ReplicaShortage(image, new BrokerIndex(image, PlacementRules.STANDARD));
+    public static String describe(MetadataImage image, DecisionContext context) {
+        ReplicaShortage shortage = new ReplicaShortage(image, context.brokers(image));
         return shortage.waitingPartition()
                 .or(shortage::waitingResource)
                 .or(shortage::excess)
@@ -42,21 +41,10 @@ public final class ReplicaShortage {
 
     /** Why the partition does not get a replica that it needs; empty if it needs none, or room is not the reason. */
     Optional<String> of(PartitionState state) {
-        if (!needsReplica(state)) {
+        if (!needsReplica(state) || brokers.destinations(state).findAny().isPresent()) {
             return Optional.empty();
         }
-        List<Integer> full = new ArrayList<>();
-        for (int b = 0; b < brokers.size(); b++) {
-            if (state.hasReplica(brokers.id(b))) {
-                continue;
-            }
-            if (brokers.mayReceive(b, state.resource().requiredTags())) {
-                return Optional.empty();
-            }
-            if (brokers.lacksOnlyRoom(b, state.resource().requiredTags())) {
-                full.add(brokers.id(b));
-            }
-        }
+        List<Integer> full = brokers.fullDestinations(state).mapToObj(brokers::id).toList();
         return full.isEmpty()
                 ? Optional.empty()
                 : Optional.of("No broker has room for a replica of " + state.name()

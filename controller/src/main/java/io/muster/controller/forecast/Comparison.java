@@ -1,5 +1,6 @@
 package io.muster.controller.forecast;
 
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.placement.FinalReplicas;
@@ -31,14 +32,13 @@ final class Comparison {
 
     private final MetadataImage before;
     private final MetadataImage after;
-    private final long clockMs;
+    private final DecisionContext context;
     private final ForecastReply.Builder reply = ForecastReply.newBuilder();
 
-    /** @param clockMs the cluster's clock afterwards */
-    Comparison(MetadataImage before, MetadataImage after, long clockMs) {
+    Comparison(MetadataImage before, MetadataImage after, DecisionContext context) {
         this.before = before;
         this.after = after;
-        this.clockMs = clockMs;
+        this.context = context;
     }
 
     ForecastReply.Builder reply() {
@@ -112,7 +112,7 @@ final class Comparison {
     /** Operations that would not reach their end. */
     private void addUnfinished() {
         for (OperationRecord operation : after.operations().open()) {
-            OperationInfo info = OperationProgress.of(after, operation, clockMs);
+            OperationInfo info = OperationProgress.of(after, operation, context);
             int stays = OperationProgress.left(after, operation) - info.getStaying();
             if (info.getStaying() > 0) {
                 reply.addProblems(Sentences.count(info.getStaying(), "leadership")

@@ -2,13 +2,12 @@ package io.muster.controller.forecast;
 
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.KnownResources;
-import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.Voters;
-import io.muster.controller.decide.balance.ReplacementDelay;
 import io.muster.controller.decide.cluster.SetSettings;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
@@ -18,6 +17,7 @@ import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.decide.resource.SetPolicy;
+import io.muster.controller.placement.ReplacementDelay;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
@@ -52,17 +52,16 @@ public final class Forecast {
     private long awayMs;
     private boolean hasLost;
 
-    private Forecast(MetadataImage image, Voters voters, long clockMs, Settings node, MetadataQuota quota) {
+    private Forecast(MetadataImage image, Voters voters, DecisionContext context, Settings node) {
         this.voters = voters;
         this.before = image;
-        this.cluster = new ScratchCluster(image, clockMs, node, quota);
+        this.cluster = new ScratchCluster(image, context, node);
         this.node = node;
     }
 
     /**
      * Supposes what the request says and lets the cluster go on until nothing changes any more.
      *
-     * @param clockMs the cluster's clock
      * @param node what the controller's own node is configured with; the settings of the cluster win over it
      * @param isLate true when the caller waits no longer
      * @throws MusterException as the change itself would be refused; TIMED_OUT if the caller waits no longer
@@ -70,24 +69,12 @@ public final class Forecast {
     public static ForecastReply of(
             MetadataImage image,
             Voters voters,
-            long clockMs,
+            DecisionContext context,
             Settings node,
-            ForecastRequest request,
-            BooleanSupplier isLate) {
-        return of(image, voters, clockMs, node, MetadataQuota.UNLIMITED, request, isLate);
-    }
-
-    /** The same under a quota. */
-    public static ForecastReply of(
-            MetadataImage image,
-            Voters voters,
-            long clockMs,
-            Settings node,
-            MetadataQuota quota,
             ForecastRequest request,
             BooleanSupplier isLate) {
         checkBrokerCount(request, image);
-        Forecast forecast = new Forecast(image, voters, clockMs, node, quota);
+        Forecast forecast = new Forecast(image, voters, context, node);
         Set<Integer> lost = lost(request, image);
         lost.forEach(id -> KnownBrokers.named(image, id));
         // Settings come first: they determine the hold and the delay, whatever their place in the request.
@@ -145,7 +132,7 @@ public final class Forecast {
 
     private ForecastReply reply(ForecastRequest request) {
         MetadataImage after = cluster.image();
-        return new Comparison(before, after, cluster.clockMs())
+        return new Comparison(before, after, cluster.context())
                 .reply()
                 .setMovesAtOnce(cluster.settings().get(ControllerKeys.MOVES_IN_FLIGHT_MAX))
                 .setReplacementDelayMs(awayMs)

@@ -2,12 +2,12 @@ package io.muster.controller.forecast;
 
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.FencingLimits;
-import io.muster.controller.decide.MetadataQuota;
-import io.muster.controller.decide.balance.ReplacementDelay;
 import io.muster.controller.decide.membership.Flapping;
 import io.muster.controller.placement.FinalReplicas;
+import io.muster.controller.placement.ReplacementDelay;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta.BrokerChange;
@@ -162,7 +162,7 @@ final class ReplayedBatches {
 
     /** How many replicas of a fenced broker balance would place on others. */
     private static int replaceable(MetadataImage image, long clockMs, int id) {
-        ScratchCluster scratch = new ScratchCluster(image, clockMs, Settings.DEFAULTS, MetadataQuota.UNLIMITED);
+        ScratchCluster scratch = new ScratchCluster(image, DecisionContext.at(clockMs), Settings.DEFAULTS);
         scratch.balance(0);
         return (int) image.work(id)
                 .replicaSlots()

@@ -8,7 +8,6 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.FencingLimits;
-import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.handover.ChangeReadySets;
 import io.muster.controller.decide.handover.ExpiredLease;
@@ -17,6 +16,9 @@ import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.handover.ReportReleased;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
+import io.muster.controller.placement.AllocationLimits;
+import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.Evidence;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
@@ -45,16 +47,16 @@ final class ScratchCluster {
     private static final int ALL = Integer.MAX_VALUE;
 
     private final Settings node;
-    private final MetadataQuota quota;
+    private final DecisionContext real;
     private MetadataImage image;
     private long clockMs;
     private FencingHold hold = FencingHold.NONE;
 
     /** @param node what the controller's own node is configured with; the settings of the cluster win over it */
-    ScratchCluster(MetadataImage image, long clockMs, Settings node, MetadataQuota quota) {
-        this.quota = quota;
+    ScratchCluster(MetadataImage image, DecisionContext real, Settings node) {
+        this.real = real;
         this.image = image;
-        this.clockMs = clockMs;
+        this.clockMs = real.clockMs();
         this.node = node;
     }
 
@@ -98,12 +100,24 @@ final class ScratchCluster {
         return caused;
     }
 
+    /** The real rules, quota and avoided brokers. All other failures end, and moves have no limit. */
+    DecisionContext context() {
+        return new DecisionContext(
+                clockMs,
+                ALL,
+                real.rules(),
+                Evidence.assuming(real.evidence().recentFailures().avoidedOnly()),
+                CopyReports.ASSUMED,
+                hold,
+                new AllocationLimits(ALL, ALL, AllocationLimits.of(settings()).replacementDelay()),
+                real.quota());
+    }
+
     /** Decides a command, all of it. */
     <R> R decide(Command<R> command) {
         Command<R> next = command;
         while (true) {
-            Decision<R> decision = next.decide(
-                    image, new DecisionContext(clockMs, ALL).withHold(hold).withQuota(quota));
+            Decision<R> decision = next.decide(image, context());
             R reply = decision.reply().apply(image.nextOffset());
             if (!decision.isEmpty()) {
                 apply(decision.cause(), decision.records());
@@ -143,7 +157,7 @@ final class ScratchCluster {
         changed |= makeReady();
         changed |= admit();
         changed |= balance(settings().get(ControllerKeys.REPLACEMENT_DELAY_MS)) > 0;
-        return decide(new AdvanceOperations(ALL)) > 0 || changed;
+        return decide(new AdvanceOperations()) > 0 || changed;
     }
 
     /** Live brokers release what was taken from them; the leases of the others run out. */

@@ -2,7 +2,7 @@ package io.muster.controller.forecast;
 
 import io.muster.config.Settings;
 import io.muster.controller.decide.Decision;
-import io.muster.controller.decide.MetadataQuota;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.membership.Flapping;
 import io.muster.controller.decide.membership.UnfenceBroker;
@@ -51,7 +51,7 @@ final class SupposedBrokers {
         image.brokers()
                 .forEach(broker -> loader.add(
                         SnapshotChunk.newBuilder().setBroker(broker.toRecord()).build()));
-        cluster = new ScratchCluster(loader.finish(), image.clockMs(), Settings.DEFAULTS, MetadataQuota.UNLIMITED);
+        cluster = new ScratchCluster(loader.finish(), DecisionContext.at(image.clockMs()), Settings.DEFAULTS);
     }
 
     Optional<Broker> find(int id) {

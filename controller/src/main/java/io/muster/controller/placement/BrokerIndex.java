@@ -14,6 +14,8 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The brokers of an image in a dense order (by id), with counts that run along while one decision is made. Everything in this
@@ -42,18 +44,24 @@ public final class BrokerIndex {
     private final RuleAnswers answers;
     private final VersionPreference versions;
     private final Set<Integer> beingReplaced = new HashSet<>();
-    private RecentFailures recentFailures = RecentFailures.NONE;
-    private Absences absences = (broker, resource) -> false;
+    private final MetadataImage image;
+    private final PlacementRules rules;
+    private final RecentFailures recentFailures;
+    private final @Nullable ReplacementDelay delay;
+    private final long clockMs;
 
-    /** Says whose places are given to others. */
-    @FunctionalInterface
-    public interface Absences {
-        /** True if the broker, by its index, has been fenced for so long that others get its replicas of the resource. */
-        boolean isAway(int broker, Resource resource);
-    }
-
-    /** @param rules what they say of a broker is worked out once */
-    public BrokerIndex(MetadataImage image, PlacementRules rules) {
+    /**
+     * For {@code DecisionContext.brokers}.
+     *
+     * @param delay the cluster's; null while no broker's replicas are to be replaced
+     */
+    public BrokerIndex(
+            MetadataImage image, PlacementRules rules, RecentFailures recentFailures, @Nullable ReplacementDelay delay, long clockMs) {
+        this.image = image;
+        this.rules = rules;
+        this.recentFailures = recentFailures;
+        this.delay = delay;
+        this.clockMs = clockMs;
         for (OperationRecord operation : image.operations().open()) {
             if (operation.hasReplacement() && operation.getState() == OperationState.RUNNING) {
                 beingReplaced.addAll(operation.getBrokersList());
@@ -144,9 +152,11 @@ public final class BrokerIndex {
         }
     }
 
-    /** True if others get the broker's replicas of the resource, because it has been away for so long. */
+    /** True if others get the broker's replicas of the resource, because its delay is over or a deploy has replaced it. */
     public boolean isAway(int index, Resource resource) {
-        return absences.isAway(index, resource);
+        return !live[index]
+                && delay != null
+                && (delay.of(resource).isOver(image, brokers[index], clockMs) || versions.isReplaced(index));
     }
 
     /** True if the broker's replica is to be replaced: the broker stays away, or the replica does not recover. */
@@ -166,14 +176,6 @@ public final class BrokerIndex {
 
     public RecentFailures recentFailures() {
         return recentFailures;
-    }
-
-    public void setRecentFailures(RecentFailures recent) {
-        recentFailures = recent;
-    }
-
-    public void setAbsences(Absences whose) {
-        absences = whose;
     }
 
     /** What operators have planned for the broker. */
@@ -202,6 +204,20 @@ public final class BrokerIndex {
     /** Whether the broker may receive a replica of the resource and lead it; false for -1. */
     public boolean mayHost(int index, Resource resource) {
         return index >= 0 && mayReceive(index, resource.requiredTags()) && mayLead(index, resource.requiredTags());
+    }
+
+    /** The indexes of the brokers without a replica of the partition that may receive one. */
+    public IntStream destinations(PartitionState state) {
+        return withoutReplica(state).filter(b -> mayReceive(b, state.resource().requiredTags()));
+    }
+
+    /** Those that only their replica limit keeps from being {@link #destinations}. */
+    public IntStream fullDestinations(PartitionState state) {
+        return withoutReplica(state).filter(b -> lacksOnlyRoom(b, state.resource().requiredTags()));
+    }
+
+    private IntStream withoutReplica(PartitionState state) {
+        return IntStream.range(0, size()).filter(b -> !state.hasReplica(ids[b]));
     }
 
     /** True if only its replica limit keeps the broker from getting a replica of such a resource. */

@@ -7,17 +7,27 @@ import io.muster.rpc.v1.BrokerPace;
 /** What brokers currently confirm, as opposed to what the log lists. Decisions about data rest on it. */
 public interface Evidence {
     /** Believes the log; for forecasts, whose brokers are hypothetical. */
-    Evidence ASSUMED = new Evidence() {
-        @Override
-        public boolean isResponding(int broker) {
-            return true;
-        }
+    Evidence ASSUMED = assuming(RecentFailures.NONE);
 
-        @Override
-        public boolean confirmsCopy(PartitionState partition, int broker) {
-            return true;
-        }
-    };
+    /** Believes the log, apart from these failures. */
+    static Evidence assuming(RecentFailures failures) {
+        return new Evidence() {
+            @Override
+            public boolean isResponding(int broker) {
+                return true;
+            }
+
+            @Override
+            public boolean confirmsCopy(PartitionState partition, int broker) {
+                return true;
+            }
+
+            @Override
+            public RecentFailures recentFailures() {
+                return failures;
+            }
+        };
+    }
 
     /** True if the broker has a session with this controller, and has sent a heartbeat within the lease duration. It may be fenced. */
     boolean isResponding(int broker);

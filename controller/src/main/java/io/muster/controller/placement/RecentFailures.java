@@ -1,6 +1,7 @@
 package io.muster.controller.placement;
 
 import io.muster.metadata.image.PartitionState;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,6 +66,13 @@ public record RecentFailures(
      */
     public record LeadFailures(long resourceId, List<Integer> brokers, long leaderEpoch, boolean isDue, String reason) {
         static final LeadFailures NONE = new LeadFailures(-1, List.of(), -1, true, "");
+    }
+
+    /** Only the avoided brokers. A forecast assumes that all else recovers. */
+    public RecentFailures avoidedOnly() {
+        Map<Integer, Trust> avoided = new HashMap<>(trust);
+        avoided.values().removeIf(each -> each != Trust.AVOIDED);
+        return new RecentFailures(version, Map.of(), avoided, Map.of(), Map.of(), Set.of(), Set.of());
     }
 
     public @Nullable Stall stall(PartitionState partition, int broker) {

@@ -1,5 +1,6 @@
 package io.muster.controller.rpc;
 
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.decide.resource.CreateResource;
@@ -88,8 +89,8 @@ public final class View {
     }
 
     /** An operation, with the progress of the replicas that are being prepared for the partitions of its brokers. */
-    public static OperationInfo operation(Observation observation, OperationRecord operation, long clockMs) {
-        OperationInfo info = OperationProgress.of(observation.image(), operation, clockMs);
+    public static OperationInfo operation(Observation observation, OperationRecord operation, DecisionContext context) {
+        OperationInfo info = OperationProgress.of(observation.image(), operation, context);
         if (!Operations.isOpen(operation)) {
             return info;
         }

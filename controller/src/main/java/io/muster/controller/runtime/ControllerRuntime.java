@@ -6,6 +6,7 @@ import io.muster.controller.confirm.TermConfirmations;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.MetadataQuota;
+import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.handover.ElectLeader;
 import io.muster.controller.decide.operation.Forgetting;
@@ -20,6 +21,7 @@ import io.muster.controller.observed.DepartedBrokers;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.observed.UnservedTime;
+import io.muster.controller.placement.CopyReports;
 import io.muster.controller.session.BrokerSession;
 import io.muster.controller.session.ControllerStatus;
 import io.muster.controller.session.ControllerWatchers;
@@ -179,10 +181,23 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         observed.recentFailures().absorb(image, nowNs);
         Observation observation = observe(image);
         boolean isNew = observed.termAgeNs(nowNs) < settings.now().liveness().sessionTimeoutNs();
+        return context(clockMs, pieceBytes)
+                .withReports(observation, copies.view(image, observation, isNew, nowNs));
+    }
+
+    /** What a decision would see now, for explanations and forecasts. Any thread. */
+    public DecisionContext context(Observation observation) {
+        MetadataImage image = observation.image();
+        // The image shows the cluster's clock as of its last batch.
+        long clockMs = image.clockMs() + Math.max(0, observation.nowMs() - image.timestampMs());
+        return context(clockMs, PieceLimits.BYTES).withReports(observation, CopyReports.ASSUMED);
+    }
+
+    private DecisionContext context(long clockMs, int pieceBytes) {
         return new DecisionContext(clockMs, pieceBytes)
                 .withQuota(quota)
-                .withHold(liveness.failures().hold())
-                .withReports(observation, copies.view(image, observation, isNew, nowNs));
+                .withLimits(settings.now().duties().limits())
+                .withHold(liveness.failures().hold());
     }
 
     // ---- commands

@@ -13,11 +13,13 @@ import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.ChangeOperation;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.decide.suspicion.Parking;
+import io.muster.controller.placement.AllocationLimits;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.PlacementRules;
-import io.muster.controller.placement.ReplicaId;
 import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.ReplicaId;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationRecord;
@@ -58,6 +60,7 @@ public final class Decider {
     private @Nullable Applied last;
     private int pieceBytes = PieceLimits.BYTES;
     private PlacementRules rules = PlacementRules.STANDARD;
+    private AllocationLimits limits = AllocationLimits.DEFAULTS;
     private boolean keepsLog = true;
     private int pieces;
     private Consumer<Applied> listener = applied -> {};
@@ -138,8 +141,12 @@ public final class Decider {
         return decision.rest();
     }
 
-    private DecisionContext context() {
-        return new DecisionContext(wallMs, pieceBytes, rules, evidence, copies, hold);
+    public DecisionContext context() {
+        return new DecisionContext(wallMs, pieceBytes, rules, evidence, copies, hold, limits, MetadataQuota.UNLIMITED);
+    }
+
+    public void limits(int movesInFlightMax, int movesPerBrokerMax) {
+        limits = new AllocationLimits(movesInFlightMax, movesPerBrokerMax, limits.replacementDelay());
     }
 
     /** Decides by these reports from now on, instead of believing the log. */
@@ -170,22 +177,7 @@ public final class Decider {
     }
 
     private RecentFailures report(RecentFailures recentFailures) {
-        evidence = new Evidence() {
-            @Override
-            public boolean isResponding(int broker) {
-                return true;
-            }
-
-            @Override
-            public boolean confirmsCopy(PartitionState partition, int broker) {
-                return true;
-            }
-
-            @Override
-            public RecentFailures recentFailures() {
-                return recentFailures;
-            }
-        };
+        evidence = Evidence.assuming(recentFailures);
         return recentFailures;
     }
 
@@ -352,7 +344,7 @@ public final class Decider {
     }
 
     public int balance() {
-        return run(new Balance(100, DELAY_MS));
+        return run(new Balance(limits.movesInFlightMax(), limits.movesPerBrokerMax(), DELAY_MS, Parking.DEFAULTS));
     }
 
     /** Lets agents and balance work until nothing changes any more; the number of rounds. */
@@ -360,7 +352,7 @@ public final class Decider {
         for (int round = 0; round < 10_000; round++) {
             boolean changed = agentsWork();
             changed |= balance() > 0;
-            changed |= !image.operations().open().isEmpty() && run(new AdvanceOperations(100)) > 0;
+            changed |= !image.operations().open().isEmpty() && run(new AdvanceOperations()) > 0;
             if (!changed) {
                 return round;
             }

@@ -9,7 +9,6 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.decide.suspicion.Suspicions;
-import io.muster.controller.placement.RecentFailures;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
 import java.util.List;
@@ -161,7 +160,7 @@ class FailingWorkTest {
             @Override
             public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
                 Suspicions suspicions = new Suspicions(image, Parking.DEFAULTS, context.clockMs());
-                suspicions.strike(c.first(), died, epoch, "its process died", RecentFailures.NONE);
+                suspicions.strike(c.first(), died, epoch, "its process died", context.brokers(image));
                 return new Decision<>(
                         Decision.cause(CauseKind.LEAD_FAILED, Decision.actor(died), suspicions.summary()),
                         suspicions.records(),

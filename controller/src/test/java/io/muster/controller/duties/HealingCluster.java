@@ -17,8 +17,8 @@ import io.muster.controller.observed.BrokerReport;
 import io.muster.controller.observed.DepartedBrokers;
 import io.muster.controller.observed.ObservedStatus;
 import io.muster.controller.placement.CopyReports;
-import io.muster.controller.placement.ReplicaId;
 import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.ReplicaId;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
@@ -222,7 +222,8 @@ final class HealingCluster {
                 }
             }
             duty.run(decider.image(), nowNs(), decider.wallMs());
-            decide(new AdvanceOperations(movesMax));
+            decider.limits(movesMax, Integer.MAX_VALUE);
+            decide(new AdvanceOperations());
             decide(settings().balance());
         }
     }

@@ -46,7 +46,7 @@ class OperationsDutyTest {
     @Test
     void theNextHandOversWaitWhileTheLastAreUnderWay() {
         maintenance();
-        decider.run(new AdvanceOperations(100));
+        decider.run(new AdvanceOperations());
         queue.changes = 16;
         assertThat(roundsWithin(2000)).isEqualTo(2);
     }

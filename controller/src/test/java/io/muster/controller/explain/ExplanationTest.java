@@ -33,7 +33,7 @@ class ExplanationTest {
     }
 
     private PartitionExplanation of(int partition) {
-        return new PartitionExplanation(decider.image(), decider.partition("orders", partition), decider.wallMs(), 100);
+        return new PartitionExplanation(decider.image(), decider.partition("orders", partition), decider.context());
     }
 
     /** A partition with a replica on broker 1 that leads it. */
@@ -72,7 +72,7 @@ class ExplanationTest {
         decider.run(new SetCordon(
                 SetBrokerCordonRequest.newBuilder().setId(2).setCordoned(true).build()));
         assertThat(of(p).answer(2).getReason()).isEqualTo("Broker 2 is cordoned.");
-        assertThat(BrokerExplanation.reasons(decider.image(), decider.broker(2), decider.wallMs()))
+        assertThat(BrokerExplanation.reasons(decider.image(), decider.broker(2), decider.context()))
                 .first()
                 .isEqualTo("It is cordoned: it gets no new partitions until 'muster brokers uncordon 2'.");
     }
@@ -83,7 +83,7 @@ class ExplanationTest {
         decider.fence(1, CauseKind.SESSION_TIMEOUT);
         assertThat(of(p).reply().getLeaderReason())
                 .contains("broker 1 is the preferred leader: broker 1 is FENCED (no heartbeat for 3000 ms)");
-        List<String> reasons = BrokerExplanation.reasons(decider.image(), decider.broker(1), decider.wallMs());
+        List<String> reasons = BrokerExplanation.reasons(decider.image(), decider.broker(1), decider.context());
         assertThat(reasons).first().isEqualTo("It is FENCED, so it leads nothing: no heartbeat for 3000 ms.");
     }
 
@@ -93,7 +93,7 @@ class ExplanationTest {
                 .setKind(OperationKind.DRAIN)
                 .addBrokers(2)
                 .build()));
-        assertThat(BrokerExplanation.reasons(decider.image(), decider.broker(2), decider.wallMs()))
+        assertThat(BrokerExplanation.reasons(decider.image(), decider.broker(2), decider.context()))
                 .first()
                 .asString()
                 .matches("It is part of operation \\d+ \\(DRAIN, 0 of 9 moved\\)\\. Waiting for orders/\\d+: .*");

@@ -51,7 +51,7 @@ class ForecastTest {
         ForecastRequest.Builder request = ForecastRequest.newBuilder();
         List.of(suppositions).forEach(request::addSuppositions);
         return Forecast.of(
-                decider.image(), Voters.NONE, decider.wallMs(), Settings.DEFAULTS, request.build(), () -> false);
+                decider.image(), Voters.NONE, decider.context(), Settings.DEFAULTS, request.build(), () -> false);
     }
 
     private static Supposition.Builder operation(OperationKind kind, int broker) {
@@ -281,9 +281,8 @@ class ForecastTest {
         assertThatThrownBy(() -> Forecast.of(
                         decider.image(),
                         Voters.NONE,
-                        decider.wallMs(),
+                        decider.context().withQuota(new MetadataQuota(0, 1)),
                         Settings.DEFAULTS,
-                        new MetadataQuota(0, 1),
                         request.build(),
                         () -> false))
                 .hasMessageContaining("quota");

@@ -3,6 +3,7 @@ package io.muster.controller.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -98,7 +99,7 @@ class ChurnSimulationTest {
     }
 
     private static void checkBands(Decider decider, Resource resource, long seed) {
-        BrokerIndex brokers = new BrokerIndex(decider.image(), PlacementRules.STANDARD);
+        BrokerIndex brokers = DecisionContext.at(0).brokers(decider.image());
         ReplicaTable table = new ReplicaTable(PartitionGroup.whole(resource), brokers);
         for (int p = 0; p < resource.partitions(); p++) {
             table.fill(p, decider.image().partitionAt(resource.slotOf(p)));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.DecisionContext;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +58,7 @@ class FairSharesTest {
         for (int i = 0; i < racks.length; i++) {
             decider.join(Decider.record(i + 1, racks[i], capacity[i], "i" + i));
         }
-        BrokerIndex brokers = new BrokerIndex(decider.image(), PlacementRules.STANDARD);
+        BrokerIndex brokers = DecisionContext.at(0).brokers(decider.image());
         boolean[] all = new boolean[brokers.size()];
         Arrays.fill(all, true);
         return new FairShares(brokers, new CapacityLeft(brokers, 0).share(all), all, partitions, replicas);

@@ -3,6 +3,7 @@ package io.muster.controller.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.ProofOfDeath;
@@ -116,7 +117,7 @@ class NewPlacementTest {
             int capacity = seed != 0 && random.nextInt(4) == 0 ? 200 : 100;
             decider.join(Decider.record(id, rack, capacity, "i" + id));
         }
-        return new BrokerIndex(decider.image(), PlacementRules.STANDARD);
+        return DecisionContext.at(0).brokers(decider.image());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.muster.controller.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.membership.StopBroker;
 import io.muster.log.v1.CauseKind;
@@ -105,14 +106,14 @@ class PlacementRulesTest {
 
     @Test
     void eachRuleSaysWhyInASentence() {
-        BrokerIndex brokers = new BrokerIndex(decider.image(), planted);
+        BrokerIndex brokers = DecisionContext.at(0).withRules(planted).brokers(decider.image());
         assertThat(brokers.objection(Question.RECEIVE, 0, Map.of())).isEmpty();
         assertThat(brokers.objection(Question.RECEIVE, 0, Map.of("disk", "ssd")))
                 .isEqualTo("broker 1 does not carry the tags {disk=ssd}");
         assertThat(brokers.objection(Question.LEAD, 0, Map.of("disk", "ssd"))).isEmpty();
         assertThat(brokers.objection(Question.LEAD, 2, Map.of())).isEqualTo("broker 3 is out of the question");
         decider.fence(2, CauseKind.PROOF_OF_DEATH);
-        BrokerIndex later = new BrokerIndex(decider.image(), planted);
+        BrokerIndex later = DecisionContext.at(0).withRules(planted).brokers(decider.image());
         assertThat(later.mayLead(1, Map.of())).isFalse();
         assertThat(later.objection(Question.LEAD, 1, Map.of()))
                 .isEqualTo("broker 2 is FENCED (no heartbeat for 3000 ms)");
@@ -126,7 +127,7 @@ class PlacementRulesTest {
         for (int id = 1; id <= 3; id++) {
             oneRack.join(Decider.record(id, "r0", 100, "i" + id));
         }
-        BrokerIndex brokers = new BrokerIndex(oneRack.image(), PlacementRules.STANDARD);
+        BrokerIndex brokers = DecisionContext.at(0).brokers(oneRack.image());
         Candidate seated = new Candidate(brokers, new int[] {0}, 0, 1, -1, 0, 1, new int[0]);
         assertThat(ReplicaRule.ONE_REPLICA.answer(seated)).isEqualTo(Answer.NO);
         assertThat(ReplicaRule.ONE_REPLICA.sentence(seated)).isEqualTo("broker 1 has a replica of it already");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.handover.GrantLeaderless;
 import io.muster.controller.decide.handover.ReassignPartition;
 import io.muster.controller.decide.membership.StopBroker;
@@ -74,7 +75,7 @@ class ReplicaLimitTest {
     }
 
     private String shortage() {
-        return ReplicaShortage.describe(decider.image());
+        return ReplicaShortage.describe(decider.image(), decider.context());
     }
 
     private static CreateResourceRequest.Builder resource(String name, int partitions, int replicas) {
@@ -98,7 +99,7 @@ class ReplicaLimitTest {
         kill(1);
         assertThat(leaderless()).isEqualTo(15);
         assertThat(shortage()).contains("No broker has room", "broker 2");
-        assertThat(new PartitionExplanation(decider.image(), decider.partition("a", 19), 0, 100)
+        assertThat(new PartitionExplanation(decider.image(), decider.partition("a", 19), decider.context())
                         .reply()
                         .getMovement())
                 .contains("No broker has room for a replica of a/19");
@@ -145,7 +146,7 @@ class ReplicaLimitTest {
     @Test
     void aShutdownFinishesWithoutRoomAndCanStopWarnsOfIt() {
         largeAndSmall();
-        assertThat(new StopCheck(decider.image(), List.of(1)).reasons())
+        assertThat(new StopCheck(decider.image(), Voters.NONE, List.of(1), decider.context()).reasons())
                 .hasSize(15)
                 .allMatch(text -> text.endsWith("replica limit"));
         decider.run(new StopBroker(1, decider.epoch(1)));

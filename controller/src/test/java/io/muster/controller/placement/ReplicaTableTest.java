@@ -3,6 +3,7 @@ package io.muster.controller.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.metadata.image.MetadataImage;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,7 @@ class ReplicaTableTest {
         decider.create("r", 6, 1);
         decider.settle();
         MetadataImage image = decider.image();
-        BrokerIndex brokers = new BrokerIndex(image, PlacementRules.STANDARD);
+        BrokerIndex brokers = DecisionContext.at(0).brokers(image);
         ReplicaTable table =
                 new ReplicaTable(PartitionGroup.whole(image.resource("r").orElseThrow()), brokers);
         decider.partitions().forEach(state -> table.fill(state.partition(), state));

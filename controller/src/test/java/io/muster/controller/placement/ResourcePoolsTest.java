@@ -3,6 +3,7 @@ package io.muster.controller.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.log.v1.CauseKind;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -76,7 +77,7 @@ class ResourcePoolsTest {
     @Test
     void theExplanationCountsThePool() {
         create("a", 20, 1, 1);
-        BrokerIndex brokers = new BrokerIndex(decider.image(), PlacementRules.STANDARD);
+        BrokerIndex brokers = DecisionContext.at(0).brokers(decider.image());
 
         assertThat(new ReplicaPlacement(decider.image(), brokers, decider.partition("a7", 0)).share(1))
                 .isEqualTo("it has 10 replicas of a7 and small resources like it, and its fair share is 10");

@@ -23,7 +23,7 @@ class RemovedBrokerTest {
                 .setKind(OperationKind.DECOMMISSION)
                 .addBrokers(id)
                 .build()));
-        rig.ask(new AdvanceOperations(100));
+        rig.ask(new AdvanceOperations());
         return rig.new Client(id).register().last().getRefused();
     }
 

@@ -4,6 +4,8 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.suspicion.Parking;
+import io.muster.controller.placement.AllocationLimits;
+import io.muster.controller.placement.ReplacementDelay;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Suspect;
 import io.muster.metadata.image.broker.Broker;
@@ -53,10 +55,11 @@ public record Balance(
 
     @Override
     public Decision<Integer> decide(MetadataImage image, DecisionContext context) {
-        BalanceRound round = new BalanceRound(image, this, context, false);
+        DecisionContext limited = context.withLimits(new AllocationLimits(movesInFlightMax, movesPerBrokerMax, replacementDelay()));
+        BalanceRound round = new BalanceRound(image, this, limited, false);
         boolean done = round.run();
         if (round.needsBusyPartitions()) {
-            round = new BalanceRound(image, this, context, true);
+            round = new BalanceRound(image, this, limited, true);
             done = round.run();
         }
         if (round.isEmpty()) {

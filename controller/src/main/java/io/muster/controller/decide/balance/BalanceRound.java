@@ -19,16 +19,11 @@ import io.muster.log.v1.PinRecord;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Suspect;
-import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.function.IntPredicate;
 
@@ -43,9 +38,6 @@ final class BalanceRound {
     private final boolean movesBusy;
     private final PartitionTransitions transitions;
     private final LeaderReturns returns;
-    /** By replacement delay, the brokers, by their index, that have been away for longer. */
-    private final Map<ReplacementDelay, BitSet> away = new HashMap<>();
-
     private final MoveBudget budget;
 
     /** A lost durable replica is being replaced. Moves for evenness would slow that down, and be undone if the original recovers. */
@@ -70,7 +62,6 @@ final class BalanceRound {
         this.isHeld = context.hold().isActive();
         this.transitions = new PartitionTransitions(image, context);
         this.policies = new PolicyRound(image, transitions);
-        transitions.brokers().setAbsences(this::isAway);
         this.review = new MoveReview(image, transitions);
         this.throttle = limits.throttle().with(transitions.brokers().recentFailures());
         this.returns = new LeaderReturns(image, transitions, throttle);
@@ -205,20 +196,6 @@ final class BalanceRound {
         });
     }
 
-    private boolean isAway(int broker, Resource resource) {
-        return !isHeld && away(limits.replacementDelay().of(resource)).get(broker);
-    }
-
-    private BitSet away(ReplacementDelay delay) {
-        return away.computeIfAbsent(delay, each -> {
-            BitSet brokers = new BitSet();
-            for (int b = 0; b < transitions.brokers().size(); b++) {
-                brokers.set(b, each.isOver(image, transitions.brokers(), b, clockMs));
-            }
-            return brokers;
-        });
-    }
-
     private void dropSuspicions() {
         for (Suspect suspect : image.suspects()) {
             if (Suspicions.isStale(suspect, limits.parking(), clockMs)) {
@@ -269,14 +246,12 @@ final class BalanceRound {
 
     /** Replicas of brokers that stayed away get another broker; what only they can lead waits for them. */
     private void replace(ClusterPlan plan) {
-        BitSet gone = new BitSet();
-        limits.replacementDelay().all(image).forEach(delay -> gone.or(away(delay)));
-        for (int b = gone.nextSetBit(0); b >= 0; b = gone.nextSetBit(b + 1)) {
+        for (int b = 0; b < transitions.brokers().size(); b++) {
             int id = transitions.brokers().id(b);
             PrimitiveIterator.OfInt slots = image.work(id).iterator();
-            while (slots.hasNext() && plan.hasRoom()) {
+            while (!transitions.brokers().isLive(b) && slots.hasNext() && plan.hasRoom()) {
                 PartitionState state = transitions.now(slots.nextInt());
-                if (isAway(b, state.resource())
+                if (transitions.brokers().isAway(b, state.resource())
                         && !state.isHandingOver()
                         && state.hasReplica(id)
                         && !state.dependsOn(id)) {

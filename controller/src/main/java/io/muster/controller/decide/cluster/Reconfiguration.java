@@ -1,9 +1,9 @@
 package io.muster.controller.decide.cluster;
 
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.request.OperatorDecision;
-import io.muster.controller.placement.Evidence;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
@@ -67,7 +67,7 @@ public final class Reconfiguration {
      *
      * @param elapsedMs time since the request arrived
      */
-    public Step poll(MetadataImage image, Evidence evidence, List<VoterStatus> statuses, long elapsedMs) {
+    public Step poll(MetadataImage image, DecisionContext context, List<VoterStatus> statuses, long elapsedMs) {
         expect(Step.POLL);
         if (image.request(request.getOptions().getRequestId()).isPresent()) {
             return enter(Step.RECORD); // a retry returns the original reply
@@ -86,7 +86,7 @@ public final class Reconfiguration {
             if (request.hasRemove()
                     && !next().equals(current)
                     && next().stream().noneMatch(voter -> voter.nodeId() == request.getRemove())) {
-                checkBroker(image, evidence, request.getRemove());
+                checkBroker(image, context, request.getRemove());
             }
         } catch (MusterException e) {
             if (e.code() != ErrorCode.FAILED_PRECONDITION || elapsedMs > RESPONSE_TIMEOUT_MS) {
@@ -162,8 +162,8 @@ public final class Reconfiguration {
     }
 
     /** A node that is removed from the quorum exits, and its broker with it. */
-    private static void checkBroker(MetadataImage image, Evidence evidence, int node) {
-        StopCheck check = StopCheck.ofRemovedVoter(image, node, evidence);
+    private static void checkBroker(MetadataImage image, DecisionContext context, int node) {
+        StopCheck check = StopCheck.ofRemovedVoter(image, node, context);
         if (check.count() > 0) {
             throw new MusterException(
                     ErrorCode.FAILED_PRECONDITION,

@@ -1,6 +1,5 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.placement.Neighbours;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.Attribution;
@@ -8,8 +7,9 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.Elections;
+import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.Neighbours;
 import io.muster.log.v1.PassedOverRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
@@ -48,10 +48,8 @@ public final class PartitionTransitions {
     public PartitionTransitions(MetadataImage image, DecisionContext context) {
         this.image = image;
         this.context = context;
-        this.brokers = new BrokerIndex(image, context.rules());
-        brokers.setRecentFailures(context.evidence().recentFailures());
+        this.brokers = context.brokers(image);
         this.silent = new TreeSet<>(context.hold().excluded());
-        silent.forEach(id -> brokers.setLive(id, false));
         this.changes = new PartitionChanges(image);
         Adoption adoption = new Adoption(brokers, context.clockMs());
         this.neighbours = new Neighbours(image, changes::get);

@@ -291,7 +291,7 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
                         id,
                         report.getLeaderEpoch(),
                         reason,
-                        transitions.evidence().recentFailures())) {
+                        transitions.brokers())) {
                     transitions.grants().park(state);
                 }
             }

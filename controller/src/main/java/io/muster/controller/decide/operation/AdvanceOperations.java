@@ -12,10 +12,8 @@ import io.muster.metadata.image.MetadataImage;
  * what is done or over. What moves for the sake of placement is not done here but by {@link
  * io.muster.controller.decide.balance.Balance}, whose rules read the operations. Asked by a timer; empty if nothing has to change. The
  * reply is the number of partitions and operations that changed.
- *
- * @param movesInFlightMax most partitions that may be in a move or a hand-over at once
  */
-public record AdvanceOperations(int movesInFlightMax) implements Command<Integer> {
+public record AdvanceOperations() implements Command<Integer> {
     @Override
     public String name() {
         return "advance-operations";
@@ -28,7 +26,7 @@ public record AdvanceOperations(int movesInFlightMax) implements Command<Integer
 
     @Override
     public Decision<Integer> decide(MetadataImage image, DecisionContext context) {
-        OperationRound round = new OperationRound(image, context, this);
+        OperationRound round = new OperationRound(image, context);
         for (OperationRecord operation : image.operations().open()) {
             if (operation.getState() == OperationState.RUNNING) {
                 round.advance(operation);

@@ -80,7 +80,7 @@ public record ChangeOperation(ChangeOperationRequest request) implements AdminCo
     private static OperationReply reply(
             MetadataImage image, OperationRecord operation, DecisionContext context, long offset, String message) {
         return OperationReply.newBuilder()
-                .setOperation(OperationProgress.of(image, operation, context.clockMs()))
+                .setOperation(OperationProgress.of(image, operation, context))
                 .setOffset(offset)
                 .setMessage(message)
                 .build();

@@ -4,8 +4,6 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.ReplicaPlacement;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
@@ -78,12 +76,8 @@ public final class OperationProgress {
         return info(operation).setId(offset).setLeftMs(-1).build();
     }
 
-    /**
-     * An operation as it stands.
-     *
-     * @param clockMs the cluster's clock
-     */
-    public static OperationInfo of(MetadataImage image, OperationRecord operation, long clockMs) {
+    public static OperationInfo of(MetadataImage image, OperationRecord operation, DecisionContext context) {
+        long clockMs = context.clockMs();
         OperationInfo.Builder info = info(operation);
         if (!Operations.isOpen(operation)) {
             return info.setDone(operation.getState() == OperationState.DONE ? operation.getTotal() : 0)
@@ -97,17 +91,17 @@ public final class OperationProgress {
                 : done == 0 ? -1 : tookMs * left / done;
         return info.setDone(done)
                 .setLeftMs(operation.getState() == OperationState.PAUSED ? -1 : leftMs)
-                .setStaying(staying(image, operation, clockMs))
-                .setWaitsFor(waitsFor(image, operation, left))
+                .setStaying(staying(image, operation, context))
+                .setWaitsFor(waitsFor(image, operation, context, left))
                 .build();
     }
 
     /** Partitions that a broker goes on leading because nobody else can, or the replicas that a leaving broker cannot give away. */
-    private static int staying(MetadataImage image, OperationRecord operation, long clockMs) {
+    private static int staying(MetadataImage image, OperationRecord operation, DecisionContext context) {
         if (!movesLeadersOnly(operation)) {
-            return OwnLeave.is(operation) ? OwnLeave.staying(image, operation.getBrokers(0)) : 0;
+            return OwnLeave.is(operation) ? OwnLeave.staying(image, context.brokers(image), operation.getBrokers(0)) : 0;
         }
-        PartitionTransitions transitions = new PartitionTransitions(image, DecisionContext.at(clockMs));
+        PartitionTransitions transitions = new PartitionTransitions(image, context);
         int staying = 0;
         for (int id : operation.getBrokersList()) {
             PrimitiveIterator.OfInt slots = image.work(id).iterator();
@@ -133,7 +127,7 @@ public final class OperationProgress {
         return operation.hasReplacement() ? info.setReplacement(operation.getReplacement()) : info;
     }
 
-    private static String waitsFor(MetadataImage image, OperationRecord operation, int left) {
+    private static String waitsFor(MetadataImage image, OperationRecord operation, DecisionContext context, int left) {
         if (operation.getState() == OperationState.PAUSED) {
             return "Paused; resume with 'muster operations resume " + operation.getOperationId() + "'";
         }
@@ -178,7 +172,7 @@ public final class OperationProgress {
         if (moving > 0 || stays == null) {
             return "Waiting for " + Sentences.count(moving, "partition") + " to finish moving";
         }
-        return "Waiting for " + stays.name() + ": " + whyItStays(image, stays, on);
+        return "Waiting for " + stays.name() + ": " + whyItStays(image, context, stays, on);
     }
 
     private static boolean isToMove(MetadataImage image, OperationRecord operation, PartitionState state, int from) {
@@ -187,12 +181,12 @@ public final class OperationProgress {
                 : !movesLeadersOnly(operation) || state.leader() == from;
     }
 
-    private static String whyItStays(MetadataImage image, PartitionState state, int on) {
+    private static String whyItStays(MetadataImage image, DecisionContext context, PartitionState state, int on) {
         Blocker blocker = Blocker.of(image, state);
         if (blocker != Blocker.NONE) {
             return blocker.explain(state);
         }
-        ReplicaPlacement placement = new ReplicaPlacement(image, new BrokerIndex(image, PlacementRules.STANDARD), state);
+        ReplicaPlacement placement = new ReplicaPlacement(image, context.brokers(image), state);
         List<String> objections = new ArrayList<>();
         for (Broker broker : image.brokers()) {
             String objection = broker.id() == on ? "" : placement.objection(broker.id(), on);

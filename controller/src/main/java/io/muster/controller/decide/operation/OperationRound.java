@@ -32,11 +32,11 @@ final class OperationRound {
     private final List<String> sentences = new ArrayList<>();
     private final MoveBudget budget;
 
-    OperationRound(MetadataImage image, DecisionContext context, AdvanceOperations limits) {
+    OperationRound(MetadataImage image, DecisionContext context) {
         this.image = image;
         this.transitions = new PartitionTransitions(image, context);
         this.context = context;
-        this.budget = MoveBudget.left(image, transitions.brokers(), limits.movesInFlightMax());
+        this.budget = MoveBudget.left(image, transitions.brokers(), context.limits().movesInFlightMax());
         budget.planFor(MovePriority.DRAIN);
     }
 

@@ -1,7 +1,6 @@
 package io.muster.controller.decide.operation;
 
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.PlacementRules;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.MetadataImage;
@@ -18,13 +17,12 @@ public final class OwnLeave {
     }
 
     /** The replicas of the broker that are not moving, and that no running broker can take. */
-    static int staying(MetadataImage image, int broker) {
-        BrokerIndex brokers = new BrokerIndex(image, PlacementRules.STANDARD);
+    static int staying(MetadataImage image, BrokerIndex brokers, int broker) {
         return (int) image.work(broker)
                 .replicaSlots()
                 .mapToObj(image::partitionAt)
                 .filter(state ->
-                        !state.isMoving() && !state.isHandingOver() && !Replaceable.hasTaker(brokers, state, broker))
+                        !state.isMoving() && !state.isHandingOver() && brokers.destinations(state).findAny().isEmpty())
                 .count();
     }
 }

@@ -16,7 +16,7 @@ final class Replaceable {
 
     Replaceable(MetadataImage image, DecisionContext context) {
         this.image = image;
-        this.brokers = new BrokerIndex(image, context.rules());
+        this.brokers = context.brokers(image);
         for (Broker broker : image.brokers()) {
             brokers.setLive(broker.id(), true);
         }
@@ -40,7 +40,7 @@ final class Replaceable {
             boolean moves = state.isMoving() && !Blocker.blocksMoves(image, state);
             if (moves
                     || state.isHandingOver()
-                    || (!mustStay(image, state, broker) && hasTaker(brokers, state, broker))) {
+                    || (!mustStay(image, state, broker) && brokers.destinations(state).findAny().isPresent())) {
                 return true;
             }
         }
@@ -50,17 +50,5 @@ final class Replaceable {
     /** True if the dead broker has the last copy, or a replacement would have nothing to copy from. */
     static boolean mustStay(MetadataImage image, PartitionState state, int broker) {
         return state.dependsOn(broker) || Blocker.blocksMoves(image, state);
-    }
-
-    static boolean hasTaker(BrokerIndex brokers, PartitionState state, int from) {
-        for (int b = 0; b < brokers.size(); b++) {
-            int id = brokers.id(b);
-            if (id != from
-                    && !state.hasReplica(id)
-                    && brokers.mayReceive(b, state.resource().requiredTags())) {
-                return true;
-            }
-        }
-        return false;
     }
 }

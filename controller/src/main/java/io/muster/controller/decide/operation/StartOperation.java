@@ -153,19 +153,19 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
             throw refused(ErrorCode.INVALID_ARGUMENT, "only the removal of dead brokers may lose data");
         }
         switch (request.getKind()) {
-            case DRAIN, DECOMMISSION -> checkRoom(image, brokers, new BrokerIndex(image, context.rules()));
+            case DRAIN, DECOMMISSION -> checkRoom(image, brokers, context.brokers(image));
             case REPLACE_NOW -> {
                 checkDead(brokers, "drain");
-                checkRoom(image, brokers, new BrokerIndex(image, context.rules()));
+                checkRoom(image, brokers, context.brokers(image));
             }
             case REMOVE -> {
                 checkDead(brokers, "decommission");
                 checkLoss(image, context.evidence(), brokers);
-                checkRoom(image, brokers, new BrokerIndex(image, context.rules()));
+                checkRoom(image, brokers, context.brokers(image));
             }
             case REPLACE -> {
                 // A spare broker is cordoned, so that it stays empty until it is needed, as it is from now on.
-                BrokerIndex index = new BrokerIndex(image, context.rules());
+                BrokerIndex index = context.brokers(image);
                 index.setUse(request.getReplacement(), BrokerUse.OPEN);
                 checkReplacement(image, brokers, index);
                 if (image.broker(request.getReplacement()).isPresent()) { // one that joins later brings the room

@@ -1,19 +1,21 @@
 package io.muster.controller.decide.operation;
 
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Evidence;
-import io.muster.controller.placement.PlacementRules;
 import io.muster.error.MusterException;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,30 +37,25 @@ public final class StopCheck {
     private final List<String> reasons = new ArrayList<>();
     private int count;
 
-    /** For brokers that are no voters, by the log alone. */
-    public StopCheck(MetadataImage image, Collection<Integer> ids) {
-        this(image, Voters.NONE, ids, Evidence.ASSUMED);
-    }
-
     /**
      * For nodes that are stopped now. A partition that is moving from or to one of them is an objection too.
      *
      * @throws MusterException NOT_FOUND for a node that is not known
      */
-    public StopCheck(MetadataImage image, Voters voters, Collection<Integer> nodes, Evidence evidence) {
-        this(image, voters, nodes, evidence, true);
+    public StopCheck(MetadataImage image, Voters voters, Collection<Integer> nodes, DecisionContext context) {
+        this(image, voters, nodes, context, true);
     }
 
     /** For the broker that stops when its node is removed from the quorum. Such a change does not wait for moves. */
-    public static StopCheck ofRemovedVoter(MetadataImage image, int node, Evidence evidence) {
+    public static StopCheck ofRemovedVoter(MetadataImage image, int node, DecisionContext context) {
         boolean isLive = image.broker(node).filter(broker -> !broker.isFenced()).isPresent();
-        return new StopCheck(image, Voters.NONE, isLive ? List.of(node) : List.of(), evidence, false);
+        return new StopCheck(image, Voters.NONE, isLive ? List.of(node) : List.of(), context, false);
     }
 
     private StopCheck(
-            MetadataImage image, Voters voters, Collection<Integer> nodes, Evidence evidence, boolean waitsForMoves) {
-        this.evidence = evidence;
-        this.brokers = new BrokerIndex(image, PlacementRules.STANDARD);
+            MetadataImage image, Voters voters, Collection<Integer> nodes, DecisionContext context, boolean waitsForMoves) {
+        this.evidence = context.evidence();
+        this.brokers = context.brokers(image);
         this.stopping = new TreeSet<>(nodes);
         this.waitsForMoves = waitsForMoves;
         voters.objectionToLosing(nodes).ifPresent(this::object);
@@ -106,30 +103,22 @@ public final class StopCheck {
                 && unconfirmed.stream().noneMatch(evidence::isResponding)
                 && !reserveAnotherLeader(state)) {
             object(name + " would have no leader: no other broker may lead it"
-                    + (isAnotherFull(state) ? " within its replica limit" : ""));
+                    + (hostAmong(brokers.fullDestinations(state), state).isPresent() ? " within its replica limit" : ""));
         }
     }
 
     /** False if no broker that stays could lead the partition. One that has no replica of it needs room. */
     private boolean reserveAnotherLeader(PartitionState state) {
-        for (int id : state.replicas()) {
-            if (staysAndMayLead(state, id)) {
-                return true;
-            }
+        if (Arrays.stream(state.replicas()).anyMatch(id -> staysAndMayLead(state, id))) {
+            return true;
         }
-        for (int b = 0; b < brokers.size(); b++) {
-            if (brokers.mayReceive(b, state.resource().requiredTags()) && staysAndMayLead(state, brokers.id(b))) {
-                brokers.reserve(b, 1);
-                return true;
-            }
-        }
-        return false;
+        OptionalInt host = hostAmong(brokers.destinations(state), state);
+        host.ifPresent(b -> brokers.reserve(b, 1));
+        return host.isPresent();
     }
 
-    private boolean isAnotherFull(PartitionState state) {
-        return IntStream.range(0, brokers.size())
-                .anyMatch(b -> brokers.lacksOnlyRoom(b, state.resource().requiredTags())
-                        && staysAndMayLead(state, brokers.id(b)));
+    private OptionalInt hostAmong(IntStream indexes, PartitionState state) {
+        return indexes.filter(b -> staysAndMayLead(state, brokers.id(b))).findFirst();
     }
 
     private boolean staysAndMayLead(PartitionState state, int id) {

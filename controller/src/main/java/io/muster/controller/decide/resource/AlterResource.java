@@ -91,7 +91,7 @@ public record AlterResource(AlterResourceRequest request) implements AdminComman
         }
         // It has as many partitions as planned from the first step on; the step says which exist.
         Resource planned = old.withPartitions(wanted);
-        BrokerIndex brokers = new BrokerIndex(image, context.rules());
+        BrokerIndex brokers = context.brokers(image);
         ResourceSizeRecord plan = NewPartitions.plan(image, planned, from, brokers)
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.FAILED_PRECONDITION,

@@ -78,7 +78,7 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                     throw new MusterException(ErrorCode.FAILED_PRECONDITION, refused(problem));
                 });
         context.quota().check(image, MetadataSize.of(resource), this::refused);
-        BrokerIndex brokers = new BrokerIndex(image, context.rules());
+        BrokerIndex brokers = context.brokers(image);
         ResourceSizeRecord plan = NewPartitions.plan(image, resource, 0, brokers)
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.FAILED_PRECONDITION,

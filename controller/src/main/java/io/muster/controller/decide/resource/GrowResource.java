@@ -49,7 +49,7 @@ public record GrowResource(long id, ResourceSizeRecord plan, long decidedAt) imp
         if (resource.isComplete()) {
             return Decision.nothing(CreateResource.reply(image, resource, decidedAt));
         }
-        BrokerIndex brokers = new BrokerIndex(image, context.rules());
+        BrokerIndex brokers = context.brokers(image);
         int from = resource.partitions();
         int to = Math.min(
                 resource.planned(), from + PieceLimits.partitions(context.pieceBytes(), resource.replicationFactor()));

@@ -224,7 +224,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
         }
         boolean asksMore =
                 replicas > old.replicationFactor() || !altered.requiredTags().equals(old.requiredTags());
-        BrokerIndex brokers = new BrokerIndex(image, context.rules());
+        BrokerIndex brokers = context.brokers(image);
         if (asksMore && !NewPartitions.isPossible(altered, brokers)) {
             throw refused(
                     ErrorCode.FAILED_PRECONDITION,

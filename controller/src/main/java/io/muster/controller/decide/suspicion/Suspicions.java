@@ -1,19 +1,20 @@
 package io.muster.controller.decide.suspicion;
 
 import io.muster.controller.decide.Sentences;
-import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.BrokerIndex;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Suspect;
-import io.muster.metadata.image.broker.Broker;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +62,7 @@ public final class Suspicions {
     }
 
     /** The process of {@code owner} ended while it was starting to lead at {@code epoch}. Returns true if the partition is now parked. */
-    public boolean strike(PartitionState state, int owner, long epoch, String reason, RecentFailures recentFailures) {
+    public boolean strike(PartitionState state, int owner, long epoch, String reason, BrokerIndex brokers) {
         Suspect before = now.get(state.slot());
         if (before != null && before.parked()) {
             return false;
@@ -73,10 +74,7 @@ public final class Suspicions {
                 ? 1
                 : before.strikes()
                         + (before.lastOwner() == owner
-                                        && hasAlternative(
-                                                state,
-                                                owner,
-                                                recentFailures.leadFailures(state).brokers())
+                                        && hasAlternative(state, owner, brokers)
                                 ? 0
                                 : 1);
         if (before != null && epoch <= before.lastEpoch()) {
@@ -91,18 +89,13 @@ public final class Suspicions {
         return park;
     }
 
-    private boolean hasAlternative(PartitionState state, int owner, List<Integer> failed) {
-        for (Broker other : image.brokers()) {
-            boolean isSuitable = state.resource().stateKind() == StateKind.STATE_DURABLE
-                    ? state.isComplete(other.id())
-                    : other.tags()
-                            .entrySet()
-                            .containsAll(state.resource().requiredTags().entrySet());
-            if (other.id() != owner && other.isUnfenced() && isSuitable && !failed.contains(other.id())) {
-                return true;
-            }
-        }
-        return false;
+    private static boolean hasAlternative(PartitionState state, int owner, BrokerIndex brokers) {
+        boolean isDurable = state.resource().stateKind() == StateKind.STATE_DURABLE;
+        IntStream replicas = Arrays.stream(state.replicas())
+                .filter(id -> (!isDurable || state.isComplete(id)) && brokers.mayLeadAsLastResort(state, id));
+        IntStream hosts = brokers.destinations(state).map(brokers::id).filter(id -> !isDurable && brokers.mayLead(state, id));
+        List<Integer> failed = brokers.recentFailures().leadFailures(state).brokers();
+        return IntStream.concat(replicas, hosts).anyMatch(id -> id != owner && !failed.contains(id));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.muster.controller.rpc.admin;
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.observed.Observation;
 import io.muster.controller.rpc.Replies;
@@ -73,9 +74,8 @@ final class AdminReads {
         return () -> Replies.isCancelled(reply) || nanoClock.getAsLong() - lateNs > 0;
     }
 
-    /** The image shows the cluster's clock as of its last batch. */
-    static long clockMs(MetadataImage image) {
-        return image.clockMs() + Math.max(0, System.currentTimeMillis() - image.timestampMs());
+    DecisionContext context(MetadataImage image) {
+        return controller.context(observe(image));
     }
 
     /** Queues a read that scans every partition. */

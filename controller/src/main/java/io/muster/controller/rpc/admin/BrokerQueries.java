@@ -59,7 +59,7 @@ final class BrokerQueries {
             Broker broker = KnownBrokers.named(image, request.getId());
             return ExplainBrokerReply.newBuilder()
                     .setBroker(reads.info(image, broker, reads.voters()))
-                    .addAllReasons(BrokerExplanation.reasons(image, broker, AdminReads.clockMs(image)))
+                    .addAllReasons(BrokerExplanation.reasons(image, broker, reads.context(image)))
                     .setOffset(image.nextOffset())
                     .build();
         });
@@ -75,7 +75,7 @@ final class BrokerQueries {
                     nodes,
                     reply,
                     (voters, leaseObjection) -> reads.read(false, reply, image -> {
-                        StopCheck check = new StopCheck(image, voters, nodes, reads.observe(image));
+                        StopCheck check = new StopCheck(image, voters, nodes, reads.context(image));
                         leaseObjection.ifPresent(check::object);
                         return CanStopReply.newBuilder()
                                 .setCanStop(check.count() == 0)

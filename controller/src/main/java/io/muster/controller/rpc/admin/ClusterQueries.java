@@ -84,11 +84,11 @@ final class ClusterQueries {
 
     void listOperations(ListOperationsRequest request, StreamObserver<ListOperationsReply> reply) {
         reads.read(request.getStrict(), reply, image -> {
-            long clockMs = AdminReads.clockMs(image);
+            DecisionContext context = reads.context(image);
             ListOperationsReply.Builder list = ListOperationsReply.newBuilder().setOffset(image.nextOffset());
             for (OperationRecord operation : image.operations().all()) {
                 if (!request.hasId() || request.getId() == operation.getOperationId()) {
-                    list.addOperations(View.operation(controller.observe(image), operation, clockMs));
+                    list.addOperations(View.operation(controller.observe(image), operation, context));
                 }
             }
             if (request.hasId() && list.getOperationsCount() == 0) {
@@ -122,9 +122,7 @@ final class ClusterQueries {
                                 image -> Forecast.of(
                                         image,
                                         voters,
-                                        AdminReads.clockMs(image),
-                                        controller.settings().node(),
-                                        controller.quota(),
+                                        reads.context(image), controller.settings().node(),
                                         request,
                                         isLate))));
     }
@@ -132,7 +130,7 @@ final class ClusterQueries {
     void describeBalance(DescribeBalanceRequest request, StreamObserver<DescribeBalanceReply> reply) {
         DutySettings duties = controller.settings().duties();
         reads.answerSlowly(request.getStrict(), reply, image -> {
-            long clockMs = AdminReads.clockMs(image);
+            long clockMs = reads.context(image).clockMs();
             Observation observation = controller.observe(image);
             FencingHold hold = controller.liveness().failures().hold();
             int changes = duties.balance()

@@ -106,13 +106,8 @@ final class ResourceQueries {
             Resource resource = KnownResources.resource(image, request.getResource());
             View.checkPartition(resource, request.getPartition());
             PartitionState state = image.partitionAt(resource.slotOf(request.getPartition()));
-            PartitionExplanation explanation = new PartitionExplanation(
-                    image,
-                    state,
-                    AdminReads.clockMs(image),
-                    controller.settings().duties().movesInFlightMax(),
-                    controller.observed().recentFailures().current());
             Observation observation = controller.observe(image);
+            PartitionExplanation explanation = new PartitionExplanation(image, state, controller.context(observation));
             ExplainPartitionReply.Builder explained =
                     explanation.reply().setPartition(View.partition(observation, state));
             if (request.hasBroker()) {

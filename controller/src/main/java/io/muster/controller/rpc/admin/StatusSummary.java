@@ -1,5 +1,6 @@
 package io.muster.controller.rpc.admin;
 
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.balance.ContinueHandOvers.Request;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.explain.DataProblems;
@@ -94,6 +95,7 @@ public final class StatusSummary implements LogListener {
     /** The reply to {@code DescribeStatus}. */
     public ClusterStatus describe(MetadataImage image) {
         Observation observation = controller.observe(image);
+        DecisionContext context = controller.context(observation);
         LivenessSettings liveness = controller.settings().liveness();
         ClusterStatus.Builder status = ClusterStatus.newBuilder()
                 .setNowMs(observation.nowMs())
@@ -101,7 +103,7 @@ public final class StatusSummary implements LogListener {
                 .addAllRefusedBrokers(controller.observed().refusedBrokers(nanoClock.getAsLong()))
                 .setControllerSinceMs(controllerSinceMs)
                 .setFencingHold(controller.liveness().failures().hold().description())
-                .setReplicaShortage(ReplicaShortage.describe(image))
+                .setReplicaShortage(ReplicaShortage.describe(image, context))
                 .setMissingFiles(DataProblems.missingFiles(image))
                 .setForgottenCopies(DataProblems.forgottenCopies(image))
                 .putAllWeights(weights.of(image, nanoClock.getAsLong()))
@@ -112,7 +114,7 @@ public final class StatusSummary implements LogListener {
         addNodes(observation, status);
         addLinks(status);
         addResources(observation, status);
-        addMoves(image, status);
+        addMoves(image, context, status);
         addWaitingMoves(image, status);
         addTroubles(observation, status);
         addObservedTroubles(observation, status);
@@ -195,12 +197,11 @@ public final class StatusSummary implements LogListener {
         return replicas;
     }
 
-    private static void addMoves(MetadataImage image, ClusterStatus.Builder status) {
-        long clockMs = AdminReads.clockMs(image);
-        status.setBalancePausedMs(Math.max(0, image.balancePausedUntilMs() - clockMs));
+    private static void addMoves(MetadataImage image, DecisionContext context, ClusterStatus.Builder status) {
+        status.setBalancePausedMs(Math.max(0, image.balancePausedUntilMs() - context.clockMs()));
         for (OperationRecord operation : image.operations().all()) {
             if (Operations.isOpen(operation)) {
-                status.addOperations(OperationProgress.of(image, operation, clockMs));
+                status.addOperations(OperationProgress.of(image, operation, context));
             }
         }
     }

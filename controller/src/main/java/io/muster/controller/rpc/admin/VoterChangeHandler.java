@@ -109,7 +109,7 @@ final class VoterChangeHandler {
             long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
             Step next = change.poll(
                     controller.image(),
-                    controller.observe(controller.image()),
+                    controller.context(controller.observe(controller.image())),
                     controller.log().replication().voters(),
                     elapsedMs);
             if (next != Step.POLL) {

@@ -210,11 +210,11 @@ class DeployTest {
         assertThat(decider.replicas(NEW)).isGreaterThan(45);
         assertThat(Rollout.of(decider.reloaded()).isIncoming(decider.broker(NEW)))
                 .isTrue();
-        assertThat(new PartitionExplanation(decider.image(), decider.partition("one", 0), decider.wallMs(), 100)
+        assertThat(new PartitionExplanation(decider.image(), decider.partition("one", 0), decider.context())
                         .reply()
                         .getMovement())
                 .contains("may stay uneven while version 2 is being rolled out");
-        assertThat(BrokerExplanation.reasons(decider.image(), decider.broker(OLD + 1), decider.wallMs()))
+        assertThat(BrokerExplanation.reasons(decider.image(), decider.broker(OLD + 1), decider.context()))
                 .anyMatch(reason -> reason.contains("runs another version"));
 
         stall();

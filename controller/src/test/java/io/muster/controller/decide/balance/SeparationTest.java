@@ -83,7 +83,7 @@ class SeparationTest {
         assertThat(decider.partitions())
                 .allMatch(state -> state.leader() != PartitionState.NONE && state.isFullyReady());
         PartitionState state = decider.partition("backup", 0);
-        assertThat(new PartitionExplanation(decider.image(), state, decider.wallMs(), 100)
+        assertThat(new PartitionExplanation(decider.image(), state, decider.context())
                         .reply()
                         .getMovement())
                 .startsWith("It shares broker ")

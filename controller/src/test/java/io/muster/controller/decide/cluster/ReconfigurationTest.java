@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.cluster.Reconfiguration.Step;
-import io.muster.controller.placement.Evidence;
 import io.muster.error.ErrorCode;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
@@ -38,7 +38,7 @@ class ReconfigurationTest {
         List<VoterStatus> statuses = IntStream.of(1, 2, 3)
                 .mapToObj(id -> new VoterStatus(id, "", "", 9, id == 2 ? silenceOfVoter2Ms : 0))
                 .toList();
-        return change.poll(MetadataImage.EMPTY, Evidence.ASSUMED, statuses, elapsedMs);
+        return change.poll(MetadataImage.EMPTY, DecisionContext.at(0), statuses, elapsedMs);
     }
 
     @Test
@@ -74,8 +74,8 @@ class ReconfigurationTest {
                 .toList();
         Reconfiguration change = removal(ChangeOptions.newBuilder());
 
-        assertThat(change.poll(decider.image(), Evidence.ASSUMED, statuses, 0)).isEqualTo(Step.POLL);
-        assertThatThrownBy(() -> change.poll(decider.image(), Evidence.ASSUMED, statuses, 2_001))
+        assertThat(change.poll(decider.image(), DecisionContext.at(0), statuses, 0)).isEqualTo(Step.POLL);
+        assertThatThrownBy(() -> change.poll(decider.image(), DecisionContext.at(0), statuses, 2_001))
                 .hasMessageContaining("was not removed");
     }
 

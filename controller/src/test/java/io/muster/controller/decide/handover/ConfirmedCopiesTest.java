@@ -7,6 +7,7 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.operation.StopCheck;
+import io.muster.controller.placement.CopyReports;
 import io.muster.rpc.v1.AdmittedReplica;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CopyReport;
@@ -23,7 +24,7 @@ class ConfirmedCopiesTest {
         int survivor = c.at(0).replica(1);
         FakeReports reports = new FakeReports(c);
         reports.silent.addAll(List.of(leader, c.at(0).replica(2)));
-        assertThat(new StopCheck(c.decider.image(), Voters.NONE, List.of(survivor), reports).reasons())
+        assertThat(new StopCheck(c.decider.image(), Voters.NONE, List.of(survivor), c.decider.context().withReports(reports, CopyReports.ASSUMED)).reasons())
                 .singleElement()
                 .asString()
                 .contains("no copy is confirmed");

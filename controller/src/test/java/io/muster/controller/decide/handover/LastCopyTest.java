@@ -19,8 +19,8 @@ import io.muster.controller.decide.resource.GrowResource;
 import io.muster.controller.explain.BlockedPartitions;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.MoveBudget;
-import io.muster.controller.placement.ReplicaId;
 import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.ReplicaId;
 import io.muster.error.ErrorCode;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
@@ -206,7 +206,7 @@ class LastCopyTest {
             c.restart(2);
 
             election.accept(c);
-            c.decider.run(new AdvanceOperations(100));
+            c.decider.run(new AdvanceOperations());
             c.decider.balance();
 
             assertThat(c.at(0).leader()).isEqualTo(2);
@@ -310,7 +310,7 @@ class LastCopyTest {
         c.kill(1);
         c.start(OperationKind.REMOVE, 1, true);
 
-        c.decider.run(new AdvanceOperations(100));
+        c.decider.run(new AdvanceOperations());
 
         assertThat(c.decider.sentence()).contains("unclean election of d/0");
         c.decider.settle();
@@ -452,7 +452,7 @@ class LastCopyTest {
         MetadataImage image = c.decider.image();
         for (int broker : List.of(2, 4)) {
             OperationRecord open = image.operations().openOn(broker).orElseThrow();
-            assertThat(OperationProgress.of(image, open, c.decider.wallMs()).getWaitsFor())
+            assertThat(OperationProgress.of(image, open, c.decider.context()).getWaitsFor())
                     .contains("restored or recovered", "'muster resources resume d'");
         }
     }

@@ -103,7 +103,7 @@ class RaisedMinimumTest {
         ForecastReply plan = Forecast.of(
                 cluster.decider.image(),
                 Voters.NONE,
-                cluster.decider.wallMs(),
+                cluster.decider.context(),
                 Settings.DEFAULTS,
                 dryRun.build(),
                 () -> false);

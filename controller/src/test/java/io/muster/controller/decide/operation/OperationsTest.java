@@ -112,7 +112,7 @@ class OperationsTest {
     }
 
     private OperationInfo progress(long id) {
-        return OperationProgress.of(decider.image(), operation(id), decider.wallMs());
+        return OperationProgress.of(decider.image(), operation(id), decider.context());
     }
 
     /** With one move at a time, a drain moves one replica and then only leaderships. */
@@ -147,7 +147,7 @@ class OperationsTest {
         for (int round = 0; round < 80; round++) {
             moveOneAtATime(1);
             int moved = 60 - decider.replicas(4);
-            int now = OperationProgress.of(decider.image(), stored, decider.wallMs())
+            int now = OperationProgress.of(decider.image(), stored, decider.context())
                     .getDone();
             assertThat(now).isBetween(decider.leaders(4) == 0 ? moved : done, moved);
             done = now;
@@ -163,11 +163,11 @@ class OperationsTest {
         decider.settle();
         long id = start(of(kind, 4).setDurationMs(1000));
         while (progress(id).getDone() < progress(id).getTotal()) {
-            assertThat(decider.balance() + decider.run(new AdvanceOperations(100)) + (decider.agentsWork() ? 1 : 0))
+            assertThat(decider.balance() + decider.run(new AdvanceOperations()) + (decider.agentsWork() ? 1 : 0))
                     .isPositive();
         }
         decider.advance(1000);
-        decider.run(new AdvanceOperations(100));
+        decider.run(new AdvanceOperations());
 
         assertThat(operation(id).getState()).isEqualTo(OperationState.DONE);
         assertThat(decider.since(id + 1))
@@ -184,7 +184,7 @@ class OperationsTest {
         decider.create("orders", 40, 2);
         decider.settle();
         start(of(OperationKind.DRAIN_LEADERS, 4));
-        decider.run(new AdvanceOperations(100));
+        decider.run(new AdvanceOperations());
         decider.balance();
         var moving = decider.partitions().stream()
                 .filter(state -> state.releasing() == 4)
@@ -230,7 +230,7 @@ class OperationsTest {
         decider.settle();
         int left = decider.replicas(1);
         assertThat(left).isPositive().isLessThan(200);
-        OperationInfo info = OperationProgress.of(decider.image(), operation(id), decider.wallMs());
+        OperationInfo info = OperationProgress.of(decider.image(), operation(id), decider.context());
         assertThat(info.getDone()).isEqualTo(200 - left);
         assertThat(info.getWaitsFor()).contains("muster operations resume " + id);
         change(id, OperationAction.CANCEL);
@@ -466,13 +466,13 @@ class OperationsTest {
     void aLeadershipHasMovedWhenItIsReleased() {
         decider.create("orders", 8, 2);
         long id = start(of(OperationKind.MAINTENANCE, 1).setDurationMs(1000));
-        decider.run(new AdvanceOperations(100));
+        decider.run(new AdvanceOperations());
         assertThat(decider.leaders(1)).isZero();
-        assertThat(OperationProgress.of(decider.image(), operation(id), decider.wallMs())
+        assertThat(OperationProgress.of(decider.image(), operation(id), decider.context())
                         .getDone())
                 .isZero();
         decider.agentsWork();
-        assertThat(OperationProgress.of(decider.image(), operation(id), decider.wallMs())
+        assertThat(OperationProgress.of(decider.image(), operation(id), decider.context())
                         .getDone())
                 .isEqualTo(2);
     }
@@ -562,7 +562,7 @@ class OperationsTest {
                 SetBrokerFenceRequest.newBuilder().setId(4).setFenced(true).build()));
         assertThat(decider.image().work(4).releasingCount()).isPositive();
         start(of(OperationKind.REMOVE, 4).setAcceptsLoss(true));
-        decider.run(new AdvanceOperations(100));
+        decider.run(new AdvanceOperations());
         assertThat(decider.partitions()).noneMatch(p -> p.replica(0) == 4 && p.leader() != PartitionState.NONE);
         decider.run(new LeaseOver(decider.expiredLease(4), "it has run out"));
         decider.settle();
@@ -614,7 +614,7 @@ class OperationsTest {
         cordon(4, true);
         long id = start(of(OperationKind.REPLACE, 3).setReplacement(4));
         decider.fence(4, CauseKind.SESSION_TIMEOUT);
-        assertThat(OperationProgress.of(decider.image(), operation(id), decider.wallMs())
+        assertThat(OperationProgress.of(decider.image(), operation(id), decider.context())
                         .getWaitsFor())
                 .isEqualTo("Waiting for broker 4, the replacement, which is FENCED");
     }
@@ -657,7 +657,7 @@ class OperationsTest {
                 "There is no broker 7");
         long id = start(of(OperationKind.REPLACE, 3).setReplacement(7).setReplacementMayJoinLater(true));
         decider.settle();
-        assertThat(OperationProgress.of(decider.image(), operation(id), decider.wallMs())
+        assertThat(OperationProgress.of(decider.image(), operation(id), decider.context())
                         .getWaitsFor())
                 .isEqualTo("Waiting for broker 7 to join");
         decider.join(Decider.record(7));

@@ -3,6 +3,7 @@ package io.muster.controller.decide.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.log.v1.CauseKind;
@@ -29,7 +30,7 @@ class StopCheckTest {
             for (int i = random.nextInt(2); i >= 0; i--) {
                 stopping.add(1 + random.nextInt(5));
             }
-            if (new StopCheck(decider.image(), stopping).count() > 0) {
+            if (new StopCheck(decider.image(), Voters.NONE, stopping, decider.context()).count() > 0) {
                 no++;
                 continue;
             }

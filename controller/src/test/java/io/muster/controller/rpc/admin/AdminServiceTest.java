@@ -114,7 +114,7 @@ class AdminServiceTest {
                 .setKind(OperationKind.DECOMMISSION)
                 .addBrokers(2)
                 .build());
-        voter.on(() -> voter.rig.ask(new AdvanceOperations(100)));
+        voter.on(() -> voter.rig.ask(new AdvanceOperations()));
         assertThat(admin.listBrokers(ListBrokersRequest.getDefaultInstance()).getBrokersList())
                 .hasSize(1);
 

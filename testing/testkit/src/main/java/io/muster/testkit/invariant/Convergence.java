@@ -2,6 +2,7 @@ package io.muster.testkit.invariant;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.Colocation;
@@ -41,7 +42,7 @@ final class Convergence {
         }
         for (OperationRecord operation : image.operations().open()) {
             return Optional.of("operation " + operation.getOperationId() + " is in progress: "
-                    + OperationProgress.of(image, operation, image.clockMs()).getWaitsFor());
+                    + OperationProgress.of(image, operation, DecisionContext.at(image.clockMs())).getWaitsFor());
         }
         for (Broker broker : image.brokers()) {
             if (broker.isCordoned()) {

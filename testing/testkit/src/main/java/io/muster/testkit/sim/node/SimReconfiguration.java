@@ -1,8 +1,8 @@
 package io.muster.testkit.sim.node;
 
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.cluster.Reconfiguration;
 import io.muster.controller.decide.cluster.Reconfiguration.Step;
-import io.muster.controller.placement.Evidence;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
 import io.muster.metadata.log.VoterSeat;
@@ -27,7 +27,7 @@ record SimReconfiguration(String clusterId, IntSupplier leader) implements Voter
         for (long elapsedMs = 0; step != Step.RECORD && step != Step.REPLY; elapsedMs += 1_000) {
             step = switch (step) {
                 // An empty image skips the check of the node's broker, which the fault kills in any case.
-                case POLL -> change.poll(MetadataImage.EMPTY, Evidence.ASSUMED, statuses, elapsedMs);
+                case POLL -> change.poll(MetadataImage.EMPTY, DecisionContext.at(0), statuses, elapsedMs);
                 case VALIDATE -> change.validated(ChangeReply.getDefaultInstance(), leader.getAsInt());
                 case RESIGN -> throw change.resigned(false);
                 default -> change.committed();

@@ -5,9 +5,11 @@ import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
 import com.google.protobuf.TextFormat;
 import io.muster.client.status.Findings;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.observed.Observation;
+import io.muster.controller.placement.CopyReports;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
@@ -273,8 +275,12 @@ final class TruthOracle {
     }
 
     private void checkCanStop(GroundTruth world, Observation observation, int id) {
+        DecisionContext context = Objects.requireNonNull(cluster.controller())
+                .unit()
+                .context(observation)
+                .withReports(cluster.bugs().evidence(observation), CopyReports.ASSUMED);
         StopCheck check = new StopCheck(
-                observation.image(), Voters.NONE, List.of(id), cluster.bugs().evidence(observation));
+                observation.image(), Voters.NONE, List.of(id), context);
         boolean isSafe = true;
         for (PartitionFacts facts : world.partitions()) {
             PartitionState state = facts.state;

@@ -1,7 +1,5 @@
-package io.muster.controller.decide.balance;
+package io.muster.controller.placement;
 
-import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.BrokerUse;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationState;
@@ -31,7 +29,7 @@ public record ReplacementDelay(long ms) {
     }
 
     /** Those that occur, where this is the cluster's. */
-    Set<ReplacementDelay> all(MetadataImage image) {
+    public Set<ReplacementDelay> all(MetadataImage image) {
         Set<ReplacementDelay> all = new HashSet<>(Set.of(this));
         image.resourceIndex().replacementDelaysMs().forEach(own -> all.add(new ReplacementDelay(own)));
         return all;
@@ -51,11 +49,6 @@ public record ReplacementDelay(long ms) {
                         || clockMs >= overFromMs(broker));
     }
 
-    /** As {@link #isOver(MetadataImage, Broker, long)} for the broker with index {@code b}; also true if a deploy has replaced it. */
-    public boolean isOver(MetadataImage image, BrokerIndex brokers, int b, long clockMs) {
-        return isOver(image, brokers.broker(b), clockMs) || brokers.versions().isReplaced(b);
-    }
-
     /** True if an operator does not want to wait for the broker. */
     private static boolean isReplacedNow(MetadataImage image, Broker broker) {
         return image.operations()
@@ -65,7 +58,7 @@ public record ReplacementDelay(long ms) {
     }
 
     /** A broker in maintenance is not replaced before that ends, and one that has a successor is replaced by that. */
-    static boolean isReplacementDeferred(MetadataImage image, Broker broker) {
+    public static boolean isReplacementDeferred(MetadataImage image, Broker broker) {
         return image.operations()
                 .openOn(broker.id())
                 .filter(operation -> operation.getKind() == OperationKind.MAINTENANCE
@@ -78,7 +71,7 @@ public record ReplacementDelay(long ms) {
     }
 
     /** Of a broker that is fenced. */
-    long overFromMs(Broker broker) {
+    public long overFromMs(Broker broker) {
         Absence absence = broker.absence();
         long joinedByMs = absence.seenMs() == 0 ? 0 : absence.seenMs() + Math.min(JOIN_MS, ms);
         return Math.max(absence.awaySinceMs() + ms, joinedByMs);
