@@ -45,7 +45,15 @@ class ShippedFilesIT {
     void everyPageThatAMessageOrACommentNamesIsThere() throws IOException {
         Set<String> named = new TreeSet<>();
         for (String part : List.of(
-                "libraries/base", "metadata-log", "libraries/config", "libraries/client", "libraries/quorum", "controller", "broker-agent", "libraries/voter", "cli")) {
+                "libraries/base",
+                "metadata-log",
+                "libraries/config",
+                "libraries/client",
+                "libraries/quorum",
+                "controller",
+                "broker-agent",
+                "libraries/voter",
+                "cli")) {
             for (Path file :
                     files(SOURCES.resolve(part).resolve("src"), ".*/src/(main|dist)/.*\\.(java|properties|yml)")) {
                 named.addAll(found(PAGE, file));

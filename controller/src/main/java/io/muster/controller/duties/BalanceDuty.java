@@ -73,6 +73,7 @@ final class BalanceDuty {
     /** The last round ran out of budget, which hand-overs have freed since. */
     void hasMore() {
         hasMore = true;
+        isResumed = true;
         load();
     }
 
@@ -83,7 +84,7 @@ final class BalanceDuty {
     void run(MetadataImage committed, long nowNs, long clockMs) {
         DutySettings now = settings.get();
         boolean isDue = isAwaited || nowNs - lastNs >= now.balanceIntervalNs() || goesOn(committed, now, nowNs);
-        if (!isDue && isResumed && !underWay && nowNs - lastRoundNs >= shortestPauseNs(committed)) {
+        if (!isDue && isResumed && !underWay && nowNs - lastRoundNs >= handOverPauseNs(committed)) {
             continueHandOvers(now.balance(), nowNs);
         }
         if (!isDue && nowNs - lastTickNs < TICK_NS) {
@@ -113,6 +114,11 @@ final class BalanceDuty {
     /** Between two rounds of a duty that reads many partitions. */
     static long shortestPauseNs(MetadataImage committed) {
         return SHORTEST_PAUSE_NS + committed.partitionCount() * PAUSE_NS_PER_PARTITION;
+    }
+
+    /** Between two rounds that read only the partitions without their preferred leader. */
+    private static long handOverPauseNs(MetadataImage committed) {
+        return (SHORTEST_PAUSE_NS + committed.sets().notPreferredCount() * PAUSE_NS_PER_PARTITION) / 4;
     }
 
     private void balance(Balance unthrottled, MetadataImage committed, long nowNs, long clockMs) {
@@ -163,7 +169,7 @@ final class BalanceDuty {
     private void continueHandOvers(Balance unthrottled, long nowNs) {
         begin(nowNs);
         commands.normal(
-                unthrottled.throttled(pace.nextRound(nowNs).withoutEvenness()),
+                unthrottled.throttled(pace.nextRound(nowNs).onlyHandOvers()),
                 nowNs,
                 changes -> underWay = false,
                 error -> {
@@ -187,6 +193,6 @@ final class BalanceDuty {
         if (underWay || !(isAwaited || isResumed)) {
             return nextNs;
         }
-        return isAwaited ? lastNs : Math.min(nextNs, lastRoundNs + shortestPauseNs(committed));
+        return isAwaited ? lastNs : Math.min(nextNs, lastRoundNs + handOverPauseNs(committed));
     }
 }

@@ -26,12 +26,12 @@ public final class Duties {
     private final FailureDetector failures;
     private final FencingDuty fencing;
     private final ReleaseDeadlines releases;
-    private final LeaderlessDuty leaderless;
+    private final RetryDuty leaderless;
     private final ResourceDuty resources;
     private final BalancePace pace;
     private final BalanceDuty balance;
     private final StallDuty recentFailures;
-    private final DropDuty drops;
+    private final RetryDuty drops;
     private final OperationsDuty operations;
     private final HandOverDuty handOvers;
     private final ForgetDuty forgetting;
@@ -74,11 +74,11 @@ public final class Duties {
                 observed.optionalHandOvers(),
                 pace,
                 events);
-        this.leaderless = new LeaderlessDuty(commands, nowNs);
+        this.leaderless = new RetryDuty(commands, RetryDuty.Kind.ELECTIONS, nowNs);
         this.resources = new ResourceDuty(commands, nowNs);
         this.balance = new BalanceDuty(commands, settings, observed.recentFailures()::current, pace, nowNs);
         this.recentFailures = new StallDuty(observed, settings, nowNs);
-        this.drops = new DropDuty(commands, nowNs);
+        this.drops = new RetryDuty(commands, RetryDuty.Kind.DROPS, nowNs);
         this.operations = new OperationsDuty(commands, settings, observed.recentFailures()::current, nowNs);
         this.handOvers = new HandOverDuty(commands, observed.ownerRequests(), balance, operations, nowNs);
         this.forgetting = new ForgetDuty(commands, failures, settings, nowNs);

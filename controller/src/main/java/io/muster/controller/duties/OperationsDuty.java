@@ -21,7 +21,11 @@ final class OperationsDuty {
     /** What the last round changed. */
     private int changes;
 
-    OperationsDuty(DutyCommands commands, Supplier<DutySettings> settings, Supplier<RecentFailures> recentFailures, long nowNs) {
+    OperationsDuty(
+            DutyCommands commands,
+            Supplier<DutySettings> settings,
+            Supplier<RecentFailures> recentFailures,
+            long nowNs) {
         this.recentFailures = recentFailures;
         this.commands = commands;
         this.settings = settings;

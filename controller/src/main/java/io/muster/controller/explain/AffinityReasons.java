@@ -1,6 +1,5 @@
 package io.muster.controller.explain;
 
-import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.Question;
@@ -9,6 +8,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What another resource has to do with the place of a partition: the one that it goes with, or that it is kept apart from. */
@@ -37,31 +37,18 @@ final class AffinityReasons {
                 : "";
     }
 
-    /** Why it stays where it is, or is not where it should be; empty if other resources have nothing to do with it. */
-    String movement() {
-        if (anchor != null) {
-            return together(anchor);
-        }
-        List<Integer> shared = other == null ? List.of() : shared(other);
-        return other == null || shared.isEmpty()
-                ? ""
-                : "It shares " + Sentences.brokers(shared) + " with " + other.name()
-                        + ", which it is kept apart from: "
-                        + (isAnyFree(other)
-                                ? "its move is queued. "
-                                : "every other eligible broker holds one of the two. ");
-    }
-
-    /** True if a broker holds neither partition and may get a replica. */
-    private boolean isAnyFree(PartitionState with) {
-        return brokers.destinations(state).anyMatch(b -> !with.hasReplica(brokers.id(b)));
+    /** The name of the anchor, or of the partition that it is kept apart from. */
+    String other() {
+        return Objects.requireNonNull(anchor != null ? anchor : other).name();
     }
 
     private List<Integer> shared(PartitionState with) {
         return Arrays.stream(state.replicas()).filter(with::hasReplica).boxed().toList();
     }
 
-    private String together(PartitionState with) {
+    /** For a co-located partition that needs no move. */
+    String movement() {
+        PartitionState with = Objects.requireNonNull(anchor);
         for (int id : with.replicas()) {
             int index = brokers.indexOf(id);
             String objection = state.hasReplica(id) || index < 0
@@ -74,7 +61,7 @@ final class AffinityReasons {
         }
         return shared(with).size() == state.replicaCount()
                 ? "It moves together with " + with.name() + ", its co-located partition."
-                : "It is queued to move to the brokers of " + with.name() + ", its co-located partition.";
+                : "It follows " + with.name() + ", its co-located partition, when the brokers of that one can take it.";
     }
 
     /** Why a broker holds a co-located partition, or does not. */

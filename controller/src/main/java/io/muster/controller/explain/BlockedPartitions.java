@@ -1,9 +1,10 @@
 package io.muster.controller.explain;
 
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.need.Reason;
 import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.ReplicaId;
 import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.ReplicaId;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.ArrayList;
@@ -15,8 +16,6 @@ import java.util.PrimitiveIterator;
 
 /** Why partitions are not moved or repaired. Stateless. */
 public final class BlockedPartitions {
-    static final String AVOIDED = "is avoided for some minutes, or until it restarts, because work has failed on it";
-
     private BlockedPartitions() {}
 
     /** One sentence for each reason, with the number of partitions and an example. */
@@ -35,7 +34,7 @@ public final class BlockedPartitions {
                                 + " makes no progress; it gets another broker if one is available."));
         recentFailures.trust().keySet().stream()
                 .filter(recentFailures::avoids)
-                .forEach(id -> sentences.add("Broker " + id + " " + AVOIDED + "."));
+                .forEach(id -> sentences.add("Broker " + id + " " + Reason.AVOIDED + "."));
         return sentences;
     }
 

@@ -96,7 +96,8 @@ public final class BrokerExplanation {
                         .orElse("");
                 reasons.add("Its replicas of " + resource.name() + " follow its replicas of " + other + ".");
             } else {
-                ReplicaPlacement placement = new ReplicaPlacement(image, brokers, image.partitionAt(resource.slotOf(0)));
+                ReplicaPlacement placement =
+                        new ReplicaPlacement(image, brokers, image.partitionAt(resource.slotOf(0)));
                 reasons.add(Sentences.begin(placement.share(broker.id())) + ".");
             }
         }

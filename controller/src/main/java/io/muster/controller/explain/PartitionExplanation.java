@@ -2,38 +2,38 @@ package io.muster.controller.explain;
 
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.need.Need;
+import io.muster.controller.decide.need.Needs;
+import io.muster.controller.decide.need.Reason;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.FinalReplicas;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.Question;
-import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.ReplicaPlacement;
 import io.muster.controller.placement.Rollout;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.Suspect;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.BrokerAnswer;
 import io.muster.rpc.v1.ExplainPartitionReply;
 import java.util.Arrays;
-import java.util.Optional;
 
 /** Why a partition is where it is, why not elsewhere, and why it does not move. Not thread-safe. */
 public final class PartitionExplanation {
     private final MetadataImage image;
     private final PartitionState state;
-    private final boolean isPaused;
-    private final int movesMax;
+    private final DecisionContext context;
+    private final Needs needs;
     private final BrokerIndex brokers;
     private final ReplicaPlacement placement;
     private final AffinityReasons affinity;
 
     public PartitionExplanation(MetadataImage image, PartitionState state, DecisionContext context) {
         this.image = image;
-        this.isPaused = context.clockMs() < image.balancePausedUntilMs();
         this.state = state;
-        this.movesMax = context.limits().movesInFlightMax();
+        this.context = context;
+        this.needs = Needs.of(image, context);
         this.brokers = context.brokers(image);
         this.placement = new ReplicaPlacement(image, brokers, state);
         this.affinity = new AffinityReasons(image, state, brokers);
@@ -60,42 +60,11 @@ public final class PartitionExplanation {
         if (leader == preferred) {
             return head + "because it is the preferred leader (the first replica).";
         }
-        return head + "and broker " + preferred + " is the preferred leader: " + whyNotPreferred(preferred) + ".";
-    }
-
-    private String whyNotPreferred(int preferred) {
-        Optional<Suspect> suspect = image.suspect(state.slot());
-        if (suspect.isPresent()) {
-            return "the leadership does not return while the partition is suspected ("
-                    + Sentences.clause(suspect.get().reason()) + ")";
-        }
-        RecentFailures.LeadFailures failures = brokers.recentFailures().leadFailures(state);
-        if (!failures.brokers().isEmpty()) {
-            return "the leadership returns after a period without failures (" + Sentences.clause(failures.reason())
-                    + ")";
-        }
-        if (brokers.recentFailures().avoids(preferred)) {
-            return "it " + BlockedPartitions.AVOIDED;
-        }
-        int index = brokers.indexOf(preferred);
-        String objection = index < 0
-                ? ""
-                : brokers.objection(Question.LEAD, index, state.resource().requiredTags());
-        if (!objection.isEmpty()) {
-            return objection;
-        }
-        if (!state.isReady(preferred)) {
-            return "its replica is not ready yet";
-        }
-        if (brokers.versions().keepsLeader(state.leader(), preferred)) {
-            return rollout().clause() + ", so the leadership does not return to another version";
-        }
-        if (awaitsOwner()) {
-            return "the leadership returns when no guarded action runs";
-        }
-        return isPaused
-                ? "balance is paused by an operator, so the leadership does not return"
-                : "the hand-over to it is queued";
+        Need need = needs.leader(state);
+        return need == null
+                ? head + "and broker " + preferred + " is the preferred leader: it takes over after the move."
+                : head + "and broker " + need.destination() + " is the preferred leader: "
+                        + Reason.ofLeader(image, context, state, need) + ".";
     }
 
     private String movement() {
@@ -116,9 +85,36 @@ public final class PartitionExplanation {
                     + " prepares its replica, then " + names(state.brokersIn(state.removingMask()))
                     + " drops its own.";
         }
-        return new ReplicaShortage(image, brokers)
-                .of(state)
-                .orElseGet(() -> affinity.isColocated() ? affinity.movement() : affinity.movement() + balance());
+        return new ReplicaShortage(image, brokers).of(state).orElseGet(() -> {
+            Need need = needs.first(state);
+            if (need != null) {
+                return goal(need) + ": "
+                        + Reason.of(image, context, state, need).clause() + ".";
+            }
+            return affinity.isColocated() ? affinity.movement() : balance();
+        });
+    }
+
+    private String goal(Need need) {
+        int source = need.source();
+        return switch (need.purpose()) {
+            case REPAIR ->
+                source == PartitionState.NONE
+                        ? "It needs another replica"
+                        : "Its replica on broker " + source + " needs to be replaced";
+            case SURPLUS -> "It has too many replicas";
+            case EVACUATE, PREFERRED_LEADER -> "It has to leave broker " + source;
+            case COLOCATION -> "It is to follow " + affinity.other() + ", its co-located partition";
+            case PIN -> "It is to return to broker " + need.destination() + ", to which it is pinned";
+            case POLICY ->
+                brokers.isMisplaced(brokers.indexOf(source), state.resource())
+                        ? "It has to move, because "
+                                + brokers.objection(
+                                        Question.HAVE_SHARE,
+                                        brokers.indexOf(source),
+                                        state.resource().requiredTags())
+                        : "It shares broker " + source + " with " + affinity.other() + ", which it is kept apart from";
+        };
     }
 
     /** What balance means to do with a partition that is placed on its own. */
@@ -131,7 +127,7 @@ public final class PartitionExplanation {
             return "It does not move: all brokers have their fair share of "
                     + state.resource().name() + ".";
         }
-        if (isPaused) {
+        if (needs.isBalancePaused()) {
             return "Balance is paused by an operator; 'muster balance resume' resumes it.";
         }
         if (rollout().isActive()) {
@@ -139,6 +135,7 @@ public final class PartitionExplanation {
                     + rollout().clause() + ": only brokers of that version get more.";
         }
         int unsettled = MoveBudget.used(image, brokers.recentFailures());
+        int movesMax = context.limits().movesInFlightMax();
         if (unsettled >= movesMax) {
             return "Moves are queued: " + unsettled + " are in progress, and the limit is " + movesMax + ".";
         }
@@ -204,11 +201,11 @@ public final class PartitionExplanation {
             return affinity.answer(broker);
         }
         if (brokers.recentFailures().avoids(broker)) {
-            return "It " + BlockedPartitions.AVOIDED + ".";
+            return "It " + Reason.AVOIDED + ".";
         }
         String first = "";
         for (int leaving : FinalReplicas.of(state)) {
-            String objection = placement.objection(broker, leaving);
+            String objection = placement.objection(broker, leaving, true);
             if (objection.isEmpty() && rollout().isActive()) {
                 return "It is eligible, but balancing is limited while "
                         + rollout().clause() + ": " + placement.share(broker) + ".";

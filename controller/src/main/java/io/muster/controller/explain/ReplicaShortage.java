@@ -44,7 +44,8 @@ public final class ReplicaShortage {
         if (!needsReplica(state) || brokers.destinations(state).findAny().isPresent()) {
             return Optional.empty();
         }
-        List<Integer> full = brokers.fullDestinations(state).mapToObj(brokers::id).toList();
+        List<Integer> full =
+                brokers.fullDestinations(state).mapToObj(brokers::id).toList();
         return full.isEmpty()
                 ? Optional.empty()
                 : Optional.of("No broker has room for a replica of " + state.name()
@@ -90,8 +91,8 @@ public final class ReplicaShortage {
         for (Resource resource : image.incompleteResources()) {
             int missing = resource.planned() - resource.partitions();
             int width = resource.replicationFactor();
-            IntPredicate isSuitable = b -> brokers.mayReceive(b, resource.requiredTags())
-                    || brokers.lacksOnlyRoom(b, resource.requiredTags());
+            IntPredicate isSuitable = b ->
+                    brokers.mayReceive(b, resource.requiredTags()) || brokers.lacksOnlyRoom(b, resource.requiredTags());
             if (resource.isGrowing()
                     && indexes().filter(isSuitable).count() >= width
                     && brokers.roomFor(missing, isSuitable) < (long) missing * width) {

@@ -3,7 +3,7 @@ package io.muster.controller.loop;
 /**
  * The cluster's clock while this controller is active: what the log shows, and what this controller measured since. It is a
  * monotonic clock with the image as its memory: no wall clock moves it, it never goes back, and it stands still while nobody is the
- * controller. Not thread-safe.
+ * controller. Thread-safe.
  */
 final class ClusterClock {
     private long clockMs;
@@ -16,14 +16,14 @@ final class ClusterClock {
     }
 
     /** The log shows {@code imageMs}, which may be later than what was measured here: another controller wrote it. */
-    void follow(long imageMs, long nowNs) {
+    synchronized void follow(long imageMs, long nowNs) {
         if (imageMs > nowMs(nowNs)) {
             set(imageMs, nowNs);
         }
     }
 
     /** A new cluster: its clock begins at the wall time, so that what it shows can be read. */
-    void beginIfNew(long wallMs, long nowNs) {
+    synchronized void beginIfNew(long wallMs, long nowNs) {
         if (clockMs == 0) {
             set(wallMs, nowNs);
         }
@@ -34,7 +34,7 @@ final class ClusterClock {
         atNs = nowNs;
     }
 
-    long nowMs(long nowNs) {
+    synchronized long nowMs(long nowNs) {
         return clockMs + Math.max(0, nowNs - atNs) / 1_000_000;
     }
 }

@@ -47,7 +47,7 @@ public final class DecisionLoop implements Submitter, DutyQueue {
     private final CommandQueue queue;
     private final DecisionMaker maker;
     private final ContextFactory contexts;
-    private @Nullable Leadership leadership;
+    private volatile @Nullable Leadership leadership;
 
     /** What lasts for one epoch in which this is the controller. */
     private record Leadership(
@@ -431,5 +431,11 @@ public final class DecisionLoop implements Submitter, DutyQueue {
             events.onDecided(pending.command.name(), nowNs - pending.submittedNs, nanoClock.getAsLong() - startNs);
         }
         return null;
+    }
+
+    /** The cluster's clock, which is no earlier than in {@code image}. Any thread. */
+    public long clockMs(MetadataImage image) {
+        Leadership l = leadership;
+        return l == null ? image.clockMs() : Math.max(image.clockMs(), l.clock().nowMs(nanoClock.getAsLong()));
     }
 }

@@ -1,8 +1,8 @@
 package io.muster.controller.observed;
 
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.ReplicaId;
 import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.ReplicaId;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
@@ -159,7 +159,8 @@ public final class FailureTracker {
                 .anyMatch(partition -> partition.leader() == broker && !current.hasLastLeaderFailed(partition));
     }
 
-    private void publish(MetadataImage image, Map<ReplicaId, RecentFailures.Stall> stalls, boolean isPruned, long nowNs) {
+    private void publish(
+            MetadataImage image, Map<ReplicaId, RecentFailures.Stall> stalls, boolean isPruned, long nowNs) {
         RecentFailures last = current;
         Map<Integer, RecentFailures.Trust> trust = avoided.trust(image, nowNs);
         Set<Integer> busySlots = busy.slots(image);

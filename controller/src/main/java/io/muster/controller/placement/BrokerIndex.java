@@ -10,9 +10,7 @@ import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +41,9 @@ public final class BrokerIndex {
     private final BitSet liveWithRoom = new BitSet();
     private final RuleAnswers answers;
     private final VersionPreference versions;
-    private final Set<Integer> beingReplaced = new HashSet<>();
+    /** By broker id, the broker that a running operation replaces it with. */
+    private final Map<Integer, Integer> successors = new HashMap<>();
+
     private final MetadataImage image;
     private final PlacementRules rules;
     private final RecentFailures recentFailures;
@@ -56,7 +56,11 @@ public final class BrokerIndex {
      * @param delay the cluster's; null while no broker's replicas are to be replaced
      */
     public BrokerIndex(
-            MetadataImage image, PlacementRules rules, RecentFailures recentFailures, @Nullable ReplacementDelay delay, long clockMs) {
+            MetadataImage image,
+            PlacementRules rules,
+            RecentFailures recentFailures,
+            @Nullable ReplacementDelay delay,
+            long clockMs) {
         this.image = image;
         this.rules = rules;
         this.recentFailures = recentFailures;
@@ -64,7 +68,7 @@ public final class BrokerIndex {
         this.clockMs = clockMs;
         for (OperationRecord operation : image.operations().open()) {
             if (operation.hasReplacement() && operation.getState() == OperationState.RUNNING) {
-                beingReplaced.addAll(operation.getBrokersList());
+                successors.put(operation.getBrokers(0), operation.getReplacement());
             }
         }
         answers = new RuleAnswers(rules, this);
@@ -162,12 +166,43 @@ public final class BrokerIndex {
     /** True if the broker's replica is to be replaced: the broker stays away, or the replica does not recover. */
     public boolean isLost(PartitionState state, int id) {
         int index = indexOf(id);
-        return index < 0 || isAway(index, state.resource()) || recentFailures.stall(state, id) == RecentFailures.Stall.REPLACE;
+        return index < 0
+                || isAway(index, state.resource())
+                || recentFailures.stall(state, id) == RecentFailures.Stall.REPLACE;
     }
 
-    /** True if an operation is moving the broker's replicas to a successor. */
-    public boolean isBeingReplaced(int id) {
-        return beingReplaced.contains(id);
+    /** The broker to which an operation is moving this one's replicas, or {@link PartitionState#NONE}. */
+    public int successor(int id) {
+        return successors.isEmpty() ? PartitionState.NONE : successors.getOrDefault(id, PartitionState.NONE);
+    }
+
+    /** Whether a successor may receive a replica. The cordon that reserves it does not count, and a full one will not get more room. */
+    public Answer answerAsSuccessor(int id, Resource resource) {
+        int b = indexOf(id);
+        if (b < 0 || isFull(b)) {
+            return b < 0 ? Answer.NOT_YET : Answer.NO;
+        }
+        return rules.answer(
+                Question.RECEIVE,
+                new BrokerStanding(brokers[b], BrokerUse.OPEN, live[b], false, false, resource.requiredTags()));
+    }
+
+    /** True if the broker is live and is to give up all its replicas. */
+    public boolean isLeaving(int id) {
+        int b = indexOf(id);
+        return b >= 0 && uses[b] == BrokerUse.LEAVING && live[b];
+    }
+
+    /** True if a rule forbids that the broker keeps replicas of the resource, and they may move for that reason. */
+    public boolean isMisplaced(int index, Resource resource) {
+        return mayRebalance(index)
+                && uses[index] != BrokerUse.LEAVING
+                && !hasShare(index, resource.requiredTags(), true);
+    }
+
+    /** True if a replica may move from the broker without being required to. */
+    public boolean mayRebalance(int index) {
+        return index >= 0 && live[index] && mayGive(index);
     }
 
     public VersionPreference versions() {
@@ -213,7 +248,8 @@ public final class BrokerIndex {
 
     /** Those that only their replica limit keeps from being {@link #destinations}. */
     public IntStream fullDestinations(PartitionState state) {
-        return withoutReplica(state).filter(b -> lacksOnlyRoom(b, state.resource().requiredTags()));
+        return withoutReplica(state)
+                .filter(b -> lacksOnlyRoom(b, state.resource().requiredTags()));
     }
 
     private IntStream withoutReplica(PartitionState state) {

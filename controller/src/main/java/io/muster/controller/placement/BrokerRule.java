@@ -11,7 +11,8 @@ enum BrokerRule implements PlacementRule {
             // A broker that is held keeps its share and its preferences: it is expected back.
             return switch (question) {
                 case HAVE_SHARE, GIVE, BE_PREFERRED -> Answer.YES;
-                case RECEIVE, LEAD, LEAD_AS_LAST_RESORT -> standing.broker().isFencedByOperator() ? Answer.NOT_YET : Answer.YES;
+                case RECEIVE, LEAD, LEAD_AS_LAST_RESORT ->
+                    standing.broker().isFencedByOperator() ? Answer.NOT_YET : Answer.YES;
             };
         }
 

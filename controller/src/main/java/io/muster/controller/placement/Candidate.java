@@ -23,7 +23,15 @@ public final class Candidate {
      * @param perRack most replicas of one partition in one rack
      * @param avoided brokers of the partition that this one is kept apart from; shared, not to be changed
      */
-    Candidate(BrokerIndex brokers, int[] assigned, int from, int to, int leaving, int broker, int perRack, int[] avoided) {
+    Candidate(
+            BrokerIndex brokers,
+            int[] assigned,
+            int from,
+            int to,
+            int leaving,
+            int broker,
+            int perRack,
+            int[] avoided) {
         this.avoided = avoided;
         this.brokers = brokers;
         this.assigned = assigned;

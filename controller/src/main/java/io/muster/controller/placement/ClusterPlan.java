@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe; lives for one decision.
  */
 public final class ClusterPlan {
+    /** The most partitions whose order one plan changes. */
+    private static final int MAX_REORDERS = 10_000;
+
     private final BrokerIndex brokers;
     private final Separation separation;
     /** By weight, the heaviest first. */
@@ -28,36 +31,36 @@ public final class ClusterPlan {
 
     private final Map<Long, List<ReplicaMoves>> byResource = new HashMap<>();
     private final List<ReplicaMoves> pools = new ArrayList<>();
-    private final List<Move> moves = new ArrayList<>();
-    private final List<Reorder> reorders = new ArrayList<>();
     private final MoveBudget budget;
+    private final Proposals proposals;
     private final boolean hasLoads;
+    private int reordersLeft = MAX_REORDERS;
+
+    /** Takes what the plan proposes. Brokers are named by id. */
+    public interface Proposals {
+        /** False if no more moves may start. */
+        boolean hasRoom();
+
+        /** @param source {@link PartitionState#NONE} if a replica is added */
+        void move(int slot, int source, int destination);
+
+        void reorder(int slot, int[] replicas);
+    }
 
     /**
-     * A replica that is to move.
+     * Reads every partition.
      *
-     * @param slot the partition
-     * @param from broker id that goes; {@link PartitionState#NONE} if a replica is added
-     * @param to broker id that comes
-     */
-    public record Move(int slot, int from, int to) {}
-
-    /**
-     * A new order of a partition's replicas.
-     *
-     * @param slot the partition
-     * @param replicas broker ids, preferred first
-     */
-    public record Reorder(int slot, List<Integer> replicas) {}
-
-    /**
-     * @param current the partitions, with what this decision has changed so far
-     * @param budget the moves that may begin; those that exceed it are left for a later plan
+     * @param current the partitions, with the changes of this decision so far
      */
     public ClusterPlan(
-            MetadataImage image, IntFunction<PartitionState> current, BrokerIndex brokers, MoveBudget budget) {
+            MetadataImage image,
+            IntFunction<PartitionState> current,
+            BrokerIndex brokers,
+            MoveBudget budget,
+            Proposals proposals) {
         this.brokers = brokers;
         this.budget = budget;
+        this.proposals = proposals;
         this.hasLoads = !image.sets().loads().isEmpty();
         this.separation = new Separation(image);
         TreeMap<Long, List<ReplicaTable>> byWeight = new TreeMap<>(Comparator.reverseOrder());
@@ -100,7 +103,8 @@ public final class ClusterPlan {
         boolean[] counted = haveShare(resource, whole);
         double[] left =
                 capacity.share(counted, table.group().load(1), table.group().load());
-        FairShares fairShares = new FairShares(brokers, left, counted, table.partitions(), resource.replicationFactor());
+        FairShares fairShares =
+                new FairShares(brokers, left, counted, table.partitions(), resource.replicationFactor());
         ReplicaMoves moves = new ReplicaMoves(table, fairShares, sink());
         (table.group().isPool() ? pools : byResource.computeIfAbsent(resource.id(), id -> new ArrayList<>(1)))
                 .add(moves);
@@ -123,7 +127,7 @@ public final class ClusterPlan {
         return new ReplicaMoves.MoveSink() {
             @Override
             public boolean hasRoom() {
-                return budget.hasRoom();
+                return proposals.hasRoom();
             }
 
             @Override
@@ -136,11 +140,8 @@ public final class ClusterPlan {
                 if (!table.group().isPool()) {
                     freezeNeighbours(table.resource().id(), table.group().number(partition));
                 }
-                if (budget.take(from, to)) {
-                    brokers.reserve(to, 1);
-                    int source = from == ReplicaMoves.NOBODY ? PartitionState.NONE : brokers.id(from);
-                    moves.add(new Move(table.group().slot(partition), source, brokers.id(to)));
-                }
+                int source = from == ReplicaMoves.NOBODY ? PartitionState.NONE : brokers.id(from);
+                proposals.move(table.group().slot(partition), source, brokers.id(to));
             }
         };
     }
@@ -155,11 +156,7 @@ public final class ClusterPlan {
         }
     }
 
-    public boolean hasRoom() {
-        return budget.hasRoom();
-    }
-
-    /** Leaves a partition alone from now on; false if something is planned for it already. */
+    /** Leaves a partition alone from now on. Returns false if it was left alone already. */
     public boolean freeze(PartitionState state) {
         Place place = placeOf(state);
         boolean isFree = place != null && place.isFree();
@@ -169,14 +166,24 @@ public final class ClusterPlan {
         return isFree;
     }
 
-    /** Plans a replacement for a replica; false if no broker passes every rule now. */
-    public boolean replace(PartitionState state, int broker) {
+    /**
+     * Plans a move, if a broker passes every rule.
+     *
+     * @param source {@link PartitionState#NONE} to add a replica
+     * @param destination {@link PartitionState#NONE} for the best broker
+     */
+    public void move(PartitionState state, int source, int destination) {
         Place place = placeOf(state);
-        int from = brokers.indexOf(broker);
-        return place != null
-                && place.isFree()
-                && place.moves.table().holds(place.partition, from)
-                && place.moves.replace(place.partition, from, false);
+        if (place == null || !place.isFree()) {
+            return;
+        }
+        if (destination != PartitionState.NONE) {
+            place.moves.move(place.partition, brokers.indexOf(source), brokers.indexOf(destination));
+        } else if (source == PartitionState.NONE) {
+            place.moves.add(place.partition);
+        } else {
+            place.moves.replace(place.partition, brokers.indexOf(source), false);
+        }
     }
 
     /** Another target for a move that is stalled on {@code target}; {@link PartitionState#NONE} if no trusted broker passes the rules. */
@@ -196,24 +203,9 @@ public final class ClusterPlan {
         groups.forEach(same -> same.forEach(ReplicaMoves::drain));
     }
 
-    /** Plans one more replica for a partition that has fewer than its resource wants. */
-    public void add(PartitionState state) {
-        Place place = placeOf(state);
-        if (place != null && place.isFree() && place.moves.table().lacksReplica(place.partition)) {
-            place.moves.add(place.partition);
-        }
-    }
-
-    /** Plans that one broker takes the replica of another, if the rules allow it the replica. */
-    public void place(PartitionState state, int from, int to) {
-        Place place = placeOf(state);
-        int destination = brokers.indexOf(to);
-        if (place != null
-                && place.isFree()
-                && destination >= 0
-                && brokers.mayReceive(destination, state.resource().requiredTags())) {
-            place.moves.move(place.partition, brokers.indexOf(from), destination);
-        }
+    /** Plans the moves that required tags and separation call for. */
+    public void conform() {
+        groups.forEach(same -> same.forEach(ReplicaMoves::conform));
     }
 
     /**
@@ -260,19 +252,17 @@ public final class ClusterPlan {
         }
     }
 
-    /** Racks and separation are restored as at any other time. */
+    /** Racks are restored as at any other time. */
     private void evenInRollout(ReplicaMoves group, LeaderShares leaders) {
         group.spreadOverRacks();
-        group.separate();
         group.evenInRollout();
-        leaders.orderOf(group).evenInRollout(MAX_REORDERS).forEach(p -> reorder(group.table(), p));
+        leaders.orderOf(group).evenInRollout(reordersLeft).forEach(p -> reorder(group.table(), p));
     }
 
     /** Of one weight. */
     private void even(List<ReplicaMoves> same, LeaderShares leaders) {
         for (ReplicaMoves each : same) {
             each.spreadOverRacks();
-            each.separate();
             each.even();
         }
         LeaderOrder[] orders = new LeaderOrder[same.size()];
@@ -281,35 +271,19 @@ public final class ClusterPlan {
         }
         TotalEvenness totals = new TotalEvenness(brokers, same, orders);
         if (same.size() > 1) {
-            totals.evenReplicas(this::hasRoom);
+            totals.evenReplicas(proposals::hasRoom);
         }
-        for (int i = 0; i < orders.length; i++) {
+        for (int i = 0; i < orders.length && reordersLeft > 0; i++) {
             ReplicaTable table = same.get(i).table();
-            orders[i].even(MAX_REORDERS).forEach(p -> reorder(table, p));
+            orders[i].even(reordersLeft).forEach(p -> reorder(table, p));
         }
         if (same.size() > 1) {
-            totals.evenFirsts(this::reorder, MAX_REORDERS);
+            totals.evenFirsts(this::reorder, reordersLeft);
         }
     }
-
-    /** Most partitions of one group whose order one plan changes. */
-    private static final int MAX_REORDERS = 10_000;
 
     private void reorder(ReplicaTable table, int partition) {
-        List<Integer> ids = new ArrayList<>();
-        for (int id : table.ids(partition)) {
-            ids.add(id);
-        }
-        reorders.add(new Reorder(table.group().slot(partition), ids));
-    }
-
-    /** The moves planned so far. Each has reserved room on its target. */
-    public List<Move> moves() {
-        return List.copyOf(moves);
-    }
-
-    /** The new orders planned so far; a later one of a slot replaces an earlier. */
-    public List<Reorder> reorders() {
-        return List.copyOf(reorders);
+        reordersLeft--;
+        proposals.reorder(table.group().slot(partition), table.ids(partition));
     }
 }

@@ -1,17 +1,21 @@
 package io.muster.controller.placement;
 
+import static io.muster.metadata.image.PartitionState.NONE;
+
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Affinity;
 import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,55 +62,59 @@ public final class Colocation {
     }
 
     /**
-     * The brokers that are to hold a partition, preferred first: those of its anchor. Where one of these may not get a replica, the
-     * partition stays where it is, or leaves a broker that is to have nothing for any other.
+     * The brokers that are to hold a partition, preferred first: those of its anchor. For each of them that may not receive a replica, the
+     * partition keeps one of its own, or takes another broker if that spreads it over more racks.
      */
     public static List<Integer> replicas(PartitionState state, PartitionState anchor, BrokerIndex brokers) {
-        int wanted = state.resource().replicationFactor();
-        List<Integer> beside = ofAnchor(
+        Resource resource = state.resource();
+        List<Integer> chosen = ofAnchor(
                 anchor,
-                state.resource(),
+                resource,
                 brokers,
                 id -> state.hasReplica(id)
                         ? !brokers.isLost(state, id)
-                        : mayReceive(state.resource(), brokers, id)
+                        : mayReceive(resource, brokers, id)
                                 && !brokers.recentFailures().avoids(id));
-        if (beside.size() == wanted) {
-            return beside;
+        int wanted = resource.replicationFactor();
+        if (chosen.size() == wanted) {
+            return chosen;
         }
-        Set<Integer> assigned = new LinkedHashSet<>(beside);
         boolean isAnchorAtRest = !anchor.isMoving() && !anchor.isHandingOver();
-        for (int id : state.replicas()) {
-            if (assigned.size() < wanted
-                    && ((stays(brokers, id, state.resource()) && !brokers.isLost(state, id)) || !isAnchorAtRest)) {
-                assigned.add(id);
-            }
-        }
         int enough = isAnyExpectedBack(state, anchor, brokers) ? Math.min(wanted, state.replicaCount()) : wanted;
-        while (assigned.size() < enough) {
-            IntPredicate isFree = b -> !assigned.contains(brokers.id(b));
-            int other = leastLoaded(
-                    state, brokers, isFree.and(b -> !brokers.recentFailures().avoids(brokers.id(b))));
-            if (other == PartitionState.NONE) {
-                other = besideOrLeastLoaded(state, anchor, brokers, isFree);
+        while (chosen.size() < wanted) {
+            IntStream keepable = Arrays.stream(state.replicas())
+                    .filter(id -> !isAnchorAtRest || (stays(brokers, id, resource) && !brokers.isLost(state, id)));
+            int own = leastCrowded(keepable, chosen, brokers, id -> 0);
+            boolean searches =
+                    own == NONE ? chosen.size() < enough : isAnchorAtRest && inRack(own, chosen, brokers) > 0;
+            int other = searches
+                    ? destination(
+                            state,
+                            anchor,
+                            brokers,
+                            chosen,
+                            b -> !brokers.recentFailures().avoids(brokers.id(b)))
+                    : NONE;
+            if (searches && own == NONE && other == NONE) {
+                other = destination(state, anchor, brokers, chosen, b -> true);
             }
-            if (other == PartitionState.NONE) {
+            int next = leastCrowded(IntStream.of(own, other).filter(id -> id != NONE), chosen, brokers, id -> 0);
+            if (next == NONE) {
                 break;
             }
-            assigned.add(other);
+            chosen.add(next);
         }
         for (int id : state.replicas()) {
-            if (assigned.size() < enough) {
-                assigned.add(id);
+            if (chosen.size() < enough && !chosen.contains(id)) {
+                chosen.add(id);
             }
         }
-        return List.copyOf(assigned);
+        return chosen;
     }
 
     /** The brokers that are to hold a new partition, its first leader first; too few if its anchor has too few that may get a replica. */
     public static List<Integer> replicas(Resource resource, PartitionState anchor, BrokerIndex brokers) {
-        List<Integer> assigned =
-                new ArrayList<>(ofAnchor(anchor, resource, brokers, id -> mayReceive(resource, brokers, id)));
+        List<Integer> assigned = ofAnchor(anchor, resource, brokers, id -> mayReceive(resource, brokers, id));
         Integer leader = leader(anchor);
         if (assigned.remove(leader)) {
             assigned.add(0, leader);
@@ -115,29 +123,32 @@ public final class Colocation {
     }
 
     /**
-     * The brokers of the anchor for a partition of a resource.
+     * The brokers of the anchor. A partition with fewer replicas takes the first ones that are in different racks.
      *
-     * @param isUsable whether a broker can keep or get a replica
+     * @param isUsable whether a broker can keep or receive a replica
      */
     private static List<Integer> ofAnchor(
             PartitionState anchor, Resource resource, BrokerIndex brokers, IntPredicate isUsable) {
         int wanted = resource.replicationFactor();
-        List<Integer> assigned = new ArrayList<>();
-        for (int id : FinalReplicas.of(anchor)) {
-            if (stays(brokers, id, resource) && isUsable.test(id)) {
-                assigned.add(id);
-            }
+        int[] staying = Arrays.stream(FinalReplicas.of(anchor))
+                .filter(id -> stays(brokers, id, resource))
+                .toArray();
+        List<Integer> chosen = new ArrayList<>();
+        for (int i = 0; i < Math.min(wanted, staying.length); i++) {
+            chosen.add(
+                    staying.length <= wanted
+                            ? staying[i]
+                            : leastCrowded(Arrays.stream(staying), chosen, brokers, id -> isUsable.test(id) ? 0 : 1));
         }
-        if (assigned.size() <= wanted) {
-            return assigned;
+        // Stateless work runs where the anchor is led. Data is not copied for a leader that is not the preferred one.
+        int leader = leader(anchor);
+        if (resource.stateKind() != StateKind.STATE_DURABLE
+                && !chosen.contains(leader)
+                && Arrays.stream(staying).anyMatch(id -> id == leader && isUsable.test(id))) {
+            chosen.set(wanted - 1, leader);
         }
-        // Work without state is done where the anchor is led. Data is not copied for a leader that is not the preferred
-        // one.
-        int leader = assigned.indexOf(leader(anchor));
-        if (leader >= wanted && resource.stateKind() != StateKind.STATE_DURABLE) {
-            assigned.set(wanted - 1, assigned.get(leader));
-        }
-        return assigned.subList(0, wanted);
+        chosen.removeIf(id -> !isUsable.test(id));
+        return chosen;
     }
 
     /** False for a broker that is to have nothing. */
@@ -160,27 +171,38 @@ public final class Colocation {
         return false;
     }
 
-    /** Another target for a stalled move; {@link PartitionState#NONE} if there is none. */
-    public static int redirect(PartitionState state, PartitionState anchor, BrokerIndex brokers) {
-        return RedirectOrder.choose(state, brokers, isWanted -> besideOrLeastLoaded(state, anchor, brokers, isWanted));
+    /** Another broker for the stalled replica on {@code from}; {@link PartitionState#NONE} if there is none. */
+    public static int redirect(PartitionState state, int from, PartitionState anchor, BrokerIndex brokers) {
+        List<Integer> staying = Arrays.stream(FinalReplicas.of(state))
+                .filter(id -> id != from)
+                .boxed()
+                .toList();
+        return RedirectOrder.choose(state, brokers, isWanted -> destination(state, anchor, brokers, staying, isWanted));
     }
 
-    private static int besideOrLeastLoaded(
-            PartitionState state, PartitionState anchor, BrokerIndex brokers, IntPredicate isWanted) {
-        int beside = leastLoaded(state, brokers, isWanted.and(b -> anchor.keeps(brokers.id(b))));
-        return beside != PartitionState.NONE ? beside : leastLoaded(state, brokers, isWanted);
+    /** In the emptiest rack, a broker of the anchor, or else the least loaded one. */
+    private static int destination(
+            PartitionState state,
+            PartitionState anchor,
+            BrokerIndex brokers,
+            List<Integer> chosen,
+            IntPredicate isWanted) {
+        IntStream ids = brokers.destinations(state).filter(isWanted).map(brokers::id);
+        return leastCrowded(
+                ids, chosen, brokers, id -> anchor.keeps(id) ? 0 : brokers.loadWithOneMore(brokers.indexOf(id)));
     }
 
-    private static int leastLoaded(PartitionState state, BrokerIndex brokers, IntPredicate isWanted) {
-        int best = -1;
-        for (int b = 0; b < brokers.size(); b++) {
-            if (isWanted.test(b)
-                    && !brokers.isLost(state, brokers.id(b))
-                    && mayReceive(state.resource(), brokers, brokers.id(b))
-                    && (best < 0 || brokers.loadWithOneMore(b) < brokers.loadWithOneMore(best))) {
-                best = b;
-            }
-        }
-        return best < 0 ? PartitionState.NONE : brokers.id(best);
+    /** Of the brokers that are not chosen yet, the first with the fewest chosen ones in its rack, and then the lowest cost. */
+    private static int leastCrowded(
+            IntStream ids, List<Integer> chosen, BrokerIndex brokers, IntToDoubleFunction cost) {
+        return ids.filter(id -> !chosen.contains(id))
+                .boxed()
+                .min(Comparator.<Integer>comparingLong(id -> inRack(id, chosen, brokers))
+                        .thenComparingDouble(cost::applyAsDouble))
+                .orElse(NONE);
+    }
+
+    private static long inRack(int id, List<Integer> chosen, BrokerIndex brokers) {
+        return chosen.stream().filter(other -> brokers.isSameRack(id, other)).count();
     }
 }

@@ -42,7 +42,8 @@ public enum Election {
         EMPTY_HOST
     }
 
-    @SuppressWarnings("ImmutableEnumChecker") // never modified; an array, because a failover iterates it for each partition
+    @SuppressWarnings(
+            "ImmutableEnumChecker") // never modified; an array, because a failover iterates it for each partition
     final Candidates[] order;
 
     Election(Candidates... order) {

@@ -188,8 +188,7 @@ public final class Elections {
     }
 
     private int lessTried(PartitionState state, int first, int second) {
-        return first == NONE
-                        || (second != NONE && failureOrder(state, second) < failureOrder(state, first))
+        return first == NONE || (second != NONE && failureOrder(state, second) < failureOrder(state, first))
                 ? second
                 : first;
     }
@@ -306,7 +305,10 @@ public final class Elections {
         return newHost(
                 state,
                 NONE,
-                b -> b >= 0 && brokers.lacksOnlyRoom(b, state.resource().requiredTags()) && brokers.mayLead(b, state.resource().requiredTags()) && canMakeRoom.test(b));
+                b -> b >= 0
+                        && brokers.lacksOnlyRoom(b, state.resource().requiredTags())
+                        && brokers.mayLead(b, state.resource().requiredTags())
+                        && canMakeRoom.test(b));
     }
 
     private int newHost(PartitionState state, int except, IntPredicate mayHost) {

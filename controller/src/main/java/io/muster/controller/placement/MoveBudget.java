@@ -6,6 +6,7 @@ import io.muster.metadata.image.PartitionState;
 import java.util.Arrays;
 import java.util.PrimitiveIterator;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * How many more moves may begin now, in the cluster and for each broker. A move counts only against its own {@link MovePriority} and the lower
@@ -47,25 +48,21 @@ public final class MoveBudget {
     /** Moves that {@link #tighter} has refused. */
     private int refused;
 
-    /**
-     * @param all most moves and planned hand-overs under way at once
-     * @param perBroker most moves that one broker may take part in at once, as the one that gets or gives a replica
-     */
-    public MoveBudget(MetadataImage image, BrokerIndex brokers, int all, int perBroker) {
+    public MoveBudget(MetadataImage image, BrokerIndex brokers, AllocationLimits limits) {
+        this.all = limits.movesInFlightMax();
         this.image = image;
         this.roomWithoutLeader = all;
         this.brokers = brokers;
         Arrays.fill(room, all);
-        this.all = all;
         this.stalled = new int[brokers.size()];
         this.repairs = new int[brokers.size()];
-        this.perBroker = perBroker;
+        this.perBroker = limits.movesPerBrokerMax();
         this.busy = new int[PRIORITIES][brokers.size()];
     }
 
-    /** What the moves of {@code image} leave, without a limit for each broker. */
-    public static MoveBudget left(MetadataImage image, BrokerIndex brokers, int all) {
-        MoveBudget budget = new MoveBudget(image, brokers, all, Integer.MAX_VALUE);
+    /** What the moves of {@code image} leave. */
+    public static MoveBudget left(MetadataImage image, BrokerIndex brokers, AllocationLimits limits) {
+        MoveBudget budget = new MoveBudget(image, brokers, limits);
         image.sets().unsettled().forEachRemaining((int slot) -> budget.count(image.partitionAt(slot)));
         return budget;
     }
@@ -109,7 +106,8 @@ public final class MoveBudget {
     public void count(PartitionState state) {
         if (isIdle(state)) {
             roomWithoutLeader -= state.isMoving() && !Blocker.blocksMoves(image, state) ? 1 : 0;
-        } else if ((state.isMoving() || state.isHandingOver()) && !awaitsOwner(image, state, brokers.recentFailures())) {
+        } else if ((state.isMoving() || state.isHandingOver())
+                && !awaitsOwner(image, state, brokers.recentFailures())) {
             int stalledOn = brokers.indexOf(stalledTarget(image, state, brokers.recentFailures()));
             if (stalledOn >= 0) {
                 stalled[stalledOn]++;
@@ -195,8 +193,10 @@ public final class MoveBudget {
         refused = 0;
     }
 
-    private boolean isThrottled(int broker) {
-        return broker >= 0 && busy[priority][broker] >= tighter.applyAsInt(brokers.id(broker));
+    /** True if each of these brokers, by id, takes part in fewer moves than its limit. */
+    private boolean areBelow(int[] ids, IntUnaryOperator limit) {
+        return Arrays.stream(ids)
+                .allMatch(id -> brokers.indexOf(id) < 0 || busy[priority][brokers.indexOf(id)] < limit.applyAsInt(id));
     }
 
     /** False when nothing more may begin. */
@@ -204,33 +204,35 @@ public final class MoveBudget {
         return room[priority] > 0;
     }
 
-    /** Begins the move of a replica between two brokers, named by id, if there is room for it. */
-    public boolean begin(PartitionState state, int from, int to) {
-        return hasRoom() && admits(state) && take(brokers.indexOf(from), brokers.indexOf(to));
-    }
-
     /** A hand-over without a move begins. */
     public void take() {
         use(priority);
     }
 
-    /**
-     * A move begins, if both brokers may take part in one more.
-     *
-     * @param from index of the broker that gives a replica; {@link ReplicaMoves#NOBODY} if one is added
-     */
-    boolean take(int from, int to) {
-        if (isThrottled(to) || isThrottled(from)) {
+    /** True if these brokers, by id, may take part in one more move. */
+    public boolean allows(int[] sources, int[] destinations) {
+        return Arrays.stream(destinations).map(brokers::indexOf).allMatch(this::accepts)
+                && areBelow(sources, id -> perBroker)
+                && areBelow(destinations, id -> perBroker);
+    }
+
+    /** Charges a move between these brokers, by id. Returns false if it must not start. */
+    public boolean take(PartitionState state, int[] sources, int[] destinations) {
+        if (!areBelow(sources, tighter) || !areBelow(destinations, tighter)) {
             // It uses up room for now. Otherwise the planner would go on through every move that evenness wants.
             room[BALANCE]--;
             refused++;
             return false;
         }
-        if (!accepts(to) || busy[priority][to] >= perBroker || (from >= 0 && busy[priority][from] >= perBroker)) {
+        if (!admits(state) || !allows(sources, destinations)) {
             return false;
         }
-        repairs[to] += priority == REPAIR ? 1 : 0;
-        use(priority, from, to);
+        Arrays.stream(destinations).forEach(id -> repairs[brokers.indexOf(id)] += priority == REPAIR ? 1 : 0);
+        use(
+                priority,
+                IntStream.concat(IntStream.of(sources), IntStream.of(destinations))
+                        .map(brokers::indexOf)
+                        .toArray());
         return true;
     }
 }

@@ -24,7 +24,7 @@ public enum MovePriority {
                 boolean takesNoWork =
                         brokers.use(b) != BrokerUse.OPEN || brokers.broker(b).state() == BrokerState.STOPPING;
                 drains |= brokers.use(b) == BrokerUse.LEAVING
-                        || brokers.isBeingReplaced(id)
+                        || brokers.successor(id) != PartitionState.NONE
                         || (state.isRemoving(id) && takesNoWork);
             }
         }

@@ -17,13 +17,12 @@ public record Neighbours(MetadataImage image, IntFunction<PartitionState> curren
         return anchor == null ? null : current.apply(anchor.slot());
     }
 
-    int leaderOfAnchor(PartitionState state) {
+    public int leaderOfAnchor(PartitionState state) {
         PartitionState anchor = anchor(state);
         return anchor == null ? PartitionState.NONE : Colocation.leader(anchor);
     }
 
-    @Nullable
-    PartitionState apartFrom(PartitionState state) {
+    public @Nullable PartitionState apartFrom(PartitionState state) {
         PartitionState other = Separation.other(image, state);
         return other == null ? null : current.apply(other.slot());
     }

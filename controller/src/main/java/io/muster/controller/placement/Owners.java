@@ -40,6 +40,11 @@ public interface Owners {
         return 0;
     }
 
-    /** A hand-over from this broker waits for room on its target; {@link PartitionState#NONE} if balance waits for its budget. */
+    /** A hand-over from this broker waits for room on its target. */
     default void awaitRoom(int owner) {}
+
+    /** Balance waits for the budget that hand-overs hold. */
+    default void awaitBudget() {
+        awaitRoom(PartitionState.NONE);
+    }
 }

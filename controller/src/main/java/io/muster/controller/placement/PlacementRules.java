@@ -4,9 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The rules of placement: the one place that says which broker may get a replica, may lead, and has a share. The creation of
- * resources, replica moves, promotions, the moves of exclusive partitions and the shares all ask here, and so does whoever explains a
- * placement: the explanation cannot differ from the reason.
+ * Decides which brokers may receive a replica, may lead, and have a share. Every decision, explanation and forecast asks it through
+ * {@link BrokerIndex}.
  *
  * @param rules in the order in which they are asked
  */
@@ -25,14 +24,18 @@ public record PlacementRules(List<PlacementRule> rules) {
         return new PlacementRules(all);
     }
 
-    /** True if every rule says yes. */
-    public boolean allow(Question question, BrokerStanding standing) {
+    /** The strictest answer. */
+    public Answer answer(Question question, BrokerStanding standing) {
+        Answer strictest = Answer.YES;
         for (PlacementRule rule : rules) {
-            if (rule.answer(question, standing) != Answer.YES) {
-                return false;
-            }
+            Answer answer = rule.answer(question, standing);
+            strictest = answer == Answer.YES || strictest == Answer.NO ? strictest : answer;
         }
-        return true;
+        return strictest;
+    }
+
+    public boolean allow(Question question, BrokerStanding standing) {
+        return answer(question, standing) == Answer.YES;
     }
 
     /** Why not, "broker 4 does not carry the tags {disk=ssd}": the first rule that does not say yes; empty if all do. */

@@ -28,7 +28,8 @@ public record RecentFailures(
         Set<Integer> busy,
         Set<Integer> awaitingOwner) {
     /** Nothing has failed. */
-    public static final RecentFailures NONE = new RecentFailures(0, Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of());
+    public static final RecentFailures NONE =
+            new RecentFailures(0, Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of());
 
     /** What to do about a replica. */
     public enum Stall {

@@ -16,8 +16,8 @@ final class RedirectOrder {
         IntPredicate isFree = b -> !state.hasReplica(brokers.id(b)) && !recentFailures.avoids(brokers.id(b));
         IntPredicate isUntried = b -> !tried.contains(brokers.id(b));
         // New brokers are the least loaded, and may share a fault. So the third target is one that leads something.
-        IntPredicate isProven = b ->
-                recentFailures.trust(brokers.id(b)) == RecentFailures.Trust.FULL && (tried.isEmpty() || brokers.leaders(b) > 0);
+        IntPredicate isProven = b -> recentFailures.trust(brokers.id(b)) == RecentFailures.Trust.FULL
+                && (tried.isEmpty() || brokers.leaders(b) > 0);
         int next = best.applyAsInt(isFree.and(isUntried).and(isProven));
         for (int i = -1; next < 0 && i < tried.size(); i++) {
             int lastTry = i;

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,22 @@ final class ReplicaMoves {
         run(leaves, b -> hasRoom(b) && !isAvoided(b), false);
     }
 
+    /** Moves replicas off brokers that may not keep them, within the fair shares where possible. Then {@link #separate}. */
+    void conform() {
+        IntPredicate isMisplaced = b -> table.replicas(b) > 0 && table.brokers().isMisplaced(b, table.resource());
+        run(isMisplaced, this::isUnder, false);
+        run(isMisplaced, this::hasRoom, false);
+        IntStream.range(0, table.brokers().size()).filter(isMisplaced).forEach(b -> {
+            for (int p : partitionsOf(b)) {
+                int to = sink.hasRoom() && !table.isFrozen(p) ? best(p, b, false) : NOBODY;
+                if (to != NOBODY) {
+                    move(p, b, to);
+                }
+            }
+        });
+        separate();
+    }
+
     private boolean isAvoided(int b) {
         return table.brokers().recentFailures().avoids(table.brokers().id(b));
     }
@@ -110,7 +127,7 @@ final class ReplicaMoves {
     }
 
     private boolean mayGive(int b) {
-        return table.brokers().isLive(b) && table.brokers().mayGive(b);
+        return table.brokers().mayRebalance(b);
     }
 
     private void run(IntPredicate gives, IntPredicate takes, boolean byChainToo) {
@@ -153,7 +170,7 @@ final class ReplicaMoves {
     }
 
     private int[] leastLoadedFirst(IntPredicate takes) {
-        return java.util.stream.IntStream.range(0, table.brokers().size())
+        return IntStream.range(0, table.brokers().size())
                 .filter(takes)
                 .boxed()
                 .sorted((a, b) -> {
@@ -177,7 +194,8 @@ final class ReplicaMoves {
 
     private int moveDirectly(int source, int[] destinations, boolean inRack) {
         for (int destination : destinations) {
-            boolean isInRack = table.brokers().rack(destination) == table.brokers().rack(source);
+            boolean isInRack =
+                    table.brokers().rack(destination) == table.brokers().rack(source);
             int p = isInRack == inRack ? find(source, destination, -1) : -1;
             if (p >= 0) {
                 move(p, source, destination);

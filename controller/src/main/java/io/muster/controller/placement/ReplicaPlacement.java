@@ -38,7 +38,8 @@ public final class ReplicaPlacement {
             counted[b] = brokers.hasShare(
                     b,
                     resource.requiredTags(),
-                    held[b] > 0 || image.work(brokers.id(b)).replicasIn(resource) > 0);
+                    (held[b] > 0 || image.work(brokers.id(b)).replicasIn(resource) > 0)
+                            && !brokers.isAway(b, resource));
         }
         this.fairShares = new FairShares(
                 brokers,
@@ -51,14 +52,25 @@ public final class ReplicaPlacement {
                 Arrays.stream(FinalReplicas.of(state)).map(brokers::indexOf).toArray();
     }
 
-    /** Why {@code broker} may not get the replica that is on {@code leaving}, a clause; empty if it may. */
-    public String objection(int broker, int leaving) {
+    /**
+     * Why {@code broker} may not get the replica that is on {@code leaving}, a clause; empty if it may.
+     *
+     * @param isOptional false for a repair or a drain, which ignores separation if it must
+     */
+    public String objection(int broker, int leaving, boolean isOptional) {
         int b = brokers.indexOf(broker);
         if (!brokers.mayReceive(b, state.resource().requiredTags())) {
             return brokers.objection(Question.RECEIVE, b, state.resource().requiredTags());
         }
-        return ReplicaRule.objection(
-                new Candidate(brokers, assigned, 0, assigned.length, brokers.indexOf(leaving), b, fairShares.perRack(), avoided));
+        return ReplicaRule.objection(new Candidate(
+                brokers,
+                assigned,
+                0,
+                assigned.length,
+                brokers.indexOf(leaving),
+                b,
+                fairShares.perRack(),
+                isOptional ? avoided : new int[0]));
     }
 
     /** "it has 33 replicas of orders, and its fair share is 33 to 34". */

@@ -200,10 +200,6 @@ public final class ReplicaTable {
         throw new IllegalArgumentException("broker holds no replica of partition " + partition);
     }
 
-    boolean lacksReplica(int partition) {
-        return holds(partition, EMPTY);
-    }
-
     /** Keeps a partition off these brokers where that is possible. */
     void avoid(int partition, int[] others) {
         if (avoided == null) {

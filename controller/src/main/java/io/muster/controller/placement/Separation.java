@@ -84,8 +84,8 @@ public final class Separation {
         for (int p = 0; p < table.partitions(); p++) {
             int position = p;
             image.partition(otherId, first + p)
-                    .ifPresent(other ->
-                            table.avoid(position, finalBrokers(other, table.brokers()).toArray()));
+                    .ifPresent(other -> table.avoid(
+                            position, finalBrokers(other, table.brokers()).toArray()));
         }
         ReplicaMoves moves = new ReplicaMoves(table, fairShares, new ReplicaMoves.MoveSink() {
             @Override

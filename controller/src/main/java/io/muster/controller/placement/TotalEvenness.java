@@ -30,9 +30,9 @@ final class TotalEvenness {
         return lists[broker];
     }
 
-    /** A pair of brokers between which something may go. */
+    /** Moves something of one resource between two brokers; false if nothing can move. */
     private interface Exchange {
-        boolean tryGive(int from, int to);
+        boolean tryMove(int resource, int from, int to);
     }
 
     void evenReplicas(BooleanSupplier hasRoom) {
@@ -44,20 +44,16 @@ final class TotalEvenness {
                 held[b] += each.table().replicas(b);
             }
         }
-        run(share, held, true, hasRoom, this::giveReplica);
+        run(share, held, true, hasRoom, this::moveReplica);
     }
 
-    private boolean giveReplica(int from, int to) {
-        for (ReplicaMoves each : resources) {
-            if (each.canGive(from) && each.hasRoom(to)) {
-                int p = each.find(from, to, -1);
-                if (p >= 0) {
-                    each.move(p, from, to);
-                    return true;
-                }
-            }
+    private boolean moveReplica(int resource, int from, int to) {
+        ReplicaMoves moves = resources.get(resource);
+        int p = moves.canGive(from) && moves.hasRoom(to) ? moves.find(from, to, -1) : -1;
+        if (p >= 0) {
+            moves.move(p, from, to);
         }
-        return false;
+        return p >= 0;
     }
 
     void evenFirsts(ObjIntConsumer<ReplicaTable> changed, int limit) {
@@ -70,59 +66,44 @@ final class TotalEvenness {
             }
         }
         int[] left = {limit};
-        run(share, held, false, () -> left[0] > 0, (from, to) -> {
-            left[0]--;
-            return giveFirst(from, to, changed);
-        });
-    }
-
-    private boolean giveFirst(int from, int to, ObjIntConsumer<ReplicaTable> changed) {
-        for (int r = 0; r < orders.length; r++) {
-            ReplicaTable table = resources.get(r).table();
-            if (!orders[r].mayShift(from, to)) {
-                continue;
-            }
-            for (int p : preferring(r, from)) {
+        run(share, held, false, () -> left[0] > 0, (resource, from, to) -> {
+            ReplicaTable table = resources.get(resource).table();
+            for (int p : orders[resource].mayShift(from, to) ? preferring(resource, from) : new int[0]) {
                 if (table.first(p) == from && !table.isFrozen(p) && table.holds(p, to)) {
                     table.prefer(p, to);
                     changed.accept(table, p);
+                    left[0]--;
                     return true;
                 }
             }
-        }
-        return false;
+            return false;
+        });
     }
 
+    /** One pass over the resources for each pair of brokers. What a step makes possible behind it is left to the next plan. */
     private void run(double[] share, int[] held, boolean liveOnly, BooleanSupplier hasRoom, Exchange exchange) {
-        boolean found = true;
-        while (found && hasRoom.getAsBoolean()) {
-            found = step(share, held, liveOnly, exchange);
+        for (int from = 0; from < held.length; from++) {
+            for (int to = 0; to < held.length && held[from] > FairShares.floorOf(share[from]); to++) {
+                boolean isPair = to != from && (!liveOnly || (brokers.isLive(from) && brokers.isLive(to)));
+                int resource = 0;
+                while (isPair
+                        && resource < resources.size()
+                        && improves(share, held, from, to)
+                        && hasRoom.getAsBoolean()) {
+                    if (exchange.tryMove(resource, from, to)) {
+                        held[from]--;
+                        held[to]++;
+                    } else {
+                        resource++;
+                    }
+                }
+            }
         }
     }
 
-    /** One gift from a broker above its total band to one below its ceiling, or from above the floor to one below it. */
-    private boolean step(double[] share, int[] held, boolean liveOnly, Exchange exchange) {
-        for (int from = 0; from < held.length; from++) {
-            if (liveOnly && !brokers.isLive(from)) {
-                continue;
-            }
-            boolean over = held[from] > FairShares.ceilOf(share[from]);
-            if (!over && held[from] <= FairShares.floorOf(share[from])) {
-                continue;
-            }
-            for (int to = 0; to < held.length; to++) {
-                boolean under = held[to] < FairShares.floorOf(share[to]);
-                boolean room = held[to] < FairShares.ceilOf(share[to]);
-                if (to == from || (liveOnly && !brokers.isLive(to)) || !(under || (over && room))) {
-                    continue;
-                }
-                if (exchange.tryGive(from, to)) {
-                    held[from]--;
-                    held[to]++;
-                    return true;
-                }
-            }
-        }
-        return false;
+    /** True for a step from above the ceiling to below it, or from above the floor to below it. */
+    private static boolean improves(double[] share, int[] held, int from, int to) {
+        return (held[from] > FairShares.ceilOf(share[from]) && held[to] < FairShares.ceilOf(share[to]))
+                || (held[from] > FairShares.floorOf(share[from]) && held[to] < FairShares.floorOf(share[to]));
     }
 }

@@ -181,16 +181,13 @@ public final class ControllerRuntime implements LogListener, Submitter, Controll
         observed.recentFailures().absorb(image, nowNs);
         Observation observation = observe(image);
         boolean isNew = observed.termAgeNs(nowNs) < settings.now().liveness().sessionTimeoutNs();
-        return context(clockMs, pieceBytes)
-                .withReports(observation, copies.view(image, observation, isNew, nowNs));
+        return context(clockMs, pieceBytes).withReports(observation, copies.view(image, observation, isNew, nowNs));
     }
 
     /** What a decision would see now, for explanations and forecasts. Any thread. */
     public DecisionContext context(Observation observation) {
-        MetadataImage image = observation.image();
-        // The image shows the cluster's clock as of its last batch.
-        long clockMs = image.clockMs() + Math.max(0, observation.nowMs() - image.timestampMs());
-        return context(clockMs, PieceLimits.BYTES).withReports(observation, CopyReports.ASSUMED);
+        return context(loop.clockMs(observation.image()), PieceLimits.BYTES)
+                .withReports(observation, CopyReports.ASSUMED);
     }
 
     private DecisionContext context(long clockMs, int pieceBytes) {

@@ -3,6 +3,7 @@ package io.muster.metadata.image;
 import io.muster.log.v1.PinRecord;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.image.resource.SlotRuns;
+import java.util.List;
 import java.util.PrimitiveIterator;
 import org.organicdesign.fp.collections.PersistentTreeMap;
 import org.roaringbitmap.RoaringBitmap;
@@ -118,6 +119,12 @@ public final class PartitionSets {
     /** True if an operator has placed the partition at the slot. */
     public boolean isPinned(int slot) {
         return !pins.isEmpty() && pins.containsKey(slot);
+    }
+
+    /** Empty unless an operator has placed the partition. */
+    public List<Integer> pinnedBrokers(int slot) {
+        PinRecord pin = pins.isEmpty() ? null : pins.get(slot);
+        return pin == null ? List.of() : pin.getReplicasList();
     }
 
     public int pinnedCount() {

@@ -12,12 +12,9 @@ import io.muster.metadata.image.broker.Broker;
 import java.util.Set;
 
 /**
- * Goes on with moves, grants what nobody leads, replaces replicas of brokers that stayed away, returns leaders to their preferred
- * replica, and evens out replicas and preferences; the last two not while operators have paused them. Asked by a timer. At a fixed point the decision is empty (invariant 9). The
- * reply is the number of partitions that changed.
- *
- * <p>It reads every partition, so do not ask in vain: after an empty decision the answer stays empty until the image changes or
- * {@link #nextDueMs} comes.
+ * One round of allocation: it continues moves, elects leaders for leaderless partitions, meets the needs of partitions, and evens out the
+ * load. A timer submits it, and the reply is the number of changed partitions. At a fixed point the decision is empty (invariant 9), and
+ * stays so until the image changes or {@link #nextDueMs} comes.
  *
  * @param movesInFlightMax most moves and hand-overs at once, counting those of the same or a higher priority
  * @param movesPerBrokerMax most moves that one broker may take part in at once
@@ -55,7 +52,8 @@ public record Balance(
 
     @Override
     public Decision<Integer> decide(MetadataImage image, DecisionContext context) {
-        DecisionContext limited = context.withLimits(new AllocationLimits(movesInFlightMax, movesPerBrokerMax, replacementDelay()));
+        DecisionContext limited =
+                context.withLimits(new AllocationLimits(movesInFlightMax, movesPerBrokerMax, replacementDelay()));
         BalanceRound round = new BalanceRound(image, this, limited, false);
         boolean done = round.run();
         if (round.needsBusyPartitions()) {

@@ -1,18 +1,23 @@
 package io.muster.controller.decide.balance;
 
+import static io.muster.metadata.image.PartitionState.NONE;
+
 import io.muster.controller.decide.Attribution;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.decide.need.Need;
+import io.muster.controller.decide.need.Need.Purpose;
+import io.muster.controller.decide.need.Needs;
 import io.muster.controller.decide.suspicion.Suspicions;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.ClusterPlan;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.ReplicaId;
 import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.PinRecord;
@@ -21,148 +26,238 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Suspect;
+import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.PrimitiveIterator;
-import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One round of {@link Balance}: repair, then drains, then evenness, each stage with what the budget of moves leaves it. Not thread-safe.
+ * One round of {@link Balance}. It meets the {@link Need}s of partitions by urgency, and then evens out the load, each stage with the budget
+ * that is left. Only a stage that starts moves reads every partition. Not thread-safe.
  */
-final class BalanceRound {
+final class BalanceRound implements ClusterPlan.Proposals {
     private final MetadataImage image;
-    private final Balance limits;
-    private final long clockMs;
-    private final boolean isHeld;
-    private final boolean movesBusy;
+    private final DecisionContext context;
     private final PartitionTransitions transitions;
-    private final LeaderReturns returns;
+    private final BrokerIndex brokers;
+    private final Needs needs;
+    private final Throttle throttle;
     private final MoveBudget budget;
-
+    private final MoveReview review;
+    private final SurplusReplicas surplus;
+    private final LeaderReturns returns;
+    private final boolean movesBusy;
+    private final List<Record> cleared = new ArrayList<>();
+    private @Nullable ClusterPlan plan;
     /** A lost durable replica is being replaced. Moves for evenness would slow that down, and be undone if the original recovers. */
     private boolean isRepairing;
 
     private boolean hasLeftBusy;
+    private int paused;
     private int replaced;
-    private int moved;
-    private int reordered;
     private int added;
+    private int moved;
     private int followed;
-    private final PolicyRound policies;
-    private final MoveReview review;
-    private final Throttle throttle;
-    private final List<Record> cleared = new ArrayList<>();
+    private int reordered;
 
     /** @param movesBusy whether evenness may choose partitions with a long guarded action */
-    BalanceRound(MetadataImage image, Balance limits, DecisionContext context, boolean movesBusy) {
-        this.movesBusy = movesBusy;
+    BalanceRound(MetadataImage image, Balance balance, DecisionContext context, boolean movesBusy) {
         this.image = image;
-        this.limits = limits;
-        this.isHeld = context.hold().isActive();
+        this.context = context;
+        this.movesBusy = movesBusy;
         this.transitions = new PartitionTransitions(image, context);
-        this.policies = new PolicyRound(image, transitions);
+        this.brokers = transitions.brokers();
+        this.needs = transitions.needs();
+        this.throttle = balance.throttle().with(brokers.recentFailures());
+        this.budget = new MoveBudget(image, brokers, context.limits());
         this.review = new MoveReview(image, transitions);
-        this.throttle = limits.throttle().with(transitions.brokers().recentFailures());
+        this.surplus = new SurplusReplicas(image, transitions);
         this.returns = new LeaderReturns(image, transitions, throttle);
-        this.clockMs = context.clockMs();
-        this.budget =
-                new MoveBudget(image, transitions.brokers(), limits.movesInFlightMax(), limits.movesPerBrokerMax());
-    }
-
-    /** False if there is more to do than one batch may change. */
-    boolean run() {
-        boolean done = decide();
-        budget.planFor(MovePriority.BALANCE);
-        if (!budget.hasRoom() && transitions.handOvers().unseen() > 0) {
-            transitions.evidence().owners().awaitRoom(PartitionState.NONE);
+        for (Suspect suspect : image.suspects()) {
+            if (Suspicions.isStale(suspect, balance.parking(), context.clockMs())) {
+                cleared.add(Suspicions.cleared(suspect.slot()));
+            }
         }
-        return done;
     }
 
-    private boolean decide() {
-        dropSuspicions();
+    /** Returns false if the batch is full, so that there may be more to do. */
+    boolean run() {
         for (int unseen = transitions.handOvers().unseen(); unseen > 0; unseen--) {
             budget.take();
         }
-        if (!goOn() || !transitions.grants().grantLeaderless(false) || !policies.pause() || !policies.drop()) {
-            return false;
+        continueMoves();
+        transitions.grants().grantLeaderless(false);
+        paused = transitions.grants().parkPaused();
+        if (surplus.drop() && !transitions.isFull() && !context.hold().isActive()) {
+            if (throttle.startsMoves()) {
+                repair();
+            }
+            evacuate();
+            followAnchors();
+            int before = moved + reordered;
+            if (throttle.changesMax() > 0) {
+                budget.within(throttle.changesMax(), throttle::of, this::rebalance);
+            }
+            if (moved + reordered > before) {
+                followAnchors();
+            }
         }
-        if (isHeld) {
-            return true;
+        budget.planFor(MovePriority.BALANCE);
+        if (!budget.hasRoom() && transitions.handOvers().unseen() > 0) {
+            transitions.evidence().owners().awaitBudget();
         }
-        ClusterPlan plan = new ClusterPlan(image, transitions::now, transitions.brokers(), budget);
-        review.redirect(plan, budget);
+        return !transitions.isFull();
+    }
+
+    private void continueMoves() {
+        PrimitiveIterator.OfInt unsettled = image.sets().unsettled();
+        while (unsettled.hasNext() && !transitions.isFull()) {
+            int slot = unsettled.nextInt();
+            transitions.settle(image.partitionAt(slot));
+            review.review(slot);
+            budget.count(transitions.now(slot));
+            isRepairing |= isAdvancingRepair(transitions.now(slot));
+        }
+    }
+
+    private void repair() {
+        review.redirect(this::plan, budget);
         budget.planFor(MovePriority.REPAIR);
-        replace(plan);
-        replaceFailed(plan);
-        int replacements = plan.moves().size();
-        isRepairing |=
-                plan.moves().stream().anyMatch(move -> isLostDurableReplica(transitions.now(move.slot()), move.from()));
-        policies.add(plan);
+        for (int b = 0; b < brokers.size(); b++) {
+            int index = b;
+            if (!brokers.isLive(b)
+                    && image.resourcesOn(brokers.id(b)).stream().anyMatch(each -> brokers.isAway(index, each))) {
+                meet(Purpose.REPAIR, image.work(brokers.id(b)).iterator());
+            }
+        }
+        meet(
+                Purpose.REPAIR,
+                brokers.recentFailures().stalls().keySet().stream()
+                        .mapToInt(ReplicaId::slot)
+                        .filter(image::isUsed)
+                        .iterator());
+        meet(Purpose.REPAIR, image.sets().wrongSize());
+    }
+
+    /** The moves to a named successor are started by its operation. */
+    private void evacuate() {
+        int[] leaving = IntStream.range(0, brokers.size())
+                .map(brokers::id)
+                .filter(brokers::isLeaving)
+                .toArray();
         budget.planFor(MovePriority.DRAIN);
-        emptyLeaving(plan);
-        leaveSuspects(plan);
-        if (clockMs >= image.balancePausedUntilMs() && throttle.changesMax() > 0) {
-            leaveUnmovable(plan);
-            budget.within(throttle.changesMax(), throttle::of, () -> {
-                returnLeaders(plan, leader -> true);
-                leaveCancelled(plan);
-                keepPinned(plan);
-                if (throttle.plansEvenness() && !isRepairing && !isWorkSearchingForABroker()) {
-                    leaveBusy(plan);
-                    plan.even();
-                }
-            });
+        if (leaving.length > 0) {
+            returns.returnFrom(brokers::isLeaving, budget);
         }
-        if (!apply(plan, replacements)) {
-            return false;
+        if (leaving.length > 0 && throttle.startsMoves() && hasRoom()) {
+            freeze(returns.handled());
+            plan().drain();
+            Arrays.stream(leaving)
+                    .forEach(id -> meet(Purpose.EVACUATE, image.work(id).iterator()));
         }
-        ColocationRound colocated = new ColocationRound(image, transitions, returns, budget);
-        boolean done = colocated.run();
-        followed = colocated.followed();
-        return done;
     }
 
-    /**
-     * What is suspected of harming its owners moves for that reason only. Moved for evenness, it could leave every owner but one
-     * before that one has shown whether it fails too. But it leaves a broker that is to have nothing.
-     */
-    private void leaveSuspects(ClusterPlan plan) {
-        for (Suspect suspect : image.suspects()) {
-            plan.freeze(transitions.now(suspect.slot()));
-        }
-        for (int slot : transitions.brokers().recentFailures().leads().keySet()) {
-            if (image.isUsed(slot)) {
-                plan.freeze(transitions.now(slot));
+    private void meet(Purpose purpose, PrimitiveIterator.OfInt slots) {
+        while (slots.hasNext() && hasRoom()) {
+            PartitionState state = transitions.now(slots.nextInt());
+            Need need = transitions.anchor(state) == null ? needs.of(purpose, state) : null;
+            if (need != null && need.canProceed() && (need.destination() == NONE || purpose == Purpose.PIN)) {
+                plan().move(state, need.source(), need.destination());
             }
         }
     }
 
-    /**
-     * What an operator has placed stays there, but it leaves a broker that is to have nothing. What had to leave, because a broker was
-     * lost, stopped or drained, returns.
-     */
-    private void keepPinned(ClusterPlan plan) {
-        for (PinRecord pin : image.sets().pins()) {
-            PartitionState state = transitions.now(pin.getSlot());
-            if (!state.isMoving() && !state.isHandingOver()) {
-                List<Integer> absent = new ArrayList<>(pin.getReplicasList());
-                Arrays.stream(state.replicas()).forEach(id -> absent.remove((Integer) id));
-                for (int id : state.replicas()) {
-                    if (!absent.isEmpty() && !pin.getReplicasList().contains(id) && plan.hasRoom()) {
-                        plan.place(state, id, absent.remove(0));
-                    }
+    /** Co-located partitions meet all their needs here, each with its own priority. */
+    private void followAnchors() {
+        for (Resource resource : image.resourceIndex().colocated()) {
+            for (int p = 0; p < resource.partitions() && throttle.startsMoves() && !transitions.isFull(); p++) {
+                PartitionState state = transitions.now(resource.slotOf(p));
+                Need need = needs.of(Purpose.COLOCATION, state);
+                if (need != null && need.canProceed()) {
+                    budget.planFor(MovePriority.of(state, brokers));
+                    followed += transitions.moves().follow(budget, state, needs.colocatedReplicas(state)) ? 1 : 0;
+                } else if (transitions.anchor(state) != null) {
+                    budget.planFor(MovePriority.BALANCE);
+                    returns.start(state, budget);
                 }
             }
-            plan.freeze(state);
         }
     }
 
-    /** Evenness prefers the partitions that can be handed over now. */
-    private void leaveBusy(ClusterPlan plan) {
-        for (int slot : transitions.brokers().recentFailures().busy()) {
-            hasLeftBusy |= !movesBusy && image.isUsed(slot) && plan.freeze(transitions.now(slot));
+    /** A plan that is made while leaderships return would be revised by the next one. */
+    private void rebalance() {
+        if (!needs.isBalancePaused()) {
+            returns.returnFrom(leader -> true, budget);
+        }
+        // Preferred leaders change without a budget, which moves leaderships off a drained broker first.
+        if (!throttle.startsMoves() || (plan == null && (!hasRoom() || returns.hasBacklog()))) {
+            return;
+        }
+        freeze(returns.handled());
+        meet(
+                Purpose.PIN,
+                StreamSupport.stream(image.sets().pins().spliterator(), false)
+                        .mapToInt(PinRecord::getSlot)
+                        .iterator());
+        if (isRepairing || isWorkSearchingForABroker()) {
+            return;
+        }
+        freeze(needs.immovable().keySet().stream().mapToInt(slot -> slot));
+        // Partitions that can be handed over now are preferred.
+        hasLeftBusy =
+                !movesBusy && freeze(brokers.recentFailures().busy().stream().mapToInt(slot -> slot));
+        plan().conform();
+        if (!needs.isBalancePaused()) {
+            plan().even();
+        }
+    }
+
+    /** Keeps these slots out of the plan. Returns true if one of them could have moved. */
+    private boolean freeze(IntStream slots) {
+        boolean wasFree = false;
+        for (int slot : slots.filter(image::isUsed).toArray()) {
+            wasFree |= plan().freeze(transitions.now(slot));
+        }
+        return wasFree;
+    }
+
+    private ClusterPlan plan() {
+        if (plan == null) {
+            plan = new ClusterPlan(image, transitions::now, brokers, budget, this);
+        }
+        return plan;
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return budget.hasRoom() && !transitions.isFull();
+    }
+
+    @Override
+    public void move(int slot, int source, int destination) {
+        PartitionState state = transitions.now(slot);
+        if (!transitions.moves().start(budget, state, source, destination)) {
+            return;
+        }
+        if (source == NONE) {
+            added++;
+        } else if (brokers.isLost(state, source)) {
+            replaced++;
+            isRepairing |= isLostDurableReplica(state, source);
+        } else {
+            moved++;
+        }
+    }
+
+    @Override
+    public void reorder(int slot, int[] replicas) {
+        if (!transitions.isFull()) {
+            transitions.moves().reorder(transitions.now(slot), replicas);
+            reordered++;
         }
     }
 
@@ -174,181 +269,28 @@ final class BalanceRound {
                 && transitions.handOvers().unseen() == 0;
     }
 
-    /** An anchor that left without its busy follower would be apart from it for as long as the action runs. */
-    private void leaveUnmovable(ClusterPlan plan) {
-        for (int slot : transitions.brokers().recentFailures().busy()) {
-            if (image.isUsed(slot)) {
-                PartitionState state = transitions.now(slot);
-                PartitionState anchor = transitions.anchor(state);
-                if (anchor != null || transitions.handOvers().isBusyAndCannotBeAsked(state)) {
-                    plan.freeze(anchor == null ? state : anchor);
-                }
-            }
-        }
-    }
-
-    /** The verdict on a cancelled replacement lasts until a sample finds its target gone. It would cancel a new move to that target too. */
-    private void leaveCancelled(ClusterPlan plan) {
-        transitions.brokers().recentFailures().stalls().forEach((id, stall) -> {
-            if (stall == RecentFailures.Stall.CANCEL && image.isUsed(id.slot())) {
-                plan.freeze(transitions.now(id.slot()));
-            }
-        });
-    }
-
-    private void dropSuspicions() {
-        for (Suspect suspect : image.suspects()) {
-            if (Suspicions.isStale(suspect, limits.parking(), clockMs)) {
-                cleared.add(Suspicions.cleared(suspect.slot()));
-            }
-        }
-    }
-
-    /** The next step of every move that can take one. */
-    private boolean goOn() {
-        PrimitiveIterator.OfInt unsettled = image.sets().unsettled();
-        while (unsettled.hasNext()) {
-            if (transitions.isFull()) {
-                return false;
-            }
-            int slot = unsettled.nextInt();
-            transitions.settle(image.partitionAt(slot));
-            review.review(slot);
-            budget.count(transitions.now(slot));
-            isRepairing |= isAdvancingRepair(transitions.now(slot));
-        }
-        return true;
-    }
-
     /**
-     * Failing work without state takes its load from broker to broker, and evenness would answer each step with copies. The wait ends with the
-     * avoidance of the brokers that it has tried, so a partition that always fails does not stop balancing.
+     * A failing stateless partition takes its load from broker to broker, and evenness would answer each step with copies. The wait ends
+     * with the avoidance of the brokers that it has tried, so a partition that always fails does not stop balancing.
      */
     private boolean isWorkSearchingForABroker() {
-        RecentFailures recentFailures = transitions.brokers().recentFailures();
-        return recentFailures.leads().entrySet().stream()
+        RecentFailures failures = brokers.recentFailures();
+        return failures.leads().entrySet().stream()
                 .anyMatch(failed -> image.isUsed(failed.getKey())
                         && image.partitionAt(failed.getKey()).resource().stateKind() != StateKind.STATE_DURABLE
-                        && failed.getValue().brokers().stream().anyMatch(recentFailures::avoids));
+                        && failed.getValue().brokers().stream().anyMatch(failures::avoids));
     }
 
     private boolean isAdvancingRepair(PartitionState state) {
-        return state.leader() != PartitionState.NONE
+        return state.leader() != NONE
                 && Arrays.stream(state.brokersIn(state.removingMask())).anyMatch(id -> isLostDurableReplica(state, id))
                 && Arrays.stream(state.brokersIn(state.addingMask() & ~state.readyMask()))
-                        .anyMatch(id -> transitions.brokers().recentFailures().stall(state, id) == null);
+                        .anyMatch(id -> brokers.recentFailures().stall(state, id) == null);
     }
 
     private boolean isLostDurableReplica(PartitionState state, int id) {
         return state.resource().stateKind() == StateKind.STATE_DURABLE
                 && !(Blocker.runs(image, id) && state.isReady(id));
-    }
-
-    /** Replicas of brokers that stayed away get another broker; what only they can lead waits for them. */
-    private void replace(ClusterPlan plan) {
-        for (int b = 0; b < transitions.brokers().size(); b++) {
-            int id = transitions.brokers().id(b);
-            PrimitiveIterator.OfInt slots = image.work(id).iterator();
-            while (!transitions.brokers().isLive(b) && slots.hasNext() && plan.hasRoom()) {
-                PartitionState state = transitions.now(slots.nextInt());
-                if (transitions.brokers().isAway(b, state.resource())
-                        && !state.isHandingOver()
-                        && state.hasReplica(id)
-                        && !state.dependsOn(id)) {
-                    plan.replace(state, id);
-                }
-            }
-        }
-    }
-
-    /** Replicas that do not recover on a running broker get another one. */
-    private void replaceFailed(ClusterPlan plan) {
-        transitions.brokers().recentFailures().stalls().forEach((id, stall) -> {
-            if (stall == RecentFailures.Stall.REPLACE && plan.hasRoom() && image.isUsed(id.slot())) {
-                PartitionState state = transitions.now(id.slot());
-                if (state.hasReplica(id.broker())
-                        && !state.isReady(id.broker())
-                        && state.leader() != PartitionState.NONE) {
-                    plan.replace(state, id.broker());
-                }
-            }
-        });
-    }
-
-    /** What a broker that gives everything away cannot give within the bands of evenness goes where it can. */
-    private void emptyLeaving(ClusterPlan plan) {
-        if (!image.operations().open().isEmpty()) {
-            returnLeaders(plan, leader -> isLeaving(transitions.brokers().indexOf(leader)));
-            plan.drain();
-        }
-        for (int b = 0; b < transitions.brokers().size(); b++) {
-            if (isLeaving(b)) {
-                int id = transitions.brokers().id(b);
-                PrimitiveIterator.OfInt slots = image.work(id).iterator();
-                while (slots.hasNext() && plan.hasRoom()) {
-                    plan.replace(transitions.now(slots.nextInt()), id);
-                }
-            }
-        }
-    }
-
-    private boolean isLeaving(int b) {
-        return isLeaving(transitions.brokers(), b);
-    }
-
-    /** True if the broker lives and is to have nothing. */
-    static boolean isLeaving(BrokerIndex brokers, int b) {
-        return b >= 0 && brokers.use(b) == BrokerUse.LEAVING && brokers.isLive(b);
-    }
-
-    /** Leadership goes back to the preferred replica once that is ready. */
-    private void returnLeaders(ClusterPlan plan, IntPredicate fromLeader) {
-        PrimitiveIterator.OfInt slots = image.sets().notPreferred();
-        while (slots.hasNext() && plan.hasRoom() && !transitions.isFull()) {
-            PartitionState state = transitions.now(slots.nextInt());
-            int preferred = state.replica(0);
-            if (fromLeader.test(state.leader())
-                    && !transitions.brokers().versions().keepsLeader(state.leader(), preferred)
-                    && returns.mayReturn(state, preferred)
-                    && plan.freeze(state)
-                    && returns.begin(state, preferred)) {
-                budget.take();
-            }
-        }
-    }
-
-    /**
-     * Decides what was planned.
-     *
-     * @param replacements how many of the moves, the first ones, replace a replica
-     * @return false if not all fits; the rest is planned again
-     */
-    private boolean apply(ClusterPlan plan, int replacements) {
-        for (ClusterPlan.Reorder reorder : plan.reorders()) {
-            if (transitions.isFull()) {
-                return false;
-            }
-            PartitionState state = transitions.now(reorder.slot());
-            int[] ids = reorder.replicas().stream().mapToInt(Integer::intValue).toArray();
-            transitions.moves().reorder(state, ids);
-            reordered++;
-        }
-        for (ClusterPlan.Move move : plan.moves()) {
-            if (transitions.isFull()) {
-                return false;
-            }
-            // The new replica takes the room that the plan has reserved.
-            transitions.brokers().reserve(transitions.brokers().indexOf(move.to()), -1);
-            transitions.moves().start(transitions.now(move.slot()), move.from(), move.to());
-            if (move.from() == PartitionState.NONE) {
-                added++;
-            } else if (replaced < replacements) {
-                replaced++;
-            } else {
-                moved++;
-            }
-        }
-        return true;
     }
 
     boolean isEmpty() {
@@ -380,8 +322,8 @@ final class BalanceRound {
         }
         add(parts, replaced, "replica", "replaced");
         add(parts, added, "replica", "added");
-        add(parts, policies.dropped(), "replica", "dropped");
-        add(parts, policies.paused(), "partition", "paused");
+        add(parts, surplus.dropped(), "replica", "dropped");
+        add(parts, paused, "partition", "paused");
         add(parts, moved, "replica", "started to move");
         add(parts, transitions.tally().finishedMoves(), "move", "finished");
         add(parts, followed, "partition", "following their co-located partitions");

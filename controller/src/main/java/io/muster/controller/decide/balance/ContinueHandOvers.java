@@ -4,7 +4,7 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.handover.PartitionTransitions;
-import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.decide.need.Need;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -43,7 +43,6 @@ public record ContinueHandOvers(List<Request> requests) implements Command<List<
     public Decision<List<Request>> decide(MetadataImage image, DecisionContext context) {
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
         LeaderReturns returns = new LeaderReturns(image, transitions, Throttle.NONE);
-        boolean isPaused = context.clockMs() < image.balancePausedUntilMs();
         List<Request> ended = new ArrayList<>();
         for (Request request : requests) {
             PartitionState state = request.current(image)
@@ -52,10 +51,7 @@ public record ContinueHandOvers(List<Request> requests) implements Command<List<
                     .orElse(null);
             if (state != null && state.isMoving()) {
                 transitions.settle(state);
-            } else if (state != null
-                    && !context.hold().isActive()
-                    && isWanted(transitions, state, request.target(), isPaused)
-                    && returns.isAllowed(state, request.target())) {
+            } else if (state != null && neededLeader(transitions, state) == request.target()) {
                 returns.begin(state, request.target());
             }
             if (state != null && transitions.now(state.slot()).isHandingOver()) {
@@ -75,15 +71,9 @@ public record ContinueHandOvers(List<Request> requests) implements Command<List<
                 offset -> ended);
     }
 
-    private static boolean isWanted(
-            PartitionTransitions transitions, PartitionState state, int target, boolean isPaused) {
-        PartitionState anchor = transitions.anchor(state);
-        if (anchor != null) {
-            return target == ColocationRound.leaderOf(state, anchor);
-        }
-        BrokerIndex brokers = transitions.brokers();
-        return target == state.replica(0)
-                && (!isPaused || BalanceRound.isLeaving(brokers, brokers.indexOf(state.leader())));
+    private static int neededLeader(PartitionTransitions transitions, PartitionState state) {
+        Need need = transitions.needs().leader(state);
+        return need != null && need.canProceed() ? need.destination() : PartitionState.NONE;
     }
 
     /** Co-located partitions follow at once, and not with the next round. */
@@ -96,10 +86,8 @@ public record ContinueHandOvers(List<Request> requests) implements Command<List<
                             : null;
             if (follower != null && follower.isMoving()) {
                 transitions.settle(follower);
-            } else if (follower != null
-                    && !transitions.handOvers().isBusyAndCannotBeAsked(follower)
-                    && returns.isAllowed(follower, ColocationRound.leaderOf(follower, anchor))) {
-                returns.begin(follower, ColocationRound.leaderOf(follower, anchor));
+            } else if (follower != null && neededLeader(transitions, follower) != PartitionState.NONE) {
+                returns.begin(follower, neededLeader(transitions, follower));
             }
         }
     }

@@ -2,19 +2,30 @@ package io.muster.controller.decide.balance;
 
 import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.decide.need.Need;
+import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.Owners;
-import io.muster.controller.placement.RecentFailures;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import java.util.BitSet;
+import java.util.PrimitiveIterator;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
-/** Leaderships that go to the replicas that are to have them, a few of each broker in one round. Not thread-safe. */
+/** Starts the hand-overs that partitions need, a few for each broker in one round. Not thread-safe. */
 final class LeaderReturns {
+    /** While hand-overs are in progress, the search for more ends after so many had to be postponed. */
+    private static final int POSTPONED_MAX = 500;
+
     private final MetadataImage image;
     private final PartitionTransitions transitions;
     private final Throttle throttle;
-    /** Hand-overs of this round that each broker takes part in. */
+    /** By broker index, the hand-overs of this round that it takes part in. */
     private final int[] ofBroker;
 
+    private final BitSet handled = new BitSet();
+    private boolean areInProgress;
+    private int postponed;
     private int count;
 
     LeaderReturns(MetadataImage image, PartitionTransitions transitions, Throttle throttle) {
@@ -24,28 +35,40 @@ final class LeaderReturns {
         this.ofBroker = new int[transitions.brokers().size()];
     }
 
-    /** True if the leader can hand over to {@code to} in this round. */
-    boolean mayReturn(PartitionState state, int to) {
-        return isAllowed(state, to)
-                && hasTime(state.leader())
-                && hasTime(to)
-                && transitions.handOvers().incoming(to) < throttle.of(to);
+    /** Returns leaderships of the selected brokers, by id, to their preferred replicas. Reads only partitions with another leader. */
+    void returnFrom(IntPredicate isSelected, MoveBudget budget) {
+        areInProgress |= transitions.handOvers().unseen() > 0;
+        postponed = 0;
+        PrimitiveIterator.OfInt slots = image.sets().notPreferred();
+        while (slots.hasNext()
+                && budget.hasRoom()
+                && !transitions.isFull()
+                && !(areInProgress && postponed >= POSTPONED_MAX)) {
+            PartitionState state = transitions.now(slots.nextInt());
+            if (isSelected.test(state.leader())) {
+                start(state, budget);
+            }
+        }
     }
 
-    /** Not where an owner may have failed to lead. */
-    boolean isAllowed(PartitionState state, int to) {
-        return !state.isMoving()
-                && image.suspect(state.slot()).isEmpty()
-                && state.leader() != PartitionState.NONE
-                && state.leader() != to
-                && state.isReady(to)
-                && isTrusted(state, to)
-                && transitions.brokers().mayLead(state, to);
-    }
-
-    private boolean isTrusted(PartitionState state, int to) {
-        RecentFailures recentFailures = transitions.brokers().recentFailures();
-        return recentFailures.admitsOptionalWork(to) && recentFailures.trustsToLead(state, to);
+    /** Starts the hand-over that the partition needs, if there is one and the limits allow it. */
+    void start(PartitionState state, MoveBudget budget) {
+        Need need = transitions.needs().leader(state);
+        if (need == null || !need.canProceed() || !budget.hasRoom()) {
+            return;
+        }
+        int to = need.destination();
+        if (!hasTime(state.leader()) || !hasTime(to) || transitions.handOvers().incoming(to) >= throttle.of(to)) {
+            postponed++;
+            return;
+        }
+        handled.set(state.slot());
+        if (begin(state, to)) {
+            budget.take();
+            areInProgress = true;
+        } else if (!transitions.handOvers().isAsked(state)) {
+            postponed++;
+        }
     }
 
     private boolean hasTime(int broker) {
@@ -68,6 +91,16 @@ final class LeaderReturns {
         ofBroker[transitions.brokers().indexOf(state.leader())]++;
         ofBroker[transitions.brokers().indexOf(to)]++;
         return true;
+    }
+
+    /** True if more hand-overs start as soon as those in progress end. */
+    boolean hasBacklog() {
+        return areInProgress && postponed > 0;
+    }
+
+    /** The slots whose hand-over has started, or waits for its owner or its target. */
+    IntStream handled() {
+        return handled.stream();
     }
 
     int count() {

@@ -8,11 +8,9 @@ import io.muster.controller.placement.ClusterPlan;
 import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.MovePriority;
-import io.muster.controller.placement.ReplicaId;
-import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.RecentFailures.Stall;
+import io.muster.controller.placement.ReplicaId;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +19,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 
 /** Cancels, redirects or repurposes moves in progress, as part of one {@link BalanceRound}. Not thread-safe. */
 final class MoveReview {
@@ -112,8 +110,8 @@ final class MoveReview {
     private void review(PartitionState state, int target) {
         Stall stall = brokers.recentFailures().stall(state, target);
         boolean isOptional = MovePriority.of(state, brokers) == MovePriority.BALANCE;
-        if (BalanceRound.isLeaving(brokers, brokers.indexOf(target))
-                || brokers.isBeingReplaced(target)
+        if (brokers.isLeaving(target)
+                || brokers.successor(target) != PartitionState.NONE
                 || (stall == Stall.CANCEL && isOptional && mayStay(state))) {
             cancel(state, target);
         } else if (stall == Stall.REDIRECT) {
@@ -139,14 +137,14 @@ final class MoveReview {
     }
 
     /** Gives stalled repairs and drains another target. One that has no alternative keeps trying. */
-    void redirect(ClusterPlan plan, MoveBudget budget) {
+    void redirect(Supplier<ClusterPlan> plan, MoveBudget budget) {
         // Anchors go first, so that their co-located partitions can follow.
         stalled.sort(Comparator.comparing(id -> transitions.anchor(transitions.now(id.slot())) != null));
         for (ReplicaId id : stalled) {
             PartitionState state = transitions.now(id.slot());
             budget.planFor(MovePriority.of(state, brokers));
             if (!transitions.isFull() && state.keeps(id.broker()) && !state.isReady(id.broker())) {
-                redirect(state, id.broker(), plan, budget);
+                redirect(state, id.broker(), plan.get(), budget);
             }
         }
     }
@@ -157,14 +155,13 @@ final class MoveReview {
             return;
         }
         PartitionState anchor = transitions.anchor(state);
-        int next = anchor == null ? plan.redirect(state, from) : Colocation.redirect(state, anchor, brokers);
+        int next = anchor == null ? plan.redirect(state, from) : Colocation.redirect(state, from, anchor, brokers);
         if (next == PartitionState.NONE) {
             return;
         }
         if (!isTarget) { // the move already has its place in the budget
-            transitions.moves().start(state, from, next);
-        } else if (budget.begin(state, PartitionState.NONE, next)) {
-            transitions.moves().redirect(state, from, next);
+            transitions.moves().startUnlimited(state, from, next);
+        } else if (transitions.moves().redirect(budget, state, from, next)) {
             abandonedTargets.add(from);
             redirected++;
             int source = transitions.elections().otherCopySource(transitions.now(state.slot()));

@@ -37,7 +37,7 @@ public record RetryDrops() implements Command<Boolean> {
                 transitions.settle(state);
             }
         }
-        boolean done = !slots.hasNext() && new PolicyRound(image, transitions).drop();
+        boolean done = !slots.hasNext() && new SurplusReplicas(image, transitions).drop();
         if (transitions.isEmpty()) {
             return Decision.nothing(false);
         }

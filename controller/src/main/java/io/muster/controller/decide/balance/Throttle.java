@@ -10,9 +10,9 @@ import java.util.Map;
  *
  * @param changesMax most moves and hand-overs that the round may start for evenness
  * @param byBroker for brokers that are strained or have just returned: most moves, and most hand-overs, that each may take part in
- * @param plansEvenness false for a round that only continues hand-overs; a plan that is made amid them would be revised by the next
+ * @param startsMoves false for a round that only continues hand-overs, and so does not read every partition
  */
-public record Throttle(int changesMax, Map<Integer, Integer> byBroker, boolean plansEvenness) {
+public record Throttle(int changesMax, Map<Integer, Integer> byBroker, boolean startsMoves) {
     /** No limits. */
     public static final Throttle NONE = new Throttle(Integer.MAX_VALUE, Map.of());
 
@@ -24,7 +24,7 @@ public record Throttle(int changesMax, Map<Integer, Integer> byBroker, boolean p
         this(changesMax, byBroker, true);
     }
 
-    public Throttle withoutEvenness() {
+    public Throttle onlyHandOvers() {
         return new Throttle(changesMax, byBroker, false);
     }
 
@@ -40,6 +40,6 @@ public record Throttle(int changesMax, Map<Integer, Integer> byBroker, boolean p
                 limits.merge(broker, 1, Math::min);
             }
         });
-        return new Throttle(changesMax, limits, plansEvenness);
+        return new Throttle(changesMax, limits, startsMoves);
     }
 }

@@ -82,7 +82,8 @@ final class Adoption {
      */
     void take(PartitionEdit edit, PartitionState s, int broker) {
         left--;
-        int[] assigned = Arrays.stream(s.replicas()).filter(id -> !s.isAdding(id)).toArray();
+        int[] assigned =
+                Arrays.stream(s.replicas()).filter(id -> !s.isAdding(id)).toArray();
         if (assigned.length == 0 || Elections.isExclusive(s)) {
             edit.replicas(broker);
         } else {

@@ -1,8 +1,8 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.placement.Elections;
-import io.muster.controller.placement.Election;
 import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.Election;
+import io.muster.controller.placement.Elections;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
@@ -226,7 +226,7 @@ public final class Departure {
     private void prepare(PartitionState s, int next) {
         transitions.tally().preparing();
         transitions.brokers().addReplica(transitions.brokers().indexOf(next), 1);
-        transitions.moves().start(s, s.leader(), next);
+        transitions.moves().startUnlimited(s, s.leader(), next);
     }
 
     /** True if a pin or a co-location decides where the partition's replicas are. */

@@ -1,16 +1,16 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.placement.Election;
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.controller.decide.FencingHold;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Election;
 import io.muster.controller.placement.Elections;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Resource;
 import java.util.BitSet;
 import java.util.PrimitiveIterator;
 
@@ -70,6 +70,23 @@ public final class Grants {
             transitions.put(
                     s.edit().leader(NONE).releasing(s.leader()).target(NONE).build());
         }
+    }
+
+    /** Revokes the leaderships of paused resources until the batch is full. Returns their number. */
+    public int parkPaused() {
+        int parked = 0;
+        for (Resource resource : image.resourceIndex().paused()) {
+            int led = resource.partitions() - image.sets().leaderlessIn(resource);
+            for (int p = 0; p < resource.partitions() && led > 0 && !transitions.isFull(); p++) {
+                PartitionState state = transitions.now(resource.slotOf(p));
+                if (state.leader() != NONE) {
+                    park(state);
+                    parked++;
+                    led--;
+                }
+            }
+        }
+        return parked;
     }
 
     /** Lets a parked partition be led again: grants it if it can be. */
@@ -187,7 +204,8 @@ public final class Grants {
             return edit.leader(NONE).target(NONE);
         }
         int next = elections.afterRelease(s, except);
-        boolean replacesFailed = next != NONE && next != except && brokers.recentFailures().hasLastLeaderFailed(s);
+        boolean replacesFailed =
+                next != NONE && next != except && brokers.recentFailures().hasLastLeaderFailed(s);
         if (replacesFailed && s.resource().isReplicated() && s.isReady(except)) {
             edit.ready(except, false); // or its successor's writes would wait for it until the lag time is over
         }

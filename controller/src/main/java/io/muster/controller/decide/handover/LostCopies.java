@@ -1,10 +1,9 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.placement.Election;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.Elections;
+import io.muster.controller.placement.Election;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
@@ -69,7 +68,8 @@ final class LostCopies {
     boolean unready(PartitionState s, int id) {
         if (s.dependsOn(id)
                 && (s.leader() != id
-                        || (transitions.elections().elect(Election.CLEAN, s, id) == NONE && transitions.elections().byUncleanPolicy(s, id) == NONE))) {
+                        || (transitions.elections().elect(Election.CLEAN, s, id) == NONE
+                                && transitions.elections().byUncleanPolicy(s, id) == NONE))) {
             return false;
         }
         if (s.leader() == id) {

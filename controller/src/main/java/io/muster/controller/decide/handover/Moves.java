@@ -1,21 +1,22 @@
 package io.muster.controller.decide.handover;
 
-import java.util.Arrays;
-import java.util.Deque;
-import java.util.ArrayDeque;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.FinalReplicas;
-import io.muster.controller.placement.Elections;
+import io.muster.controller.placement.MoveBudget;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Starts, redirects, cancels and finishes replica moves: add → ready → revoke → released → grant → drop. Each step is in the log, so a new
@@ -34,14 +35,47 @@ public final class Moves {
         this.brokers = transitions.brokers();
     }
 
-    /** Starts to move a replica, or adds one if {@code source} is {@link PartitionState#NONE}. */
-    public void start(PartitionState state, int source, int destination) {
+    /** Starts to move a replica, or adds one if {@code source} is {@link PartitionState#NONE}. Returns false if the budget forbids it. */
+    public boolean start(MoveBudget budget, PartitionState state, int source, int destination) {
+        boolean isAllowed = budget.take(state, new int[] {source}, new int[] {destination});
+        if (isAllowed) {
+            startUnlimited(state, source, destination);
+        }
+        return isAllowed;
+    }
+
+    /** Reorders the replicas as {@code wanted}, or starts the move there. Returns false if the budget forbids it. */
+    public boolean follow(MoveBudget budget, PartitionState state, List<Integer> wanted) {
+        int[] sources = Arrays.stream(state.replicas())
+                .filter(id -> !wanted.contains(id))
+                .toArray();
+        int[] destinations = wanted.stream()
+                .mapToInt(id -> id)
+                .filter(id -> !state.hasReplica(id))
+                .toArray();
+        // The replicas that would be too many during one move are left to the next.
+        List<Integer> step = new ArrayList<>(wanted);
+        int now = Math.min(destinations.length, PartitionState.MAX_REPLICAS_IN_A_MOVE - state.replicaCount());
+        for (int i = now; i < destinations.length && i - now < sources.length; i++) {
+            step.set(step.indexOf(destinations[i]), sources[i - now]);
+        }
+        if (sources.length + destinations.length > 0
+                && !(budget.hasRoom() && budget.take(state, sources, destinations))) {
+            return false;
+        }
+        Arrays.stream(destinations).forEach(id -> brokers.addReplica(brokers.indexOf(id), 1));
+        startUnlimited(state, step);
+        return true;
+    }
+
+    /** For a stop, which has its own pace, and for a move that already has its place in the budget. */
+    public void startUnlimited(PartitionState state, int source, int destination) {
         PartitionEdit edit = state.edit().addReplica(destination);
         settle((source == NONE ? edit : edit.removing(source, true)).build());
     }
 
     /** Starts the move to the {@code wanted} brokers, preferred first. Each source stands where its destination is wanted. */
-    public void start(PartitionState state, List<Integer> wanted) {
+    void startUnlimited(PartitionState state, List<Integer> wanted) {
         Deque<Integer> sources =
                 new ArrayDeque<>(Arrays.stream(state.replicas()).boxed().toList());
         sources.removeAll(wanted);
@@ -52,15 +86,20 @@ public final class Moves {
             }
         }
         order.addAll(sources);
-        PartitionEdit edit = state.edit().replicas(order.stream().mapToInt(Integer::intValue).toArray());
+        PartitionEdit edit =
+                state.edit().replicas(order.stream().mapToInt(Integer::intValue).toArray());
         order.stream().filter(id -> !wanted.contains(id)).forEach(id -> edit.removing(id, true));
         wanted.stream().filter(id -> !state.hasReplica(id)).forEach(edit::addReplica);
         settle(edit.build());
     }
 
-    /** Gives a move another destination. */
-    public void redirect(PartitionState state, int target, int destination) {
-        settle(state.edit().dropReplica(target).addReplica(destination).build());
+    /** Gives a move another destination. Returns false if the budget forbids it. */
+    public boolean redirect(MoveBudget budget, PartitionState state, int target, int destination) {
+        boolean isAllowed = budget.take(state, new int[0], new int[] {destination});
+        if (isAllowed) {
+            settle(state.edit().dropReplica(target).addReplica(destination).build());
+        }
+        return isAllowed;
     }
 
     /** Lets the source of a move stay. The new replica replaces {@code instead}, or none if that is {@link PartitionState#NONE}. */
@@ -134,11 +173,24 @@ public final class Moves {
             return edit.replicas(FinalReplicas.of(s)).build();
         }
         int next = transitions.elections().afterMove(s);
-        if (next == NONE || s.isRemoving(next) || !transitions.handOvers().admit(s, next)) {
+        if (next != NONE && s.isRemoving(next)) {
+            // Only a last resort stays, such as a cordoned broker. It may lead once the other sources are dropped.
+            PartitionState trimmed = withOnlyLeaderLeaving(s);
+            return transitions.elections().afterMove(trimmed) == NONE ? s : finish(trimmed);
+        }
+        if (next == NONE || !transitions.handOvers().admit(s, next)) {
             return s;
         }
         grants.count(s.leader(), -1);
         return grants.revoke(s, s.edit(), next).build();
+    }
+
+    private static PartitionState withOnlyLeaderLeaving(PartitionState s) {
+        PartitionEdit edit = s.edit();
+        Arrays.stream(s.brokersIn(s.addingMask())).forEach(id -> edit.adding(id, false));
+        return edit.replicas(IntStream.concat(IntStream.of(FinalReplicas.of(s)), IntStream.of(s.leader()))
+                        .toArray())
+                .build();
     }
 
     /**

@@ -6,6 +6,7 @@ import io.muster.controller.decide.Attribution;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.Sentences;
+import io.muster.controller.decide.need.Needs;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Elections;
 import io.muster.controller.placement.Evidence;
@@ -36,6 +37,7 @@ public final class PartitionTransitions {
     private final PlannedHandOvers handOvers;
     private final Neighbours neighbours;
     private final Elections elections;
+    private final Needs needs;
     private final LostCopies lostCopies;
     private final ChangeTally tally = new ChangeTally();
 
@@ -53,7 +55,9 @@ public final class PartitionTransitions {
         this.changes = new PartitionChanges(image);
         Adoption adoption = new Adoption(brokers, context.clockMs());
         this.neighbours = new Neighbours(image, changes::get);
-        this.elections = new Elections(image, brokers, adoption::hasRoom, neighbours, context.hold().isActive());
+        this.elections = new Elections(
+                image, brokers, adoption::hasRoom, neighbours, context.hold().isActive());
+        this.needs = new Needs(context, brokers, neighbours);
         this.grants = new Grants(this, adoption);
         this.handOvers = new PlannedHandOvers(image, brokers, neighbours, context.evidence());
         this.moves = new Moves(this);
@@ -71,6 +75,10 @@ public final class PartitionTransitions {
 
     public Elections elections() {
         return elections;
+    }
+
+    public Needs needs() {
+        return needs;
     }
 
     public Moves moves() {

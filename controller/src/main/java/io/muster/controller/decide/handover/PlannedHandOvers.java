@@ -1,10 +1,10 @@
 package io.muster.controller.decide.handover;
 
-import io.muster.controller.placement.Neighbours;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.Neighbours;
 import io.muster.controller.placement.Owners;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -61,13 +61,6 @@ public final class PlannedHandOvers {
     /** True if this decision has found that the partition still waits for its owner's consent. */
     public boolean isAsked(PartitionState state) {
         return asked.get(state.slot());
-    }
-
-    /** True if a long guarded action runs on an owner of an earlier release. A revoke would leave the partition unserved until it ends. */
-    public boolean isBusyAndCannotBeAsked(PartitionState state) {
-        return brokers.recentFailures().busy().contains(state.slot())
-                && image.operations().openOn(state.leader()).isEmpty()
-                && owners.consent(state) == Owners.Consent.NOT_NEEDED;
     }
 
     /** The anchor may wait for a long job, and its followers stay with it until then. */

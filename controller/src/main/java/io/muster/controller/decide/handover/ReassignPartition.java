@@ -64,7 +64,7 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
             sentence = what + " is pinned to " + Sentences.brokers(wanted) + " and moves when it has a leader again: "
                     + blocker.explain(state);
         } else {
-            transitions.moves().start(from, wanted);
+            transitions.moves().startUnlimited(from, wanted);
         }
         List<Record> records = new ArrayList<>(transitions.records());
         records.add(pin(state, wanted));

@@ -150,7 +150,9 @@ final class UncleanElection {
         // After a restore the operator states where the data is, and a cordon or a drain does not change that.
         boolean mayHold = state.hasReplica(request.getTo()) || blocker == Blocker.UNCONFIRMED;
         String objection = mayHold ? "" : brokers.objection(Question.RECEIVE, index, tags);
-        return objection.isEmpty() && mayBeLed ? brokers.objection(Question.LEAD_AS_LAST_RESORT, index, tags) : objection;
+        return objection.isEmpty() && mayBeLed
+                ? brokers.objection(Question.LEAD_AS_LAST_RESORT, index, tags)
+                : objection;
     }
 
     private Decision<ChangeReply> decision(String rest) {

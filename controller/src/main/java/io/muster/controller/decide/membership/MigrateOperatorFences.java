@@ -49,7 +49,9 @@ public record MigrateOperatorFences() implements Command<Boolean> {
     private static List<Record> records(MetadataImage image) {
         List<Record> records = new ArrayList<>();
         for (Broker broker : image.brokers()) {
-            if (broker.isFenced() && !broker.isFencedByOperator() && broker.reason().startsWith(STORED_PREFIX)) {
+            if (broker.isFenced()
+                    && !broker.isFencedByOperator()
+                    && broker.reason().startsWith(STORED_PREFIX)) {
                 records.add(StateRecords.of(broker, broker.state(), broker.reason(), Duty.HELD, broker.losses()));
             }
         }

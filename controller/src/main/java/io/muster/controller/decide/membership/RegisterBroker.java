@@ -286,12 +286,7 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
             if (state != null && report.getLeaderEpoch() <= state.leaderEpoch()) {
                 int id = broker.getBrokerId();
                 String reason = "The process of broker " + id + " exited while starting to lead the partition";
-                if (suspicions.strike(
-                        state,
-                        id,
-                        report.getLeaderEpoch(),
-                        reason,
-                        transitions.brokers())) {
+                if (suspicions.strike(state, id, report.getLeaderEpoch(), reason, transitions.brokers())) {
                     transitions.grants().park(state);
                 }
             }

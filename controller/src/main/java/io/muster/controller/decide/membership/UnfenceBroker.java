@@ -32,7 +32,8 @@ public record UnfenceBroker(int id, long epoch, String reason) implements Comman
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.current(image, id, epoch);
-        boolean held = broker.isFencedByOperator() || (broker.losses().isWaiting(context.clockMs()) && anotherIsUnfenced(image));
+        boolean held = broker.isFencedByOperator()
+                || (broker.losses().isWaiting(context.clockMs()) && anotherIsUnfenced(image));
         if (!broker.isUnfenced() && (!broker.isFenced() || held)) {
             return Decision.nothing(false);
         }

@@ -3,8 +3,10 @@ package io.muster.controller.decide.operation;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.decide.need.Need;
+import io.muster.controller.decide.need.Needs;
+import io.muster.controller.decide.need.Reason;
 import io.muster.controller.placement.Blocker;
-import io.muster.controller.placement.ReplicaPlacement;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
@@ -13,17 +15,12 @@ import io.muster.metadata.image.Operations;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.OperationInfo;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
 import org.jspecify.annotations.Nullable;
 
 /** An operation's progress, computed from the image. Stateless. */
 public final class OperationProgress {
-    /** Most brokers that are named as the reason why something stays. */
-    private static final int NAMED = 5;
-
     private OperationProgress() {}
 
     /**
@@ -99,7 +96,9 @@ public final class OperationProgress {
     /** Partitions that a broker goes on leading because nobody else can, or the replicas that a leaving broker cannot give away. */
     private static int staying(MetadataImage image, OperationRecord operation, DecisionContext context) {
         if (!movesLeadersOnly(operation)) {
-            return OwnLeave.is(operation) ? OwnLeave.staying(image, context.brokers(image), operation.getBrokers(0)) : 0;
+            return OwnLeave.is(operation)
+                    ? OwnLeave.staying(image, context.brokers(image), operation.getBrokers(0))
+                    : 0;
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context);
         int staying = 0;
@@ -186,17 +185,15 @@ public final class OperationProgress {
         if (blocker != Blocker.NONE) {
             return blocker.explain(state);
         }
-        ReplicaPlacement placement = new ReplicaPlacement(image, context.brokers(image), state);
-        List<String> objections = new ArrayList<>();
-        for (Broker broker : image.brokers()) {
-            String objection = broker.id() == on ? "" : placement.objection(broker.id(), on);
-            if (objection.isEmpty() && broker.id() != on) {
-                return "its move is queued";
-            }
-            if (!objection.isEmpty() && objections.size() < NAMED) {
-                objections.add(objection);
-            }
+        Needs needs = Needs.of(image, context);
+        Need need = needs.of(Need.Purpose.EVACUATE, state, on);
+        need = need != null ? need : needs.of(Need.Purpose.REPAIR, state, on);
+        if (need != null) {
+            return Reason.of(image, context, state, need).clause();
         }
-        return objections.isEmpty() ? "there is no other broker" : String.join("; ", objections);
+        return state.leader() == on
+                        && !new PartitionTransitions(image, context).elections().hasSuccessor(state)
+                ? "no other broker can lead it"
+                : "its move is queued";
     }
 }

@@ -7,6 +7,7 @@ import io.muster.controller.decide.OperationNames;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.PartitionTransitions;
+import io.muster.controller.decide.need.Need;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.MovePriority;
@@ -36,7 +37,7 @@ final class OperationRound {
         this.image = image;
         this.transitions = new PartitionTransitions(image, context);
         this.context = context;
-        this.budget = MoveBudget.left(image, transitions.brokers(), context.limits().movesInFlightMax());
+        this.budget = MoveBudget.left(image, transitions.brokers(), context.limits());
         budget.planFor(MovePriority.DRAIN);
     }
 
@@ -63,7 +64,7 @@ final class OperationRound {
                 if (isEmpty(operation)) {
                     endCordoned(operation);
                 } else if (operation.hasReplacement() && !context.hold().isActive()) {
-                    giveSeats(operation);
+                    moveToSuccessor(operation);
                 }
             }
             case REPLACE_NOW -> replaceNow(operation);
@@ -98,8 +99,8 @@ final class OperationRound {
         return busy;
     }
 
-    /** Makes the replacement ready for the seats of the old broker, in their order. What it holds already it cannot take. */
-    private void giveSeats(OperationRecord operation) {
+    /** What the successor cannot take is spread over all brokers afterwards. */
+    private void moveToSuccessor(OperationRecord operation) {
         int old = operation.getBrokers(0);
         int to = operation.getReplacement();
         Optional<Broker> successor = image.broker(to); // it may have joined after the operation began
@@ -116,26 +117,19 @@ final class OperationRound {
                     "Work fails on broker " + to + "; the replicas of broker " + old + " are spread over all brokers");
             return;
         }
-        boolean isOldLive = transitions.brokers().isLiveId(old);
-        boolean hasSeats = false;
+        boolean hasMore = false;
         PrimitiveIterator.OfInt slots = image.work(old).iterator();
         while (slots.hasNext()) {
             PartitionState state = transitions.now(slots.nextInt());
-            boolean isBlocked = (!isOldLive && state.dependsOn(old)) || Blocker.blocksMoves(image, state);
-            boolean lacksTags = successor.isPresent()
-                    && !successor.get().carries(state.resource().requiredTags());
-            boolean isFull = successor.isPresent()
-                    && transitions.brokers().isFull(transitions.brokers().indexOf(to));
-            if (isBlocked || lacksTags || ((isFull || state.hasReplica(to)) && !state.isMoving())) {
-                continue;
-            }
-            hasSeats = true;
-            boolean waits = state.isMoving() || state.isHandingOver();
-            if (!waits && !transitions.isFull() && transitions.brokers().isLiveId(to) && budget.begin(state, old, to)) {
-                transitions.moves().start(state, old, to);
+            Need need = transitions.needs().of(Need.Purpose.EVACUATE, state, old);
+            hasMore |= need == null
+                    ? (state.isMoving() || state.isHandingOver()) && !Blocker.blocksMoves(image, state)
+                    : need.waitsFor() != Need.Wait.NO_SOURCE;
+            if (need != null && need.canProceed() && budget.hasRoom() && !transitions.isFull()) {
+                transitions.moves().start(budget, state, old, to);
             }
         }
-        if (!hasSeats) {
+        if (!hasMore) {
             put(operation.toBuilder().clearReplacement().build());
             sentences.add("Broker " + to + " has taken all eligible replicas of broker " + old
                     + "; the rest are spread over all brokers");

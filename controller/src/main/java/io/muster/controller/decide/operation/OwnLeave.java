@@ -21,8 +21,9 @@ public final class OwnLeave {
         return (int) image.work(broker)
                 .replicaSlots()
                 .mapToObj(image::partitionAt)
-                .filter(state ->
-                        !state.isMoving() && !state.isHandingOver() && brokers.destinations(state).findAny().isEmpty())
+                .filter(state -> !state.isMoving()
+                        && !state.isHandingOver()
+                        && brokers.destinations(state).findAny().isEmpty())
                 .count();
     }
 }

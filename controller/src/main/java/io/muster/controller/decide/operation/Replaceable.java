@@ -40,7 +40,8 @@ final class Replaceable {
             boolean moves = state.isMoving() && !Blocker.blocksMoves(image, state);
             if (moves
                     || state.isHandingOver()
-                    || (!mustStay(image, state, broker) && brokers.destinations(state).findAny().isPresent())) {
+                    || (!mustStay(image, state, broker)
+                            && brokers.destinations(state).findAny().isPresent())) {
                 return true;
             }
         }

@@ -53,7 +53,11 @@ public final class StopCheck {
     }
 
     private StopCheck(
-            MetadataImage image, Voters voters, Collection<Integer> nodes, DecisionContext context, boolean waitsForMoves) {
+            MetadataImage image,
+            Voters voters,
+            Collection<Integer> nodes,
+            DecisionContext context,
+            boolean waitsForMoves) {
         this.evidence = context.evidence();
         this.brokers = context.brokers(image);
         this.stopping = new TreeSet<>(nodes);
@@ -103,7 +107,9 @@ public final class StopCheck {
                 && unconfirmed.stream().noneMatch(evidence::isResponding)
                 && !reserveAnotherLeader(state)) {
             object(name + " would have no leader: no other broker may lead it"
-                    + (hostAmong(brokers.fullDestinations(state), state).isPresent() ? " within its replica limit" : ""));
+                    + (hostAmong(brokers.fullDestinations(state), state).isPresent()
+                            ? " within its replica limit"
+                            : ""));
         }
     }
 

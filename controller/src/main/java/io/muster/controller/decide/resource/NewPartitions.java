@@ -102,8 +102,7 @@ final class NewPartitions {
         boolean[] eligible = new boolean[brokers.size()];
         for (int b = 0; b < eligible.length; b++) {
             // Every first replica leads from the start, and each broker is the first of some.
-            eligible[b] =
-                    brokers.mayReceive(b, resource.requiredTags()) && brokers.mayLead(b, resource.requiredTags());
+            eligible[b] = brokers.mayReceive(b, resource.requiredTags()) && brokers.mayLead(b, resource.requiredTags());
         }
         return eligible;
     }

@@ -72,11 +72,7 @@ public final class Suspicions {
         }
         int strikes = before == null
                 ? 1
-                : before.strikes()
-                        + (before.lastOwner() == owner
-                                        && hasAlternative(state, owner, brokers)
-                                ? 0
-                                : 1);
+                : before.strikes() + (before.lastOwner() == owner && hasAlternative(state, owner, brokers) ? 0 : 1);
         if (before != null && epoch <= before.lastEpoch()) {
             return false;
         }
@@ -93,7 +89,8 @@ public final class Suspicions {
         boolean isDurable = state.resource().stateKind() == StateKind.STATE_DURABLE;
         IntStream replicas = Arrays.stream(state.replicas())
                 .filter(id -> (!isDurable || state.isComplete(id)) && brokers.mayLeadAsLastResort(state, id));
-        IntStream hosts = brokers.destinations(state).map(brokers::id).filter(id -> !isDurable && brokers.mayLead(state, id));
+        IntStream hosts =
+                brokers.destinations(state).map(brokers::id).filter(id -> !isDurable && brokers.mayLead(state, id));
         List<Integer> failed = brokers.recentFailures().leadFailures(state).brokers();
         return IntStream.concat(replicas, hosts).anyMatch(id -> id != owner && !failed.contains(id));
     }

@@ -122,7 +122,8 @@ final class ClusterQueries {
                                 image -> Forecast.of(
                                         image,
                                         voters,
-                                        reads.context(image), controller.settings().node(),
+                                        reads.context(image),
+                                        controller.settings().node(),
                                         request,
                                         isLate))));
     }

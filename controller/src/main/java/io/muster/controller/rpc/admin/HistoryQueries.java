@@ -72,7 +72,8 @@ final class HistoryQueries {
                     new Hindsight(request, image, controller.settings().node(), isLate);
             enqueue(reply, () -> {
                 long firstOffset = history.replaySince(request.getSinceMs(), replay);
-                ReplayHistoryReply result = replay.end(reads.context(replay.newest()).clockMs());
+                ReplayHistoryReply result =
+                        replay.end(reads.context(replay.newest()).clockMs());
                 replies.answer(
                         reply, result.toBuilder().setFirstOffset(firstOffset).build());
             });

@@ -107,15 +107,18 @@ class FailurePolicyTest {
     void aStopLeavesAsManyReadyReplicasAsTheResourceWants() {
         decider.create("orders", 10, 3);
         decider.settle();
-        assertThat(new StopCheck(decider.image(), Voters.NONE, List.of(1, 2), decider.context()).count()).isZero();
+        assertThat(new StopCheck(decider.image(), Voters.NONE, List.of(1, 2), decider.context()).count())
+                .isZero();
         alter("orders", FailurePolicy.newBuilder().setMinReady(2));
-        assertThat(new StopCheck(decider.image(), Voters.NONE, List.of(1), decider.context()).count()).isZero();
+        assertThat(new StopCheck(decider.image(), Voters.NONE, List.of(1), decider.context()).count())
+                .isZero();
         assertThat(new StopCheck(decider.image(), Voters.NONE, List.of(1, 2), decider.context()).reasons())
                 .isNotEmpty()
                 .allMatch(reason -> reason.endsWith("would have 1 ready replica, and it needs 2"));
 
         durable(2, FailurePolicy.newBuilder().setMinReady(0));
-        assertThat(new StopCheck(decider.image(), Voters.NONE, List.of(1), decider.context()).count()).isZero();
+        assertThat(new StopCheck(decider.image(), Voters.NONE, List.of(1), decider.context()).count())
+                .isZero();
     }
 
     @Test

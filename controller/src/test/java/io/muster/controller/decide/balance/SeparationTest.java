@@ -87,7 +87,9 @@ class SeparationTest {
                         .reply()
                         .getMovement())
                 .startsWith("It shares broker ")
-                .contains(" with orders/0, which it is kept apart from: every other eligible broker holds one");
+                .contains(" with orders/0, which it is kept apart from: ")
+                .containsPattern("broker \\d holds orders/0")
+                .doesNotContain("queued");
         decider.join(Decider.record(4));
         decider.settle();
         assertThat(shared(decider, "backup", "orders")).isZero();

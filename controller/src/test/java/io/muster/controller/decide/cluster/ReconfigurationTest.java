@@ -74,7 +74,8 @@ class ReconfigurationTest {
                 .toList();
         Reconfiguration change = removal(ChangeOptions.newBuilder());
 
-        assertThat(change.poll(decider.image(), DecisionContext.at(0), statuses, 0)).isEqualTo(Step.POLL);
+        assertThat(change.poll(decider.image(), DecisionContext.at(0), statuses, 0))
+                .isEqualTo(Step.POLL);
         assertThatThrownBy(() -> change.poll(decider.image(), DecisionContext.at(0), statuses, 2_001))
                 .hasMessageContaining("was not removed");
     }

@@ -24,7 +24,12 @@ class ConfirmedCopiesTest {
         int survivor = c.at(0).replica(1);
         FakeReports reports = new FakeReports(c);
         reports.silent.addAll(List.of(leader, c.at(0).replica(2)));
-        assertThat(new StopCheck(c.decider.image(), Voters.NONE, List.of(survivor), c.decider.context().withReports(reports, CopyReports.ASSUMED)).reasons())
+        assertThat(new StopCheck(
+                                c.decider.image(),
+                                Voters.NONE,
+                                List.of(survivor),
+                                c.decider.context().withReports(reports, CopyReports.ASSUMED))
+                        .reasons())
                 .singleElement()
                 .asString()
                 .contains("no copy is confirmed");

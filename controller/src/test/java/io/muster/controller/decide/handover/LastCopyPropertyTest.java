@@ -123,10 +123,10 @@ class LastCopyPropertyTest {
                 case 14 -> operation(id);
                 case 15 -> backUpOrRestore();
                 case 16, 17 -> {
- decider.limits(3, Integer.MAX_VALUE);
- decider.run(new AdvanceOperations());
- decider.limits(100, Integer.MAX_VALUE);
- }
+                    decider.limits(3, Integer.MAX_VALUE);
+                    decider.run(new AdvanceOperations());
+                    decider.limits(100, Integer.MAX_VALUE);
+                }
                 case 18, 19, 20 -> {
                     decider.advance(Decider.DELAY_MS / 2);
                     decider.run(new Balance(3, Decider.DELAY_MS));

@@ -120,7 +120,8 @@ class OwnLeaveTest {
 
         assertThat(decider.partitions()).allMatch(state -> state.isReady(3));
         for (int id : List.of(1, 2)) {
-            assertThat(OwnLeave.staying(decider.image(), decider.context().brokers(decider.image()), id)).isEqualTo(decider.replicas(id));
+            assertThat(OwnLeave.staying(decider.image(), decider.context().brokers(decider.image()), id))
+                    .isEqualTo(decider.replicas(id));
         }
     }
 

@@ -1,10 +1,8 @@
 package io.muster.controller.decide.balance;
 
 import io.muster.controller.decide.handover.PartitionTransitions;
-import io.muster.controller.placement.Blocker;
+import io.muster.controller.decide.need.Need;
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.ClusterPlan;
-import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
@@ -12,52 +10,27 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.PrimitiveIterator;
 
-/**
- * Lets partitions follow the policy of their resource after an operator has changed it: as part of one {@link BalanceRound}, so that a
- * new controller goes on where the last one stood. Not thread-safe.
- */
-final class PolicyRound {
+/** Drops the replicas that partitions have beyond their replica count. Not thread-safe; lives for one decision. */
+final class SurplusReplicas {
     private final MetadataImage image;
     private final PartitionTransitions transitions;
     /** Replicas of a resource that each broker, by its index, holds. */
     private final Map<Long, int[]> held = new HashMap<>();
 
-    private int paused;
     private int dropped;
 
-    PolicyRound(MetadataImage image, PartitionTransitions transitions) {
+    SurplusReplicas(MetadataImage image, PartitionTransitions transitions) {
         this.image = image;
         this.transitions = transitions;
     }
 
-    /** Takes back the leaderships of paused resources; false if there is more to do than one batch may change. */
-    boolean pause() {
-        for (Resource resource : image.resourceIndex().paused()) {
-            int led = resource.partitions() - image.sets().leaderlessIn(resource);
-            for (int p = 0; p < resource.partitions() && led > 0; p++) {
-                PartitionState state = transitions.now(resource.slotOf(p));
-                if (state.leader() == PartitionState.NONE) {
-                    continue;
-                }
-                if (transitions.isFull()) {
-                    return false;
-                }
-                transitions.grants().park(state);
-                paused++;
-                led--;
-            }
-        }
-        return true;
-    }
-
-    /** Drops replicas that are no longer wanted; false if there is more to do than one batch may change. */
+    /** Returns false if the batch is full first. */
     boolean drop() {
         PrimitiveIterator.OfInt slots = image.sets().wrongSize();
         while (slots.hasNext()) {
             PartitionState state = transitions.now(slots.nextInt());
-            // A broker keeps the data of a replica that is removed in the batch of the first grant after a restore.
-            boolean isRestored = Generation.isUnconfirmed(image.partitionAt(state.slot()), image.nextOffset());
-            if (isRestored || !isAtRest(state) || Blocker.keepsReplicas(state)) {
+            Need need = transitions.needs().of(Need.Purpose.SURPLUS, state);
+            if (need == null || !need.canProceed()) {
                 continue;
             }
             if (transitions.isFull()) {
@@ -74,21 +47,6 @@ final class PolicyRound {
             }
         }
         return true;
-    }
-
-    /** Plans a replica more for partitions that have too few. */
-    void add(ClusterPlan plan) {
-        PrimitiveIterator.OfInt slots = image.sets().wrongSize();
-        while (slots.hasNext() && plan.hasRoom()) {
-            PartitionState state = transitions.now(slots.nextInt());
-            if (isAtRest(state)) {
-                plan.add(state);
-            }
-        }
-    }
-
-    private boolean isAtRest(PartitionState state) {
-        return !state.isMoving() && !state.isHandingOver() && !Blocker.blocksMoves(image, state);
     }
 
     /** The replica that is missed least: never the leader, and never one that may alone have the data. */
@@ -142,10 +100,6 @@ final class PolicyRound {
             }
             return replicas;
         });
-    }
-
-    int paused() {
-        return paused;
     }
 
     int dropped() {

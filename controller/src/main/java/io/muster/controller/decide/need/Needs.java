@@ -1,0 +1,314 @@
+package io.muster.controller.decide.need;
+
+import static io.muster.metadata.image.PartitionState.NONE;
+
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.need.Need.Purpose;
+import io.muster.controller.decide.need.Need.Wait;
+import io.muster.controller.placement.Answer;
+import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Colocation;
+import io.muster.controller.placement.Neighbours;
+import io.muster.controller.placement.Owners;
+import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.ReplacementDelay;
+import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Resource;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds what a partition needs. A method returns null if it needs nothing of that kind, or has a move or a hand-over in progress. Evenness
+ * is no need of one partition: {@code ClusterPlan} proposes it. Not thread-safe; lives for one decision or query.
+ */
+public final class Needs {
+    private final MetadataImage image;
+    private final DecisionContext context;
+    private final BrokerIndex brokers;
+    private final Neighbours neighbours;
+    private @Nullable Map<Integer, Wait> immovable;
+
+    public Needs(DecisionContext context, BrokerIndex brokers, Neighbours neighbours) {
+        this.image = neighbours.image();
+        this.context = context;
+        this.brokers = brokers;
+        this.neighbours = neighbours;
+    }
+
+    /** For a query. */
+    public static Needs of(MetadataImage image, DecisionContext context) {
+        return new Needs(context, context.brokers(image), new Neighbours(image, image::partitionAt));
+    }
+
+    /** The most urgent change of the replicas that can proceed, or else the most urgent one that waits. */
+    public @Nullable Need first(PartitionState state) {
+        Need first = null;
+        for (Purpose purpose : Purpose.values()) {
+            first = Need.first(first, of(purpose, state));
+        }
+        return first;
+    }
+
+    /** A change of the replicas. */
+    public @Nullable Need of(Purpose purpose, PartitionState state) {
+        int missing = state.resource().replicationFactor() - state.replicaCount();
+        if (!isAtRest(state)) {
+            return null;
+        }
+        Need first = null;
+        for (int i = 0; i < state.replicaCount(); i++) {
+            first = Need.first(first, of(purpose, state, state.replica(i)));
+        }
+        return switch (purpose) {
+            case REPAIR -> missing <= 0 ? first : Need.first(first, need(purpose, state, NONE, NONE, Wait.NOTHING));
+            case SURPLUS -> missing >= 0 ? null : surplus(state);
+            case COLOCATION -> colocation(state);
+            case EVACUATE, POLICY, PIN, PREFERRED_LEADER -> first;
+        };
+    }
+
+    /** A move of the replica on broker {@code source}. */
+    public @Nullable Need of(Purpose purpose, PartitionState state, int source) {
+        if (!isAtRest(state) || !state.hasReplica(source)) {
+            return null;
+        }
+        return switch (purpose) {
+            case REPAIR -> repair(state, source);
+            case EVACUATE -> evacuation(state, source);
+            case POLICY -> policy(state, source);
+            case PIN -> pin(state, source);
+            case SURPLUS, COLOCATION, PREFERRED_LEADER -> null;
+        };
+    }
+
+    private static boolean isAtRest(PartitionState state) {
+        return !state.isMoving() && !state.isHandingOver();
+    }
+
+    private Need need(Purpose purpose, PartitionState state, int source, int destination, Wait own) {
+        boolean isPlanned = purpose == Purpose.PIN || (destination == NONE && purpose != Purpose.SURPLUS);
+        Wait wait = own;
+        if (Blocker.blocksMoves(image, state)) {
+            wait = Wait.NO_SOURCE;
+        } else if (purpose.waitsForHold() && context.hold().isActive()) {
+            wait = Wait.FENCING_HOLD;
+        } else if (own == Wait.NOTHING && purpose.waitsForPause() && isBalancePaused()) {
+            wait = Wait.BALANCE_PAUSE;
+        } else if (own == Wait.NOTHING && isPlanned && neighbours.anchor(state) == null) {
+            boolean hasSurplus = state.replicaCount() > state.resource().replicationFactor();
+            // The partition's own copy of its resource does not follow a resize.
+            wait = image.resource(state.resource().id())
+                            .filter(Resource::isComplete)
+                            .isEmpty()
+                    ? Wait.RESIZE
+                    : hasSurplus ? Wait.CONFIRMATION : own;
+        }
+        return new Need(purpose, source, destination, wait);
+    }
+
+    public boolean isBalancePaused() {
+        return context.clockMs() < image.balancePausedUntilMs();
+    }
+
+    private @Nullable Need repair(PartitionState state, int id) {
+        if (Blocker.runs(image, id)) {
+            boolean hasFailed = brokers.isLost(state, id) && !state.isReady(id) && state.leader() != NONE;
+            return hasFailed ? need(Purpose.REPAIR, state, id, NONE, Wait.NOTHING) : null;
+        }
+        Wait wait = state.dependsOn(id) ? Wait.NO_SOURCE : Wait.NOTHING;
+        if (wait == Wait.NOTHING && !brokers.isLost(state, id)) {
+            if (successor(state, id) != NONE) {
+                return null;
+            }
+            boolean isDeferred = ReplacementDelay.isReplacementDeferred(image, brokers.broker(brokers.indexOf(id)));
+            wait = isDeferred ? Wait.OPERATION : Wait.REPLACEMENT_DELAY;
+        }
+        return need(Purpose.REPAIR, state, id, NONE, wait);
+    }
+
+    private Need surplus(PartitionState state) {
+        // A broker keeps the data of a replica that is removed in the batch of the first grant after a restore.
+        boolean isRestored = Generation.isUnconfirmed(image.partitionAt(state.slot()), image.nextOffset());
+        Wait wait = isRestored || Blocker.keepsReplicas(state) ? Wait.NO_SOURCE : Wait.NOTHING;
+        return need(Purpose.SURPLUS, state, NONE, NONE, wait);
+    }
+
+    private @Nullable Need evacuation(PartitionState state, int id) {
+        if (brokers.isLeaving(id)) {
+            return need(Purpose.EVACUATE, state, id, NONE, Wait.NOTHING);
+        }
+        int successor = successor(state, id);
+        if (successor == NONE) {
+            return null;
+        }
+        Wait wait =
+                brokers.answerAsSuccessor(successor, state.resource()) == Answer.YES ? Wait.NOTHING : Wait.DESTINATION;
+        return need(
+                Purpose.EVACUATE,
+                state,
+                id,
+                successor,
+                !brokers.isLiveId(id) && state.dependsOn(id) ? Wait.NO_SOURCE : wait);
+    }
+
+    /** The broker that an operator has named to replace {@code id}, unless it can never take this replica. */
+    private int successor(PartitionState state, int id) {
+        int successor = brokers.successor(id);
+        return successor == NONE
+                        || state.hasReplica(successor)
+                        || brokers.answerAsSuccessor(successor, state.resource()) == Answer.NO
+                ? NONE
+                : successor;
+    }
+
+    private @Nullable Need policy(PartitionState state, int id) {
+        PartitionState apart = neighbours.apartFrom(state);
+        int b = brokers.indexOf(id);
+        boolean isMisplaced = brokers.isMisplaced(b, state.resource())
+                || (apart != null && apart.keeps(id) && brokers.mayRebalance(b));
+        return isMisplaced && neighbours.anchor(state) == null
+                ? need(Purpose.POLICY, state, id, NONE, immovable().getOrDefault(state.slot(), Wait.NOTHING))
+                : null;
+    }
+
+    /** A replica that had to leave its pinned broker returns. */
+    private @Nullable Need pin(PartitionState state, int id) {
+        List<Integer> pinned = image.sets().pinnedBrokers(state.slot());
+        Need first = null;
+        for (int absent : pinned) {
+            if (!pinned.contains(id) && !state.hasReplica(absent)) {
+                int b = brokers.indexOf(absent);
+                Wait wait = immovable().getOrDefault(state.slot(), Wait.PINNED);
+                Wait own = b >= 0 && brokers.mayReceive(b, state.resource().requiredTags())
+                        ? Wait.NOTHING
+                        : Wait.DESTINATION;
+                first = Need.first(first, need(Purpose.PIN, state, id, absent, wait == Wait.PINNED ? own : wait));
+            }
+        }
+        return first;
+    }
+
+    private @Nullable Need colocation(PartitionState state) {
+        PartitionState anchor = neighbours.anchor(state);
+        List<Integer> held = ids(state);
+        if (anchor == null || Colocation.replicas(state, anchor, brokers).equals(held)) {
+            return null;
+        }
+        List<Integer> wanted = colocatedReplicas(state);
+        boolean onlyDrops = held.containsAll(wanted);
+        boolean dropsLastCopy = held.stream()
+                .filter(id -> !wanted.contains(id))
+                .anyMatch(id -> brokers.isLiveId(id) ? onlyDrops && state.mayOnlyBeOn(id) : state.dependsOn(id));
+        Wait wait = wanted.equals(held) ? ownWait(state) : dropsLastCopy ? Wait.NO_SOURCE : Wait.NOTHING;
+        return need(Purpose.COLOCATION, state, NONE, NONE, wait);
+    }
+
+    /** Where a co-located partition is to move now. One that should stay only gets its missing replicas, unless a broker is lost or leaving. */
+    public List<Integer> colocatedReplicas(PartitionState state) {
+        List<Integer> held = ids(state);
+        List<Integer> wanted = Colocation.replicas(state, Objects.requireNonNull(neighbours.anchor(state)), brokers);
+        if (ownWait(state) == Wait.NOTHING
+                || held.stream().anyMatch(id -> brokers.isLeaving(id) || brokers.isLost(state, id))) {
+            return wanted;
+        }
+        Stream<Integer> others = wanted.stream().filter(id -> !held.contains(id));
+        return Stream.concat(held.stream(), others.limit(Math.max(0, wanted.size() - held.size())))
+                .toList();
+    }
+
+    private static List<Integer> ids(PartitionState state) {
+        return Arrays.stream(state.replicas()).boxed().toList();
+    }
+
+    /** A hand-over to the leader of the anchor, or else to the preferred replica. */
+    public @Nullable Need leader(PartitionState state) {
+        int leader = state.leader();
+        int besideAnchor = neighbours.leaderOfAnchor(state);
+        int next = state.hasReplica(besideAnchor) ? besideAnchor : state.replica(0);
+        if (leader == NONE || leader == next || state.isMoving()) {
+            return null;
+        }
+        Purpose purpose = brokers.isLeaving(leader) ? Purpose.EVACUATE : Purpose.PREFERRED_LEADER;
+        if (neighbours.anchor(state) != null) {
+            Need move = colocation(state);
+            return move != null && move.canProceed()
+                    ? null
+                    : need(Purpose.COLOCATION, state, leader, next, leaderWait(state, next, false));
+        }
+        return need(purpose, state, leader, next, leaderWait(state, next, purpose == Purpose.PREFERRED_LEADER));
+    }
+
+    private Wait leaderWait(PartitionState state, int next, boolean isOptional) {
+        RecentFailures failures = brokers.recentFailures();
+        boolean hasFailed = failures.leadFailures(state).brokers().contains(next)
+                || (isOptional && ownWait(state) == Wait.FAILURES);
+        if (hasFailed || image.suspect(state.slot()).isPresent()) {
+            return Wait.FAILURES;
+        }
+        if (!state.isReady(next)
+                || !brokers.mayLead(state, next)
+                || !failures.admitsOptionalWork(next)
+                || !failures.trustsToLead(state, next)) {
+            return Wait.DESTINATION;
+        }
+        if (neighbours.anchor(state) == null && brokers.versions().keepsLeader(state.leader(), next)) {
+            return Wait.ROLLOUT;
+        }
+        boolean isBusy =
+                isOptional ? immovable().get(state.slot()) == Wait.GUARDED_ACTION : isBusyAndCannotBeAsked(state);
+        return isBusy ? Wait.GUARDED_ACTION : Wait.NOTHING;
+    }
+
+    /** By slot, the partitions that evenness and policies leave where they are. They still leave a broker that is lost or drained. */
+    public Map<Integer, Wait> immovable() {
+        if (immovable == null) {
+            Map<Integer, Wait> found = new HashMap<>();
+            RecentFailures failures = brokers.recentFailures();
+            image.sets().pins().forEach(pin -> found.put(pin.getSlot(), Wait.PINNED));
+            // The verdict on a cancelled replacement lasts until the next sample, and would cancel a new move too.
+            failures.stalls().forEach((id, stall) -> {
+                if (stall == RecentFailures.Stall.CANCEL) {
+                    found.put(id.slot(), Wait.FAILURES);
+                }
+            });
+            failures.busy().stream()
+                    .filter(image::isUsed)
+                    .map(neighbours.current()::apply)
+                    .forEach(state -> {
+                        // An anchor that left without its busy follower would be apart from it for as long as the
+                        // action runs.
+                        PartitionState anchor = neighbours.anchor(state);
+                        if (anchor != null || isBusyAndCannotBeAsked(state)) {
+                            found.put((anchor == null ? state : anchor).slot(), Wait.GUARDED_ACTION);
+                        }
+                    });
+            image.suspects().forEach(suspect -> found.put(suspect.slot(), Wait.FAILURES));
+            failures.leads().keySet().forEach(slot -> found.put(slot, Wait.FAILURES));
+            immovable = found;
+        }
+        return immovable;
+    }
+
+    private Wait ownWait(PartitionState state) {
+        if (image.suspect(state.slot()).isPresent()
+                || !brokers.recentFailures().leadFailures(state).brokers().isEmpty()) {
+            return Wait.FAILURES;
+        }
+        return isBusyAndCannotBeAsked(state) ? Wait.GUARDED_ACTION : Wait.NOTHING;
+    }
+
+    /** True if a long guarded action runs on an owner of an earlier release. A revoke would leave the partition unserved until it ends. */
+    private boolean isBusyAndCannotBeAsked(PartitionState state) {
+        return brokers.recentFailures().busy().contains(state.slot())
+                && image.operations().openOn(state.leader()).isEmpty()
+                && context.evidence().owners().consent(state) == Owners.Consent.NOT_NEEDED;
+    }
+}
