@@ -4,11 +4,13 @@ import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.Separation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /** Invariant 13, as far as resources are placed by others: finds a partition that is not where it should be, with nothing in the way. Stateless. */
 final class AffinityInvariant {
@@ -23,7 +25,7 @@ final class AffinityInvariant {
                 if (anchor != null
                         && isFree(image, state, live)
                         && isFree(image, anchor, live)
-                        && !isWith(state, anchor)) {
+                        && !isWith(image, state, anchor)) {
                     return Optional.of(state + " is not together with " + anchor);
                 }
                 if (other != null
@@ -43,11 +45,23 @@ final class AffinityInvariant {
                 && image.suspect(state.slot()).isEmpty();
     }
 
-    private static boolean isWith(PartitionState state, PartitionState anchor) {
+    private static boolean isWith(MetadataImage image, PartitionState state, PartitionState anchor) {
         if (anchor.leader() != anchor.replica(0)) {
             return true; // its leadership returns first
         }
-        int[] wanted = Arrays.copyOf(anchor.replicas(), state.resource().replicationFactor());
+        // With fewer replicas, it takes the anchor's first broker of each rack, then the second of each, and so on.
+        List<Integer> all = Arrays.stream(anchor.replicas()).boxed().toList();
+        ToLongFunction<Integer> earlierInRack = id -> all.subList(0, all.indexOf(id)).stream()
+                .filter(other -> RackSpread.rack(image, other).equals(RackSpread.rack(image, id)))
+                .count();
+        int count = state.resource().replicationFactor();
+        int[] wanted = count == all.size()
+                ? anchor.replicas()
+                : all.stream()
+                        .sorted(Comparator.comparingLong(earlierInRack))
+                        .limit(count)
+                        .mapToInt(id -> id)
+                        .toArray();
         return Arrays.equals(state.replicas(), wanted)
                 && (state.leader() == anchor.leader() || state.leader() == PartitionState.NONE);
     }
@@ -62,9 +76,10 @@ final class AffinityInvariant {
                         && !state.hasReplica(id)
                         && !isAvoidedByOthers(image, state, id)
                         && Convergence.mayHost(image, id, state)
-                        && (rack(image, id).equals(rack(image, shared))
+                        && (RackSpread.rack(image, id).equals(RackSpread.rack(image, shared))
                                 || Arrays.stream(state.replicas())
-                                        .noneMatch(each -> rack(image, each).equals(rack(image, id))))) {
+                                        .noneMatch(each ->
+                                                RackSpread.rack(image, each).equals(RackSpread.rack(image, id))))) {
                     return true;
                 }
             }
@@ -87,10 +102,4 @@ final class AffinityInvariant {
     }
 
     /** A broker that names none is a rack of its own. */
-    private static String rack(MetadataImage image, int id) {
-        return image.broker(id)
-                .map(Broker::rack)
-                .filter(name -> !name.isEmpty())
-                .orElse("broker " + id);
-    }
 }

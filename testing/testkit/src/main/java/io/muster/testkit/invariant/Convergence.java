@@ -42,7 +42,8 @@ final class Convergence {
         }
         for (OperationRecord operation : image.operations().open()) {
             return Optional.of("operation " + operation.getOperationId() + " is in progress: "
-                    + OperationProgress.of(image, operation, DecisionContext.at(image.clockMs())).getWaitsFor());
+                    + OperationProgress.of(image, operation, DecisionContext.at(image.clockMs()))
+                            .getWaitsFor());
         }
         for (Broker broker : image.brokers()) {
             if (broker.isCordoned()) {

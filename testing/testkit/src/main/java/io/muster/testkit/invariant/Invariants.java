@@ -215,10 +215,12 @@ public final class Invariants {
      * @param live brokers with a running process that can reach the controllers
      */
     public Optional<String> notConverged(Set<Integer> live) {
-        return notSettled(live).or(() -> AffinityInvariant.misplaced(image(), live));
+        return notSettled(live)
+                .or(() -> AffinityInvariant.misplaced(image(), live))
+                .or(() -> RackSpread.crowded(image()));
     }
 
-    /** As {@link #notConverged}, without co-location and separation. */
+    /** As {@link #notConverged}, without co-location, separation and racks. */
     public Optional<String> notSettled(Set<Integer> live) {
         tally.checked(12);
         return Convergence.missing(image(), live);

@@ -96,6 +96,7 @@ public final class SimCluster {
                 bugs);
         Consumer<Applied> observer = applied -> {
             features.accepted(applied, shape.combined());
+            shared.decisions().checkAllocation(applied, checks.invariants());
             work.data().accepted(applied, shared.decisions().committed(applied));
         };
         checks.invariants().observe(application == null ? observer : observer.andThen(application::committed));

@@ -7,6 +7,7 @@ import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.loop.DecisionMaker;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.work.Circumstances;
 import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.work.SimFeatures;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the decisions of all controllers, and keeps the circumstances of each until it is committed. Not thread-safe. */
 final class SimDecisions {
@@ -30,6 +32,8 @@ final class SimDecisions {
     private final Map<Position, Circumstances> uncommitted = new HashMap<>();
     /** For decisions during a fencing hold, the brokers whose heartbeats or renewals were not arriving promptly. */
     private final Map<Position, Set<Integer>> unsteady = new HashMap<>();
+
+    private final Map<Position, @Nullable AllocationChecks> allocations = new HashMap<>();
 
     SimDecisions(DecisionMaker maker, SimFeatures features, SimNodes nodes) {
         this.maker = maker;
@@ -48,6 +52,7 @@ final class SimDecisions {
                     if (context.hold().isActive()) {
                         unsteady.put(position, unsteadyBrokers(voter));
                     }
+                    allocations.put(position, AllocationChecks.of(command, context));
                     uncommitted.put(
                             position,
                             new Circumstances(
@@ -72,7 +77,7 @@ final class SimDecisions {
             if (image.leases().areRenewedByMajority()
                     && isRegistered
                     && node.broker != null
-                    && !node.broker.core().hasLease()) {
+                    && !node.broker.lease().isReported()) {
                 brokers.add(node.brokerId);
             }
         }
@@ -85,6 +90,13 @@ final class SimDecisions {
 
     boolean wasSilent(Applied applied, int broker) {
         return unsteady.getOrDefault(Position.of(applied), Set.of()).contains(broker);
+    }
+
+    void checkAllocation(Applied applied, Invariants invariants) {
+        AllocationChecks checks = allocations.remove(Position.of(applied));
+        if (checks != null) {
+            checks.check(applied, invariants);
+        }
     }
 
     Circumstances committed(Applied applied) {

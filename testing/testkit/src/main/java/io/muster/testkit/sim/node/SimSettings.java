@@ -35,6 +35,7 @@ public final class SimSettings {
     /** Most seeds declare short timeouts, which keeps their runs short. A low concurrency makes small clusters pace their hand-overs. */
     private static Settings declarations(long seed) {
         Settings paced = Settings.DEFAULTS.with(BrokerKeys.LEAD_CONCURRENCY, seed % 5 == 0 ? 2 : 16);
+        paced = seed % 7 == 3 ? paced.with(ControllerKeys.MOVES_PER_BROKER_MAX, 4) : paced;
         return seed % 11 == 0
                 ? paced
                 : paced.with(BrokerKeys.LEAD_TIMEOUT_MS, 25_000L).with(BrokerKeys.PREPARE_TIMEOUT_MS, 45_000L);

@@ -53,6 +53,7 @@ final class TruthOracle {
     private @Nullable Heartbeats term;
     private @Nullable GroundTruth truth;
     private @Nullable LinkOracle links;
+    private @Nullable WaitOracle waits;
     private int samples;
 
     TruthOracle(SimCluster cluster) {
@@ -73,6 +74,7 @@ final class TruthOracle {
         if (truth == null || term != controller.heartbeats()) {
             term = controller.heartbeats();
             truth = new GroundTruth(cluster, controller);
+            waits = new WaitOracle(cluster);
             links = new LinkOracle(cluster, controller);
         }
         check(controller, truth);
@@ -87,6 +89,13 @@ final class TruthOracle {
         world.partitions().forEach(partition -> checkPartition(partition, observation, report));
         checkCounts(world, status.getObserved());
         Objects.requireNonNull(links).check(status);
+        ReplicationStatus log = controller.unit().log().replication();
+        Objects.requireNonNull(waits)
+                .check(
+                        world,
+                        observation.image(),
+                        controller.unit().context(observation),
+                        log.logEndIndex() == log.commitIndex());
         world.brokers().forEach(broker -> checkBroker(broker, report));
         require(
                 !controller.heartbeats().hasRejected(REJECTION_NS) || has(report, "MusterBrokersRefused"),
@@ -267,7 +276,8 @@ final class TruthOracle {
             case "MusterPartitionsUnsettled" ->
                 partitions.anyMatch(facts -> !facts.isHealthy()
                         || facts.state.isMoving()
-                        || (facts.isActing && cluster.recentFailures().awaitingOwner().contains(facts.state.slot())));
+                        || (facts.isActing
+                                && cluster.recentFailures().awaitingOwner().contains(facts.state.slot())));
             case "MusterMetadataQuota" -> isOverQuota;
             case "MusterOwnershipOverlap", "MusterDiskFull" -> false;
             default -> partitions.anyMatch(facts -> !facts.isHealthy() || facts.state.isMoving());
@@ -279,8 +289,7 @@ final class TruthOracle {
                 .unit()
                 .context(observation)
                 .withReports(cluster.bugs().evidence(observation), CopyReports.ASSUMED);
-        StopCheck check = new StopCheck(
-                observation.image(), Voters.NONE, List.of(id), context);
+        StopCheck check = new StopCheck(observation.image(), Voters.NONE, List.of(id), context);
         boolean isSafe = true;
         for (PartitionFacts facts : world.partitions()) {
             PartitionState state = facts.state;

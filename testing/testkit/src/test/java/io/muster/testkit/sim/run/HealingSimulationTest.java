@@ -14,9 +14,9 @@ import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.loop.DecisionMaker;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.Owners;
-import io.muster.controller.placement.ReplicaId;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.RecentFailures.Stall;
+import io.muster.controller.placement.ReplicaId;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.StateKind;
@@ -137,7 +137,8 @@ class HealingSimulationTest {
 
     @Test
     void failingWorkHasNoBackoff() {
-        assertCaught("too many log entries", Incident.BROKEN_REPLICAS, recentFailures((image, real) -> RecentFailures.NONE));
+        assertCaught(
+                "too many log entries", Incident.BROKEN_REPLICAS, recentFailures((image, real) -> RecentFailures.NONE));
     }
 
     @Test

@@ -99,7 +99,8 @@ class LongJobSimulationTest {
         SimVoter controller = Objects.requireNonNull(cluster.controller());
         assertThat(controller.status().getWaitingMoves()).contains("muster partitions move jobs/");
         int moving = controller.status().getMovesAwaitingOwner();
-        assertThat(MoveBudget.used(controller.image(), cluster.recentFailures())).isZero();
+        assertThat(MoveBudget.used(controller.image(), cluster.recentFailures()))
+                .isZero();
 
         jobs.forEach(Ownership.Hold::close);
         cluster.runFor(SECOND);
