@@ -2,16 +2,18 @@ package io.muster.bench.placement;
 
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.cluster.Bootstrap;
-import io.muster.controller.decide.handover.ReportReady;
-import io.muster.controller.decide.handover.ReportReleased;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.forecast.InstantBrokers;
+import io.muster.controller.placement.AllocationLimits;
+import io.muster.controller.placement.ReplacementDelay;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
@@ -23,15 +25,10 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.record.LogCodec;
 import io.muster.rpc.v1.CreateResourceRequest;
-import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.Registration;
-import io.muster.rpc.v1.Released;
 import io.muster.rpc.v1.StartOperationRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.PrimitiveIterator;
-import java.util.TreeMap;
 
 /**
  * A controller without log or network, whose moves are counted, and the agents of its brokers, which do at once what they are asked.
@@ -40,7 +37,7 @@ import java.util.TreeMap;
 final class MeasuredCluster {
     private static final long REPLACEMENT_DELAY_MS = 300_000;
 
-    private final int movesMax;
+    private final AllocationLimits limits;
     private final List<List<Member>> memberships = new ArrayList<>();
     private MetadataImage image;
     private long clockMs;
@@ -50,7 +47,7 @@ final class MeasuredCluster {
     /** @param movesMax most partitions that may move at once */
     MeasuredCluster(MetadataImage image, int movesMax) {
         this.image = image;
-        this.movesMax = movesMax;
+        this.limits = new AllocationLimits(movesMax, Integer.MAX_VALUE, new ReplacementDelay(REPLACEMENT_DELAY_MS));
         this.clockMs = image.clockMs() + 1000;
         memberships.add(members());
     }
@@ -82,7 +79,8 @@ final class MeasuredCluster {
     private <R> R run(Command<R> command) {
         Command<R> rest = command;
         while (true) {
-            Decision<R> decision = rest.decide(image, clockMs);
+            Decision<R> decision =
+                    rest.decide(image, DecisionContext.at(clockMs).withLimits(limits));
             R reply = decision.reply().apply(image.nextOffset());
             if (!decision.isEmpty()) {
                 apply(decision);
@@ -165,7 +163,7 @@ final class MeasuredCluster {
         boolean changed = true;
         while (changed) {
             agentsWork();
-            changed = run(new Balance(movesMax, REPLACEMENT_DELAY_MS)) > 0;
+            changed = run(new Balance(limits.movesInFlightMax(), REPLACEMENT_DELAY_MS)) > 0;
             if (!image.operations().open().isEmpty()) {
                 changed |= run(new AdvanceOperations()) > 0;
             }
@@ -185,55 +183,10 @@ final class MeasuredCluster {
     }
 
     private void agentsWork() {
-        boolean changed = true;
-        while (changed) {
-            changed = false;
-            for (Map.Entry<Integer, List<Released>> each : released().entrySet()) {
-                changed |= run(new ReportReleased(each.getKey(), epoch(each.getKey()), each.getValue()));
-            }
-            for (Map.Entry<Integer, Map<Long, PartitionRefs.Builder>> each : ready().entrySet()) {
-                List<PartitionRefs> refs = each.getValue().values().stream()
-                        .map(PartitionRefs.Builder::build)
-                        .toList();
-                changed |= run(new ReportReady(each.getKey(), epoch(each.getKey()), refs, List.of()));
-            }
+        InstantBrokers brokers = new InstantBrokers(this::image, this::run);
+        while (brokers.work()) {
+            // one step enables the next
         }
-    }
-
-    private Map<Integer, List<Released>> released() {
-        Map<Integer, List<Released>> released = new TreeMap<>();
-        PrimitiveIterator.OfInt slots = image.sets().unsettled();
-        while (slots.hasNext()) {
-            PartitionState state = image.partitionAt(slots.nextInt());
-            if (state.isHandingOver()) {
-                released.computeIfAbsent(state.releasing(), id -> new ArrayList<>())
-                        .add(Released.newBuilder()
-                                .setResourceId(state.resource().id())
-                                .setPartition(state.partition())
-                                .setLeaderEpoch(state.leaderEpoch())
-                                .build());
-            }
-        }
-        return released;
-    }
-
-    private Map<Integer, Map<Long, PartitionRefs.Builder>> ready() {
-        Map<Integer, Map<Long, PartitionRefs.Builder>> ready = new TreeMap<>();
-        PrimitiveIterator.OfInt slots = image.sets().notReady();
-        while (slots.hasNext()) {
-            PartitionState state = image.partitionAt(slots.nextInt());
-            for (int i = 0; i < state.replicaCount(); i++) {
-                int id = state.replica(i);
-                if (!state.isReady(id) && broker(id).isUnfenced()) {
-                    long resource = state.resource().id();
-                    ready.computeIfAbsent(id, b -> new TreeMap<>())
-                            .computeIfAbsent(
-                                    resource, r -> PartitionRefs.newBuilder().setResourceId(r))
-                            .addPartitions(state.partition());
-                }
-            }
-        }
-        return ready;
     }
 
     private Broker broker(int id) {

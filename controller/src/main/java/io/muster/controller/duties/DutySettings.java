@@ -46,7 +46,6 @@ public record DutySettings(
                 Parking.of(settings));
     }
 
-    /** Balance by these settings. */
     public Balance balance() {
         return new Balance(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking);
     }

@@ -1,7 +1,7 @@
 package io.muster.controller.explain;
 
 import io.muster.controller.decide.Sentences;
-import io.muster.controller.decide.need.Reason;
+import io.muster.controller.decide.need.Reasons;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.ReplicaId;
@@ -12,7 +12,6 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PrimitiveIterator;
 
 /** Why partitions are not moved or repaired. Stateless. */
 public final class BlockedPartitions {
@@ -34,22 +33,20 @@ public final class BlockedPartitions {
                                 + " makes no progress; it gets another broker if one is available."));
         recentFailures.trust().keySet().stream()
                 .filter(recentFailures::avoids)
-                .forEach(id -> sentences.add("Broker " + id + " " + Reason.AVOIDED + "."));
+                .forEach(id -> sentences.add("Broker " + id + " " + Reasons.AVOIDED + "."));
         return sentences;
     }
 
     private static List<String> blocked(MetadataImage image) {
         Map<Blocker, PartitionState> examples = new EnumMap<>(Blocker.class);
         Map<Blocker, Integer> counts = new EnumMap<>(Blocker.class);
-        PrimitiveIterator.OfInt slots = image.sets().leaderless();
-        while (slots.hasNext()) {
-            PartitionState state = image.partitionAt(slots.nextInt());
+        image.sets().leaderless().forEachRemaining((int slot) -> {
+            PartitionState state = image.partitionAt(slot);
             if (Blocker.blocksMoves(image, state)) {
-                Blocker blocker = Blocker.of(image, state);
-                examples.putIfAbsent(blocker, state);
-                counts.merge(blocker, 1, Integer::sum);
+                examples.putIfAbsent(Blocker.of(image, state), state);
+                counts.merge(Blocker.of(image, state), 1, Integer::sum);
             }
-        }
+        });
         return examples.entrySet().stream()
                 .map(example ->
                         Sentences.some(List.of(example.getValue().name()), counts.getOrDefault(example.getKey(), 1))

@@ -8,13 +8,11 @@ import io.muster.controller.placement.Question;
 import io.muster.controller.placement.ReplicaPlacement;
 import io.muster.controller.placement.Rollout;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.OperationInfo;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.PrimitiveIterator;
 
 /** Why a broker has the work that it has, and what is coming to it. Stateless. */
 public final class BrokerExplanation {
@@ -52,16 +50,14 @@ public final class BrokerExplanation {
     }
 
     private static void addOnTheWay(MetadataImage image, Broker broker, List<String> reasons) {
-        int coming = 0;
-        int going = 0;
-        int preferred = 0;
-        PrimitiveIterator.OfInt slots = image.work(broker.id()).iterator();
-        while (slots.hasNext()) {
-            PartitionState state = image.partitionAt(slots.nextInt());
-            coming += state.isAdding(broker.id()) ? 1 : 0;
-            going += state.isRemoving(broker.id()) ? 1 : 0;
-            preferred += state.leader() != broker.id() && state.replica(0) == broker.id() ? 1 : 0;
-        }
+        int id = broker.id();
+        int coming =
+                (int) image.partitionsOn(id).filter(state -> state.isAdding(id)).count();
+        int going = (int)
+                image.partitionsOn(id).filter(state -> state.isRemoving(id)).count();
+        int preferred = (int) image.partitionsOn(id)
+                .filter(state -> state.leader() != id && state.replica(0) == id)
+                .count();
         if (coming > 0) {
             reasons.add(
                     "It is receiving " + Sentences.count(coming, "replica") + ", which its application is preparing.");
@@ -87,7 +83,7 @@ public final class BrokerExplanation {
                 return;
             }
             boolean holds = image.work(broker.id()).replicasIn(resource) > 0;
-            String objection = brokers.objection(Question.RECEIVE, index, resource.requiredTags());
+            String objection = brokers.objection(Question.RECEIVE, index, resource);
             if (!holds && !objection.isEmpty()) {
                 reasons.add("It holds no replicas of " + resource.name() + ": " + objection + ".");
             } else if (resource.affinity().isColocated()) {

@@ -3,40 +3,43 @@ package io.muster.controller.explain;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.need.Need;
-import io.muster.controller.decide.need.Needs;
-import io.muster.controller.decide.need.Reason;
+import io.muster.controller.decide.need.Reasons;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.FinalReplicas;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.Question;
 import io.muster.controller.placement.ReplicaPlacement;
 import io.muster.controller.placement.Rollout;
+import io.muster.controller.placement.Separation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.BrokerAnswer;
 import io.muster.rpc.v1.ExplainPartitionReply;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Why a partition is where it is, why not elsewhere, and why it does not move. Not thread-safe. */
 public final class PartitionExplanation {
     private final MetadataImage image;
     private final PartitionState state;
     private final DecisionContext context;
-    private final Needs needs;
+    private final Reasons reasons;
     private final BrokerIndex brokers;
     private final ReplicaPlacement placement;
-    private final AffinityReasons affinity;
+    private final @Nullable PartitionState anchor;
 
     public PartitionExplanation(MetadataImage image, PartitionState state, DecisionContext context) {
         this.image = image;
         this.state = state;
         this.context = context;
-        this.needs = Needs.of(image, context);
+        this.reasons = new Reasons(image, context, state);
         this.brokers = context.brokers(image);
         this.placement = new ReplicaPlacement(image, brokers, state);
-        this.affinity = new AffinityReasons(image, state, brokers);
+        this.anchor = Colocation.anchor(image, state);
     }
 
     /** The reply, without the partition itself and without brokers. */
@@ -52,28 +55,31 @@ public final class PartitionExplanation {
         if (leader == PartitionState.NONE) {
             return "";
         }
-        if (!affinity.leader().isEmpty()) {
-            return affinity.leader();
+        if (anchor != null && anchor.leader() == leader) {
+            return "Broker " + leader + " leads it, because it leads " + anchor.name()
+                    + ", which this one is co-located with.";
         }
         int preferred = FinalReplicas.of(state)[0];
         String head = "Broker " + leader + " leads it, ";
         if (leader == preferred) {
             return head + "because it is the preferred leader (the first replica).";
         }
-        Need need = needs.leader(state);
+        Need need = reasons.needs().leader(state);
         return need == null
                 ? head + "and broker " + preferred + " is the preferred leader: it takes over after the move."
-                : head + "and broker " + need.destination() + " is the preferred leader: "
-                        + Reason.ofLeader(image, context, state, need) + ".";
+                : head + "and broker " + need.destination() + " is the preferred leader: " + reasons.ofLeader(need)
+                        + ".";
     }
 
     private String movement() {
         if (state.isHandingOver()) {
             return "A hand-over is in progress: broker " + state.releasing() + " has to release it"
                     + (state.target() == PartitionState.NONE ? "." : ", then broker " + state.target() + " leads it.")
-                    + (isBusy() ? " It waits for a guarded action that has not returned." : "");
+                    + (brokers.recentFailures().busy().contains(state.slot())
+                            ? " It waits for a guarded action that has not returned."
+                            : "");
         }
-        if (awaitsOwner()) {
+        if (brokers.recentFailures().awaitingOwner().contains(state.slot())) {
             return "A hand-over waits until no guarded action runs on broker " + state.leader()
                     + ", which serves it meanwhile. " + WaitingMoves.remedy(state, "BROKER");
         }
@@ -86,12 +92,11 @@ public final class PartitionExplanation {
                     + " drops its own.";
         }
         return new ReplicaShortage(image, brokers).of(state).orElseGet(() -> {
-            Need need = needs.first(state);
+            Need need = reasons.needs().first(state);
             if (need != null) {
-                return goal(need) + ": "
-                        + Reason.of(image, context, state, need).clause() + ".";
+                return goal(need) + ": " + reasons.of(need).clause() + ".";
             }
-            return affinity.isColocated() ? affinity.movement() : balance();
+            return anchor != null ? besideAnchor(anchor) : balance();
         });
     }
 
@@ -104,17 +109,33 @@ public final class PartitionExplanation {
                         : "Its replica on broker " + source + " needs to be replaced";
             case SURPLUS -> "It has too many replicas";
             case EVACUATE, PREFERRED_LEADER -> "It has to leave broker " + source;
-            case COLOCATION -> "It is to follow " + affinity.other() + ", its co-located partition";
+            case COLOCATION -> "It is to follow its co-located partition";
             case PIN -> "It is to return to broker " + need.destination() + ", to which it is pinned";
             case POLICY ->
-                brokers.isMisplaced(brokers.indexOf(source), state.resource())
+                brokers.isMisplaced(source, state.resource())
                         ? "It has to move, because "
-                                + brokers.objection(
-                                        Question.HAVE_SHARE,
-                                        brokers.indexOf(source),
-                                        state.resource().requiredTags())
-                        : "It shares broker " + source + " with " + affinity.other() + ", which it is kept apart from";
+                                + brokers.objection(Question.HAVE_SHARE, brokers.indexOf(source), state.resource())
+                        : "It shares broker " + source + " with "
+                                + Objects.requireNonNull(Separation.other(image, state))
+                                        .name() + ", which it is kept apart from";
         };
+    }
+
+    /** For a co-located partition that needs no move. */
+    private String besideAnchor(PartitionState with) {
+        if (Arrays.stream(state.replicas()).allMatch(with::hasReplica)) {
+            return "It moves together with " + with.name() + ", its co-located partition.";
+        }
+        return "It cannot be placed with " + with.name() + ", its co-located partition: "
+                + Arrays.stream(with.replicas())
+                        .filter(id -> !state.hasReplica(id))
+                        .mapToObj(id -> brokers.recentFailures().avoids(id)
+                                ? "broker " + id + " " + Reasons.AVOIDED
+                                : brokers.objection(Question.RECEIVE, brokers.indexOf(id), state.resource()))
+                        .filter(objection -> !objection.isEmpty())
+                        .findFirst()
+                        .orElse("that one has to move first")
+                + ".";
     }
 
     /** What balance means to do with a partition that is placed on its own. */
@@ -123,11 +144,11 @@ public final class PartitionExplanation {
             return "It does not move: an operator has pinned it; 'muster partitions unpin " + state.name()
                     + "' unpins it.";
         }
-        if (!isAnythingUneven()) {
+        if (IntStream.range(0, brokers.size()).map(brokers::id).noneMatch(placement::isOutsideShare)) {
             return "It does not move: all brokers have their fair share of "
                     + state.resource().name() + ".";
         }
-        if (needs.isBalancePaused()) {
+        if (reasons.needs().isBalancePaused()) {
             return "Balance is paused by an operator; 'muster balance resume' resumes it.";
         }
         if (rollout().isActive()) {
@@ -140,35 +161,17 @@ public final class PartitionExplanation {
             return "Moves are queued: " + unsettled + " are in progress, and the limit is " + movesMax + ".";
         }
         for (int b = 0; b < brokers.size(); b++) {
-            if (brokers.lacksOnlyRoom(b, state.resource().requiredTags()) && placement.isOutsideShare(brokers.id(b))) {
+            if (brokers.lacksOnlyRoom(b, state.resource()) && placement.isOutsideShare(brokers.id(b))) {
                 return "The shares of " + state.resource().name() + " may stay uneven: "
-                        + brokers.objection(
-                                Question.RECEIVE, b, state.resource().requiredTags()) + ".";
+                        + brokers.objection(Question.RECEIVE, b, state.resource()) + ".";
             }
         }
         return "The brokers do not all have their fair share of "
                 + state.resource().name() + " yet; partitions move a few at a time.";
     }
 
-    private boolean isBusy() {
-        return brokers.recentFailures().busy().contains(state.slot());
-    }
-
-    private boolean awaitsOwner() {
-        return brokers.recentFailures().awaitingOwner().contains(state.slot());
-    }
-
     private Rollout rollout() {
         return brokers.versions().rollout();
-    }
-
-    private boolean isAnythingUneven() {
-        for (Broker broker : image.brokers()) {
-            if (placement.isOutsideShare(broker.id())) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static String names(int[] ids) {
@@ -178,10 +181,14 @@ public final class PartitionExplanation {
     /** Why a broker holds a replica or does not. */
     public BrokerAnswer answer(int broker) {
         boolean holds = state.hasReplica(broker);
-        return BrokerAnswer.newBuilder()
-                .setId(broker)
-                .setHolds(holds)
-                .setReason(holds ? whyItHolds(broker) : whyNot(broker))
+        BrokerAnswer.Builder answer = BrokerAnswer.newBuilder().setId(broker).setHolds(holds);
+        if (anchor == null || state.isRemoving(broker)) {
+            return answer.setReason(holds ? whyItHolds(broker) : whyNot(broker)).build();
+        }
+        boolean isOneTooMany = anchor.hasReplica(broker) && !holds && state.replicaCount() < anchor.replicaCount();
+        return answer.setReason((anchor.hasReplica(broker) ? "It holds " : "It does not hold ") + anchor.name()
+                        + ", which this one is co-located with"
+                        + (isOneTooMany ? "; but this one has fewer replicas." : "."))
                 .build();
     }
 
@@ -189,19 +196,13 @@ public final class PartitionExplanation {
         if (state.isRemoving(broker)) {
             return "It drops its replica when another broker's is ready.";
         }
-        if (affinity.isColocated()) {
-            return affinity.answer(broker);
-        }
         return Sentences.begin(placement.share(broker))
                 + (state.isReady(broker) ? "." : "; its replica is not ready yet.");
     }
 
     private String whyNot(int broker) {
-        if (affinity.isColocated()) {
-            return affinity.answer(broker);
-        }
         if (brokers.recentFailures().avoids(broker)) {
-            return "It " + Reason.AVOIDED + ".";
+            return "It " + Reasons.AVOIDED + ".";
         }
         String first = "";
         for (int leaving : FinalReplicas.of(state)) {

@@ -8,6 +8,7 @@ import io.muster.controller.placement.BrokerUse;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
@@ -41,7 +42,7 @@ public final class ReplicaShortage {
 
     /** Why the partition does not get a replica that it needs; empty if it needs none, or room is not the reason. */
     Optional<String> of(PartitionState state) {
-        if (!needsReplica(state) || brokers.destinations(state).findAny().isPresent()) {
+        if (!needsReplica(state) || brokers.hasDestination(state)) {
             return Optional.empty();
         }
         List<Integer> full =
@@ -53,10 +54,10 @@ public final class ReplicaShortage {
     }
 
     private boolean needsReplica(PartitionState state) {
-        int usable = 0;
-        for (int i = 0; i < state.replicaCount(); i++) {
-            usable += keepsWork(brokers.indexOf(state.replica(i))) ? 1 : 0;
-        }
+        long usable = Arrays.stream(state.replicas())
+                .map(brokers::indexOf)
+                .filter(this::keepsWork)
+                .count();
         return usable < state.resource().replicationFactor() && !Blocker.blocksMoves(image, state);
     }
 
@@ -91,8 +92,7 @@ public final class ReplicaShortage {
         for (Resource resource : image.incompleteResources()) {
             int missing = resource.planned() - resource.partitions();
             int width = resource.replicationFactor();
-            IntPredicate isSuitable = b ->
-                    brokers.mayReceive(b, resource.requiredTags()) || brokers.lacksOnlyRoom(b, resource.requiredTags());
+            IntPredicate isSuitable = b -> brokers.mayReceive(b, resource) || brokers.lacksOnlyRoom(b, resource);
             if (resource.isGrowing()
                     && indexes().filter(isSuitable).count() >= width
                     && brokers.roomFor(missing, isSuitable) < (long) missing * width) {

@@ -167,11 +167,8 @@ public final class Forecast {
 
     private static List<Broker> inRack(MetadataImage image, String rack) {
         List<Broker> brokers = new ArrayList<>();
-        for (Broker broker : image.brokers()) {
-            if (broker.rack().equals(rack)) {
-                brokers.add(broker);
-            }
-        }
+        image.brokers().forEach(brokers::add);
+        brokers.removeIf(broker -> !broker.rack().equals(rack));
         if (brokers.isEmpty()) {
             throw new MusterException(ErrorCode.NOT_FOUND, "No broker is in rack '" + rack + "'.");
         }

@@ -9,11 +9,6 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.FencingLimits;
 import io.muster.controller.decide.balance.Balance;
-import io.muster.controller.decide.handover.ChangeReadySets;
-import io.muster.controller.decide.handover.ExpiredLease;
-import io.muster.controller.decide.handover.LeaseOver;
-import io.muster.controller.decide.handover.ReportReady;
-import io.muster.controller.decide.handover.ReportReleased;
 import io.muster.controller.decide.membership.FenceBroker;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.placement.AllocationLimits;
@@ -24,19 +19,9 @@ import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
-import io.muster.rpc.v1.PartitionRefs;
-import io.muster.rpc.v1.ReadyChange;
-import io.muster.rpc.v1.Released;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.PrimitiveIterator;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -153,104 +138,8 @@ final class ScratchCluster {
 
     /** One round of what controller and brokers do unasked; false if nothing changes any more. */
     boolean goOn() {
-        boolean changed = release();
-        changed |= makeReady();
-        changed |= admit();
+        boolean changed = new InstantBrokers(this::image, this::decide).work();
         changed |= balance(settings().get(ControllerKeys.REPLACEMENT_DELAY_MS)) > 0;
         return decide(new AdvanceOperations()) > 0 || changed;
-    }
-
-    /** Live brokers release what was taken from them; the leases of the others run out. */
-    private boolean release() {
-        boolean changed = false;
-        for (Broker broker : image.brokers()) {
-            int id = broker.id();
-            if (image.work(id).releasingCount() == 0) {
-                continue;
-            }
-            if (broker.isFenced()) {
-                changed |= decide(new LeaseOver(ExpiredLease.of(broker, image), "it was not renewed"));
-            } else {
-                changed |= decide(new ReportReleased(id, broker.epoch(), releasedBy(id)));
-            }
-        }
-        return changed;
-    }
-
-    private List<Released> releasedBy(int id) {
-        List<Released> released = new ArrayList<>();
-        PrimitiveIterator.OfInt slots = image.work(id).releasing();
-        while (slots.hasNext()) {
-            PartitionState state = image.partitionAt(slots.nextInt());
-            released.add(Released.newBuilder()
-                    .setResourceId(state.resource().id())
-                    .setPartition(state.partition())
-                    .setLeaderEpoch(state.leaderEpoch())
-                    .build());
-        }
-        return released;
-    }
-
-    /** The leaders of replicated partitions admit their live followers. */
-    private boolean admit() {
-        Map<Integer, List<ReadyChange>> byLeader = new TreeMap<>();
-        image.sets().notReady().forEachRemaining((int slot) -> {
-            PartitionState state = image.partitionAt(slot);
-            if (state.resource().isReplicated() && state.leader() != PartitionState.NONE) {
-                admission(state)
-                        .ifPresent(change -> byLeader.computeIfAbsent(state.leader(), id -> new ArrayList<>())
-                                .add(change));
-            }
-        });
-        long before = image.nextOffset();
-        byLeader.forEach((id, changes) ->
-                decide(new ChangeReadySets(id, image.broker(id).orElseThrow().epoch(), changes)));
-        return image.nextOffset() > before;
-    }
-
-    private Optional<ReadyChange> admission(PartitionState state) {
-        ReadyChange.Builder change = ReadyChange.newBuilder()
-                .setResourceId(state.resource().id())
-                .setPartition(state.partition())
-                .setLeaderEpoch(state.leaderEpoch())
-                .setVersion(state.version());
-        for (int id : state.brokersIn(~state.readyMask())) {
-            image.broker(id)
-                    .filter(Broker::isUnfenced)
-                    .ifPresent(broker ->
-                            change.addAdmittedBuilder().setBrokerId(id).setBrokerEpoch(broker.epoch()));
-        }
-        return change.getAdmittedCount() == 0 ? Optional.empty() : Optional.of(change.build());
-    }
-
-    /** Live brokers make their replicas ready. */
-    private boolean makeReady() {
-        Map<Integer, Map<Long, PartitionRefs.Builder>> ready = new HashMap<>();
-        PrimitiveIterator.OfInt slots = image.sets().notReady();
-        while (slots.hasNext()) {
-            PartitionState state = image.partitionAt(slots.nextInt());
-            for (int i = 0; i < state.replicaCount(); i++) {
-                int id = state.replica(i);
-                if (!state.isReady(id)) {
-                    long resource = state.resource().id();
-                    ready.computeIfAbsent(id, unused -> new HashMap<>())
-                            .computeIfAbsent(
-                                    resource,
-                                    unused -> PartitionRefs.newBuilder().setResourceId(resource))
-                            .addPartitions(state.partition());
-                }
-            }
-        }
-        boolean changed = false;
-        for (Map.Entry<Integer, Map<Long, PartitionRefs.Builder>> entry : ready.entrySet()) {
-            Broker broker = image.broker(entry.getKey()).orElse(null);
-            if (broker != null && broker.isUnfenced()) {
-                List<PartitionRefs> refs = entry.getValue().values().stream()
-                        .map(PartitionRefs.Builder::build)
-                        .toList();
-                changed |= decide(new ReportReady(broker.id(), broker.epoch(), refs, List.of()));
-            }
-        }
-        return changed;
     }
 }

@@ -38,13 +38,6 @@ final class LogLag {
         }
     }
 
-    /** How long the broker has applied nothing while most others are further; 0 if it is not behind them. */
-    private static long stalledNs(BrokerTracks tracks, BrokerTrack track, long nowNs) {
-        synchronized (track) {
-            return track.behindOthers ? nowNs - sinceNs(tracks, track) : 0;
-        }
-    }
-
     private static long sinceNs(BrokerTracks tracks, BrokerTrack track) {
         return BrokerTracks.later(BrokerTracks.later(track.progressNs, tracks.clockFloorNs), track.behindOthersNs);
     }
@@ -52,7 +45,7 @@ final class LogLag {
     /** Why the broker counts as lagging, one sentence; empty if it does not. */
     String problem(BrokerTracks tracks, BrokerTrack track, long nowNs) {
         synchronized (track) {
-            long stuckNs = stalledNs(tracks, track, nowNs);
+            long stuckNs = track.behindOthers ? nowNs - sinceNs(tracks, track) : 0;
             if (track.appliedOffset >= mostReached || stuckNs < allowedNs.getAsLong()) {
                 return "";
             }

@@ -14,8 +14,6 @@ public record DepartedBrokers(BiPredicate<MetadataImage, Broker> willBeForgotten
         return broker.hasStoppedGracefully()
                 && willBeForgotten.test(image, broker)
                 && Blocker.anyUnconfirmed(image).isEmpty()
-                && image.work(broker.id())
-                        .replicaSlots()
-                        .allMatch(slot -> Blocker.of(image, image.partitionAt(slot)) == Blocker.NONE);
+                && image.partitionsOn(broker.id()).allMatch(state -> Blocker.of(image, state) == Blocker.NONE);
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.controller.observed;
 
+import io.muster.controller.decide.handover.CancelHandOver;
 import io.muster.controller.decide.handover.PlannedHandOvers;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.Applied;
@@ -76,9 +77,7 @@ public final class OptionalHandOvers {
 
     /** The hand-over cannot be cancelled. Does nothing if it has ended. */
     public void require(PartitionState handedOver) {
-        image.partition(handedOver.resource().id(), handedOver.partition())
-                .filter(state -> state.isHandingOver() && state.leaderEpoch() == handedOver.leaderEpoch())
-                .ifPresent(state -> ordered.add(state.slot()));
+        CancelHandOver.of(handedOver).current(image).ifPresent(state -> ordered.add(state.slot()));
     }
 
     /** For a partition that is being handed over. */

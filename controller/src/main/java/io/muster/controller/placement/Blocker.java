@@ -69,6 +69,11 @@ public enum Blocker {
                         && !(state.resource().policy().failures().getUncleanElection() && image.mayBeLed(state)));
     }
 
+    /** True if a hand-over is in progress, or a move that is not blocked. */
+    public static boolean isAdvancing(MetadataImage image, PartitionState state) {
+        return state.isHandingOver() || (state.isMoving() && !blocksMoves(image, state));
+    }
+
     /**
      * True if no replica may be dropped until the partition has a leader again. Without a leader, the ready set of a replicated partition
      * also holds replicas on fenced brokers, so it does not show which copies are left.

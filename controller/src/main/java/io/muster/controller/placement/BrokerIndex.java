@@ -194,10 +194,9 @@ public final class BrokerIndex {
     }
 
     /** True if a rule forbids that the broker keeps replicas of the resource, and they may move for that reason. */
-    public boolean isMisplaced(int index, Resource resource) {
-        return mayRebalance(index)
-                && uses[index] != BrokerUse.LEAVING
-                && !hasShare(index, resource.requiredTags(), true);
+    public boolean isMisplaced(int id, Resource resource) {
+        int index = indexOf(id);
+        return mayRebalance(index) && uses[index] != BrokerUse.LEAVING && !hasShare(index, resource, true);
     }
 
     /** True if a replica may move from the broker without being required to. */
@@ -232,24 +231,27 @@ public final class BrokerIndex {
     }
 
     /** Whether the rules allow the broker another replica of a resource that asks for these tags. */
-    public boolean mayReceive(int index, Map<String, String> requiredTags) {
-        return answers.allow(Question.RECEIVE, index, requiredTags, false);
+    public boolean mayReceive(int index, Resource resource) {
+        return answers.allow(Question.RECEIVE, index, resource.requiredTags(), false);
     }
 
     /** Whether the broker may receive a replica of the resource and lead it; false for -1. */
     public boolean mayHost(int index, Resource resource) {
-        return index >= 0 && mayReceive(index, resource.requiredTags()) && mayLead(index, resource.requiredTags());
+        return index >= 0 && mayReceive(index, resource) && mayLead(index, resource);
     }
 
     /** The indexes of the brokers without a replica of the partition that may receive one. */
     public IntStream destinations(PartitionState state) {
-        return withoutReplica(state).filter(b -> mayReceive(b, state.resource().requiredTags()));
+        return withoutReplica(state).filter(b -> mayReceive(b, state.resource()));
+    }
+
+    public boolean hasDestination(PartitionState state) {
+        return destinations(state).findAny().isPresent();
     }
 
     /** Those that only their replica limit keeps from being {@link #destinations}. */
     public IntStream fullDestinations(PartitionState state) {
-        return withoutReplica(state)
-                .filter(b -> lacksOnlyRoom(b, state.resource().requiredTags()));
+        return withoutReplica(state).filter(b -> lacksOnlyRoom(b, state.resource()));
     }
 
     private IntStream withoutReplica(PartitionState state) {
@@ -257,31 +259,30 @@ public final class BrokerIndex {
     }
 
     /** True if only its replica limit keeps the broker from getting a replica of such a resource. */
-    public boolean lacksOnlyRoom(int index, Map<String, String> requiredTags) {
-        return isFull(index) && answers.allow(Question.RECEIVE, index, requiredTags, false, false);
+    public boolean lacksOnlyRoom(int index, Resource resource) {
+        return isFull(index) && answers.allow(Question.RECEIVE, index, resource.requiredTags(), false, false);
     }
 
     /** Whether the rules allow that the broker is made the leader of a partition of such a resource. */
-    public boolean mayLead(int index, Map<String, String> requiredTags) {
-        return answers.allow(Question.LEAD, index, requiredTags, false);
+    public boolean mayLead(int index, Resource resource) {
+        return answers.allow(Question.LEAD, index, resource.requiredTags(), false);
     }
 
-    /** As {@link #mayLead(int, Map)} of a partition by the broker's id; false for an unknown one. */
+    /** As {@link #mayLead(int, Resource)} of a partition by the broker's id; false for an unknown one. */
     public boolean mayLead(PartitionState partition, int id) {
         int index = indexOf(id);
-        return index >= 0 && mayLead(index, partition.resource().requiredTags());
+        return index >= 0 && mayLead(index, partition.resource());
     }
 
     /** As {@link #mayLead(PartitionState, int)}, if nobody else can lead it. */
     public boolean mayLeadAsLastResort(PartitionState partition, int id) {
         int index = indexOf(id);
-        return index >= 0
-                && may(Question.LEAD_AS_LAST_RESORT, index, partition.resource().requiredTags());
+        return index >= 0 && may(Question.LEAD_AS_LAST_RESORT, index, partition.resource());
     }
 
     /** Whether the rules say yes to a question that does not depend on what the broker holds. */
-    boolean may(Question question, int index, Map<String, String> requiredTags) {
-        return answers.allow(question, index, requiredTags, false);
+    boolean may(Question question, int index, Resource resource) {
+        return answers.allow(question, index, resource.requiredTags(), false);
     }
 
     /** Whether the broker may give something away for the sake of evenness. */
@@ -299,13 +300,13 @@ public final class BrokerIndex {
      *
      * @param hasPlace it holds replicas of it, and has not been away for so long that others get them
      */
-    boolean hasShare(int index, Map<String, String> requiredTags, boolean hasPlace) {
-        return answers.allow(Question.HAVE_SHARE, index, requiredTags, hasPlace);
+    boolean hasShare(int index, Resource resource, boolean hasPlace) {
+        return answers.allow(Question.HAVE_SHARE, index, resource.requiredTags(), hasPlace);
     }
 
     /** Why the rules say no, one clause; empty if they do not. */
-    public String objection(Question question, int index, Map<String, String> requiredTags) {
-        return answers.objection(question, index, requiredTags);
+    public String objection(Question question, int index, Resource resource) {
+        return rules.objection(question, standing(index, resource.requiredTags(), false, isFull(index)));
     }
 
     int rack(int index) {

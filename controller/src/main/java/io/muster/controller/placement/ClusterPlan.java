@@ -118,7 +118,7 @@ public final class ClusterPlan {
             for (ReplicaTable table : whole) {
                 hasReplicas |= table.replicas(b) > 0;
             }
-            counted[b] = brokers.hasShare(b, resource.requiredTags(), hasReplicas && !brokers.isAway(b, resource));
+            counted[b] = brokers.hasShare(b, resource, hasReplicas && !brokers.isAway(b, resource));
         }
         return counted;
     }

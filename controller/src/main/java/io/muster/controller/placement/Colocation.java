@@ -158,7 +158,7 @@ public final class Colocation {
     }
 
     private static boolean mayReceive(Resource resource, BrokerIndex brokers, int id) {
-        return brokers.mayReceive(brokers.indexOf(id), resource.requiredTags());
+        return brokers.mayReceive(brokers.indexOf(id), resource);
     }
 
     /** True if the anchor has a replica on a broker that is gone for a while: then a missing replica waits for that one. */

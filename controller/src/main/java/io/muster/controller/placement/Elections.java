@@ -285,7 +285,7 @@ public final class Elections {
                 continue;
             }
             int index = brokers.indexOf(state.replica(i));
-            if (index >= 0 && brokers.may(question, index, state.resource().requiredTags())) {
+            if (index >= 0 && brokers.may(question, index, state.resource())) {
                 int rank = rank(state, state.replica(i), besideAnchor, except);
                 if (rank < bestRank || (rank == bestRank && brokers.leadsLess(index, best))) {
                     best = index;
@@ -306,8 +306,8 @@ public final class Elections {
                 state,
                 NONE,
                 b -> b >= 0
-                        && brokers.lacksOnlyRoom(b, state.resource().requiredTags())
-                        && brokers.mayLead(b, state.resource().requiredTags())
+                        && brokers.lacksOnlyRoom(b, state.resource())
+                        && brokers.mayLead(b, state.resource())
                         && canMakeRoom.test(b));
     }
 

@@ -49,6 +49,10 @@ final class PartitionGroup {
         return new PartitionGroup(resource, weight(resource, LoadSteps.NORMAL), null);
     }
 
+    static PartitionGroup single(PartitionState state) {
+        return new PartitionGroup(state.resource(), 0, new int[] {state.partition()});
+    }
+
     /** Resources that are placed by the same rules; the first stands for all. */
     static PartitionGroup pool(List<Resource> resources) {
         BitSet slots = new BitSet();

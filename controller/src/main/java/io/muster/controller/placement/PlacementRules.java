@@ -1,6 +1,5 @@
 package io.muster.controller.placement;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -15,13 +14,6 @@ public record PlacementRules(List<PlacementRule> rules) {
 
     public PlacementRules {
         rules = List.copyOf(rules);
-    }
-
-    /** These and one more. */
-    public PlacementRules with(PlacementRule more) {
-        List<PlacementRule> all = new ArrayList<>(rules);
-        all.add(more);
-        return new PlacementRules(all);
     }
 
     /** The strictest answer. */

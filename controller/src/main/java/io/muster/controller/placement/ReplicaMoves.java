@@ -83,17 +83,18 @@ final class ReplicaMoves {
 
     /** Moves replicas off brokers that may not keep them, within the fair shares where possible. Then {@link #separate}. */
     void conform() {
-        IntPredicate isMisplaced = b -> table.replicas(b) > 0 && table.brokers().isMisplaced(b, table.resource());
+        IntPredicate isMisplaced = b -> table.replicas(b) > 0
+                && table.brokers().isMisplaced(table.brokers().id(b), table.resource());
         run(isMisplaced, this::isUnder, false);
         run(isMisplaced, this::hasRoom, false);
-        IntStream.range(0, table.brokers().size()).filter(isMisplaced).forEach(b -> {
-            for (int p : partitionsOf(b)) {
+        for (int b = 0; b < table.brokers().size() && sink.hasRoom(); b++) {
+            for (int p : isMisplaced.test(b) ? partitionsOf(b) : new int[0]) {
                 int to = sink.hasRoom() && !table.isFrozen(p) ? best(p, b, false) : NOBODY;
                 if (to != NOBODY) {
                     move(p, b, to);
                 }
             }
-        });
+        }
         separate();
     }
 
@@ -123,7 +124,7 @@ final class ReplicaMoves {
     }
 
     private boolean mayGet(int b) {
-        return table.brokers().mayReceive(b, table.resource().requiredTags()) && sink.accepts(b);
+        return table.brokers().mayReceive(b, table.resource()) && sink.accepts(b);
     }
 
     private boolean mayGive(int b) {
@@ -249,7 +250,9 @@ final class ReplicaMoves {
                 continue;
             }
             boolean leads = table.first(p) == from;
-            if ((!leads || leading < 0) && ReplicaRule.allAllow(table.candidate(p, from, to, fairShares.perRack()))) {
+            if ((!leads || leading < 0)
+                    && table.spreads(p, from, to, fairShares.perRack())
+                    && table.staysApart(p, from, to)) {
                 if (!leads) {
                     return p;
                 }
@@ -276,9 +279,7 @@ final class ReplicaMoves {
             }
             for (int i = 0; i < table.width() && !table.isFrozen(p); i++) {
                 int from = table.at(p, i);
-                if (from >= 0
-                        && mayGive(from)
-                        && table.candidate(p, -1, from, 0).stayingInRackOf(from) > fairShares.perRack()) {
+                if (from >= 0 && mayGive(from) && table.inRack(p, NOBODY, from) > fairShares.perRack()) {
                     replace(p, from, true);
                 }
             }
@@ -349,8 +350,7 @@ final class ReplicaMoves {
 
     private boolean isAnyCandidateFull(int p, int from, int perRack) {
         for (int b = 0; b < table.brokers().size(); b++) {
-            if (table.brokers().lacksOnlyRoom(b, table.resource().requiredTags())
-                    && ReplicaRule.allButApartAllow(table.candidate(p, from, b, perRack))) {
+            if (table.brokers().lacksOnlyRoom(b, table.resource()) && table.spreads(p, from, b, perRack)) {
                 return true;
             }
         }
@@ -385,7 +385,7 @@ final class ReplicaMoves {
             if (fairShares.isCounted(b)
                     && mayGet(b)
                     && isWanted.test(b)
-                    && ReplicaRule.allButApartAllow(table.candidate(p, from, b, perRack))
+                    && table.spreads(p, from, b, perRack)
                     && (best < 0 || isBetter(p, from, b, best))) {
                 best = b;
             }

@@ -3,7 +3,6 @@ package io.muster.controller.placement;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -18,8 +17,8 @@ public final class ReplicaPlacement {
 
     private final BrokerIndex brokers;
     private final FairShares fairShares;
-    private final int[] assigned;
-    private final int[] avoided;
+    /** With this partition alone. */
+    private final ReplicaTable table;
 
     /** @param partition for a co-located one, its anchor explains where it is */
     public ReplicaPlacement(MetadataImage image, BrokerIndex brokers, PartitionState partition) {
@@ -37,7 +36,7 @@ public final class ReplicaPlacement {
         for (int b = 0; b < counted.length; b++) {
             counted[b] = brokers.hasShare(
                     b,
-                    resource.requiredTags(),
+                    resource,
                     (held[b] > 0 || image.work(brokers.id(b)).replicasIn(resource) > 0)
                             && !brokers.isAway(b, resource));
         }
@@ -47,9 +46,9 @@ public final class ReplicaPlacement {
                 counted,
                 group.size(),
                 resource.replicationFactor());
-        this.avoided = new Separation(image).avoided(state, image::partitionAt, brokers);
-        this.assigned =
-                Arrays.stream(FinalReplicas.of(state)).map(brokers::indexOf).toArray();
+        this.table = new ReplicaTable(PartitionGroup.single(state), brokers);
+        table.fill(0, state);
+        table.avoid(0, new Separation(image).avoided(state, image::partitionAt, brokers));
     }
 
     /**
@@ -59,18 +58,20 @@ public final class ReplicaPlacement {
      */
     public String objection(int broker, int leaving, boolean isOptional) {
         int b = brokers.indexOf(broker);
-        if (!brokers.mayReceive(b, state.resource().requiredTags())) {
-            return brokers.objection(Question.RECEIVE, b, state.resource().requiredTags());
+        if (!brokers.mayReceive(b, state.resource())) {
+            return brokers.objection(Question.RECEIVE, b, state.resource());
         }
-        return ReplicaRule.objection(new Candidate(
-                brokers,
-                assigned,
-                0,
-                assigned.length,
-                brokers.indexOf(leaving),
-                b,
-                fairShares.perRack(),
-                isOptional ? avoided : new int[0]));
+        int from = brokers.indexOf(leaving);
+        if (table.holds(0, b)) {
+            return "broker " + broker + " has a replica of it already";
+        }
+        if (!table.spreads(0, from, b, fairShares.perRack())) {
+            return "rack " + brokers.rackName(b) + " of broker " + broker + " would hold "
+                    + (table.inRack(0, from, b) + 1) + " of its replicas, the limit is " + fairShares.perRack();
+        }
+        return isOptional && !table.staysApart(0, from, b)
+                ? "broker " + broker + " holds the partition that it is kept apart from"
+                : "";
     }
 
     /** "it has 33 replicas of orders, and its fair share is 33 to 34". */

@@ -163,13 +163,8 @@ public final class ReplicaTable {
 
     /** True if a rack holds more than {@code perRack} replicas of the partition. */
     boolean isCrowded(int partition, int perRack) {
-        int start = partition * width;
-        for (int i = start + perRack; i < start + width; i++) {
-            int inRack = 1;
-            for (int j = start; j < i && assigned[i] >= 0; j++) {
-                inRack += assigned[j] >= 0 && brokers.rack(assigned[j]) == brokers.rack(assigned[i]) ? 1 : 0;
-            }
-            if (inRack > perRack) {
+        for (int i = perRack; i < width; i++) {
+            if (at(partition, i) >= 0 && inRack(partition, EMPTY, at(partition, i)) > perRack) {
                 return true;
             }
         }
@@ -258,10 +253,25 @@ public final class ReplicaTable {
         throw new IllegalArgumentException("broker holds no replica of partition " + partition);
     }
 
-    /** The candidate {@code to} for the replica of {@code from}. */
-    Candidate candidate(int partition, int from, int to, int perRack) {
-        return new Candidate(
-                brokers, assigned, partition * width, (partition + 1) * width, from, to, perRack, avoided(partition));
+    /** The replicas in the rack of {@code broker}, apart from the one on {@code leaving}. */
+    int inRack(int partition, int leaving, int broker) {
+        int count = 0;
+        for (int i = partition * width; i < (partition + 1) * width; i++) {
+            int other = assigned[i];
+            count += other != leaving && other >= 0 && brokers.rack(other) == brokers.rack(broker) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /** The rule about racks: a move may exceed {@code perRack} only if it makes nothing worse. A broker holds one replica at most. */
+    boolean spreads(int partition, int from, int to, int perRack) {
+        return !holds(partition, to)
+                && (inRack(partition, from, to) < perRack || (from >= 0 && brokers.rack(from) == brokers.rack(to)));
+    }
+
+    /** The rule about separation, which repairs and drains may break: a move makes nothing worse. */
+    boolean staysApart(int partition, int from, int to) {
+        return !avoids(partition, to) || (from >= 0 && avoids(partition, from));
     }
 
     /** Broker ids of a partition, preferred first. */

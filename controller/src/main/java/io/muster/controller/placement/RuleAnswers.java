@@ -5,34 +5,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the rules say of each broker, worked out when it is first asked and kept for the rest of the decision: a decision may concern a
- * million partitions, and the answer is the same for all of them. Not thread-safe.
+ * Caches the answers of the rules for one decision, which may concern a million partitions. They depend only on the broker and on the
+ * required tags. Not thread-safe.
  */
 final class RuleAnswers {
     private static final byte YES = 1;
     private static final byte NO = 2;
+    private static final int QUESTIONS = Question.values().length;
 
     private final PlacementRules rules;
     private final BrokerIndex brokers;
-    private final Map<Map<String, String>, OfTags> byTags = new HashMap<>();
+    /** By required tags, then by question with {@code hasPlace} and {@code isFull}, then by broker; 0 until it is asked. */
+    private final Map<Map<String, String>, byte[][]> byTags = new HashMap<>();
+
     private @Nullable Map<String, String> lastTags;
-    private OfTags last = new OfTags(0);
-
-    /** For the resources that ask for the same tags: by broker, 0 while it was not asked. */
-    private static final class OfTags {
-        private static final int QUESTIONS = Question.values().length;
-
-        /** By question, for each combination of {@code hasPlace} and {@code isFull}. */
-        private final byte[][] answers;
-
-        OfTags(int brokers) {
-            answers = new byte[4 * QUESTIONS][brokers];
-        }
-
-        byte[] answers(Question question, boolean hasPlace, boolean isFull) {
-            return answers[question.ordinal() + (hasPlace ? QUESTIONS : 0) + (isFull ? 2 * QUESTIONS : 0)];
-        }
-    }
+    private byte[][] last = {};
 
     RuleAnswers(PlacementRules rules, BrokerIndex brokers) {
         this.rules = rules;
@@ -44,23 +31,15 @@ final class RuleAnswers {
     }
 
     boolean allow(Question question, int broker, Map<String, String> tags, boolean hasPlace, boolean isFull) {
-        byte[] answers = of(tags).answers(question, hasPlace, isFull);
+        if (tags != lastTags) {
+            last = byTags.computeIfAbsent(tags, unused -> new byte[4 * QUESTIONS][brokers.size()]);
+            lastTags = tags;
+        }
+        byte[] answers = last[question.ordinal() + (hasPlace ? QUESTIONS : 0) + (isFull ? 2 * QUESTIONS : 0)];
         if (answers[broker] == 0) {
             answers[broker] = rules.allow(question, brokers.standing(broker, tags, hasPlace, isFull)) ? YES : NO;
         }
         return answers[broker] == YES;
-    }
-
-    private OfTags of(Map<String, String> tags) {
-        if (tags != lastTags) {
-            last = byTags.computeIfAbsent(tags, t -> new OfTags(brokers.size()));
-            lastTags = tags;
-        }
-        return last;
-    }
-
-    String objection(Question question, int broker, Map<String, String> tags) {
-        return rules.objection(question, brokers.standing(broker, tags, false, brokers.isFull(broker)));
     }
 
     /** What is known of a broker has changed. */

@@ -26,7 +26,7 @@ import io.muster.rpc.v1.ResourceInfo;
 import io.muster.rpc.v1.ServiceCounts;
 import io.muster.rpc.v1.Voter;
 import io.muster.rpc.v1.VoterStatus;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Set;
@@ -144,14 +144,14 @@ public final class View {
             }
         });
         WaitReasons.describe(image, state, info);
-        addAll(state.replicas(), info::addReplicas);
-        addAll(state.readyBrokers(), info::addReady);
+        Arrays.stream(state.replicas()).forEach(info::addReplicas);
+        Arrays.stream(state.readyBrokers()).forEach(info::addReady);
         if (state.resource().isReplicated()) {
             info.setMinReady(state.minReady());
-            addAll(state.brokersIn(state.eligibleMask()), info::addEligible);
+            Arrays.stream(state.brokersIn(state.eligibleMask())).forEach(info::addEligible);
         }
-        addAll(state.brokersIn(state.addingMask()), info::addAdding);
-        addAll(state.brokersIn(state.removingMask()), info::addRemoving);
+        Arrays.stream(state.brokersIn(state.addingMask())).forEach(info::addAdding);
+        Arrays.stream(state.brokersIn(state.removingMask())).forEach(info::addRemoving);
         return info;
     }
 
@@ -164,18 +164,13 @@ public final class View {
         };
     }
 
-    private static void addAll(int[] brokers, java.util.function.IntConsumer add) {
-        for (int broker : brokers) {
-            add.accept(broker);
-        }
-    }
-
     /** The partitions with a replica on a broker. */
     public static List<PartitionInfo> partitionsOf(Observation observation, int broker) {
-        MetadataImage image = observation.image();
-        List<PartitionInfo> infos = new ArrayList<>();
-        image.work(broker).replicaSlots().forEach(slot -> infos.add(partition(observation, image.partitionAt(slot))));
-        return infos;
+        return observation
+                .image()
+                .partitionsOn(broker)
+                .map(state -> partition(observation, state))
+                .toList();
     }
 
     public static DescribeQuorumReply quorum(MetadataImage image, ReplicationStatus status, List<Integer> stalled) {

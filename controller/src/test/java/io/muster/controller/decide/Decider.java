@@ -330,11 +330,7 @@ public final class Decider {
                             .build());
                 }
                 if (s.releasing() == id) {
-                    released.add(Released.newBuilder()
-                            .setResourceId(s.resource().id())
-                            .setPartition(s.partition())
-                            .setLeaderEpoch(s.leaderEpoch())
-                            .build());
+                    released.add(ReportReleased.of(s));
                 }
             }
             changed |= !released.isEmpty() && run(new ReportReleased(id, epoch(id), released));

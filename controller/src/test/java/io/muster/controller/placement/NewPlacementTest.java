@@ -49,8 +49,7 @@ class NewPlacementTest {
             int[] ids = table.ids(p);
             assertThat(Arrays.stream(ids).distinct().count()).isEqualTo(replicas);
             for (int i = 0; i < replicas; i++) {
-                assertThat(table.candidate(p, -1, table.at(p, i), 0).stayingInRackOf(table.at(p, i)))
-                        .isLessThanOrEqualTo(fairShares.perRack());
+                assertThat(table.inRack(p, -1, table.at(p, i))).isLessThanOrEqualTo(fairShares.perRack());
             }
         }
     }

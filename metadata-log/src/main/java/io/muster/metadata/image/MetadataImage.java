@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.organicdesign.fp.collections.PersistentHashMap;
 import org.organicdesign.fp.collections.PersistentTreeMap;
 import org.roaringbitmap.RoaringBitmap;
@@ -276,6 +277,11 @@ public final class MetadataImage {
     public BrokerWork work(int broker) {
         BrokerWork held = work.get(broker);
         return held == null ? BrokerWork.EMPTY : held;
+    }
+
+    /** The partitions with a replica on the broker, by slot. */
+    public Stream<PartitionState> partitionsOn(int broker) {
+        return work(broker).replicaSlots().mapToObj(this::partitionAt);
     }
 
     /** True if the broker neither leads nor releases a partition. */

@@ -30,7 +30,6 @@ public record Balance(
         this(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, Throttle.NONE);
     }
 
-    /** With the default rules for suspicions, and brokers that take part in any number of moves. */
     public Balance(int movesInFlightMax, long replacementDelayMs) {
         this(movesInFlightMax, Integer.MAX_VALUE, replacementDelayMs, Parking.DEFAULTS);
     }

@@ -6,9 +6,11 @@ import io.muster.controller.placement.BrokerIndex;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.PrimitiveIterator;
+import java.util.stream.IntStream;
 
 /** Drops the replicas that partitions have beyond their replica count. Not thread-safe; lives for one decision. */
 final class SurplusReplicas {
@@ -75,7 +77,7 @@ final class SurplusReplicas {
         if (isConfirmed != transitions.evidence().confirmsCopy(state, other)) {
             return !isConfirmed;
         }
-        int crowding = Integer.compare(inRackOf(state, id), inRackOf(state, other));
+        int crowding = Long.compare(inRackOf(state, id), inRackOf(state, other));
         if (crowding != 0) {
             return crowding > 0;
         }
@@ -83,23 +85,19 @@ final class SurplusReplicas {
         return (long) replicas[a] * brokers.capacity(b) > (long) replicas[b] * brokers.capacity(a);
     }
 
-    private int inRackOf(PartitionState state, int id) {
-        int count = 0;
-        for (int other : state.replicas()) {
-            count += transitions.brokers().isSameRack(id, other) ? 1 : 0;
-        }
-        return count;
+    private long inRackOf(PartitionState state, int id) {
+        return Arrays.stream(state.replicas())
+                .filter(other -> transitions.brokers().isSameRack(id, other))
+                .count();
     }
 
     private int[] held(Resource resource) {
-        return held.computeIfAbsent(resource.id(), id -> {
-            BrokerIndex brokers = transitions.brokers();
-            int[] replicas = new int[brokers.size()];
-            for (int b = 0; b < replicas.length; b++) {
-                replicas[b] = image.work(brokers.id(b)).replicasIn(resource);
-            }
-            return replicas;
-        });
+        BrokerIndex brokers = transitions.brokers();
+        return held.computeIfAbsent(
+                resource.id(),
+                id -> IntStream.range(0, brokers.size())
+                        .map(b -> image.work(brokers.id(b)).replicasIn(resource))
+                        .toArray());
     }
 
     int dropped() {

@@ -8,9 +8,8 @@ import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
 
 /**
- * Grants what nobody leads and somebody can: what a controller before this one left of a large decision, and work without state
- * whose replicas are all gone and which waited for them (see {@link Adoption}). Asked again and again while there are partitions
- * without a leader; it costs what they are. True if something was granted.
+ * Elects leaders for leaderless partitions: the rest of an earlier controller's decision, and stateless ones that waited for their
+ * replicas ({@link Adoption}). True if a partition was granted.
  */
 public record GrantLeaderless() implements Command<Boolean> {
     @Override

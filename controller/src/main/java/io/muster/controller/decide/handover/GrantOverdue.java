@@ -3,7 +3,6 @@ package io.muster.controller.decide.handover;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
-import io.muster.controller.decide.Sentences;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.metadata.image.MetadataImage;
@@ -25,15 +24,7 @@ public record GrantOverdue(int id, List<Released> missed) implements Command<Boo
 
     /** For these partitions as they are at their deadline. */
     public static GrantOverdue of(int id, List<PartitionState> states) {
-        return new GrantOverdue(
-                id,
-                states.stream()
-                        .map(state -> Released.newBuilder()
-                                .setResourceId(state.resource().id())
-                                .setPartition(state.partition())
-                                .setLeaderEpoch(state.leaderEpoch())
-                                .build())
-                        .toList());
+        return new GrantOverdue(id, states.stream().map(ReportReleased::of).toList());
     }
 
     @Override
@@ -52,15 +43,11 @@ public record GrantOverdue(int id, List<Released> missed) implements Command<Boo
                     .filter(now -> now.resource().ownership() == OwnershipMode.TOKEN_FENCED)
                     .ifPresent(transitions.grants()::released);
         }
-        if (transitions.isEmpty()) {
-            return Decision.nothing(false);
-        }
-        String sentence = Sentences.join(
-                "Broker " + id + " missed the release deadline of token-fenced partitions", transitions.summary());
-        return new Decision<>(
-                        Decision.cause(CauseKind.LEASE_OVER, Decision.CONTROLLER, sentence),
-                        transitions.records(),
-                        offset -> true)
+        return transitions
+                .decision(
+                        CauseKind.LEASE_OVER,
+                        Decision.CONTROLLER,
+                        "Broker " + id + " missed the release deadline of token-fenced partitions")
                 .withRest(done < missed.size(), new GrantOverdue(id, missed.subList(done, missed.size())));
     }
 }

@@ -11,6 +11,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.PrimitiveIterator;
 
@@ -191,12 +192,7 @@ public final class Grants {
     }
 
     private boolean noReplicaMayLead(PartitionState s) {
-        for (int i = 0; i < s.replicaCount(); i++) {
-            if (brokers.mayLead(s, s.replica(i))) {
-                return false;
-            }
-        }
-        return true;
+        return Arrays.stream(s.replicas()).noneMatch(id -> brokers.mayLead(s, id));
     }
 
     PartitionEdit grant(PartitionState s, PartitionEdit edit, int except) {

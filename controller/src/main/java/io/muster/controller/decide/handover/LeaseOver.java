@@ -42,15 +42,11 @@ public record LeaseOver(ExpiredLease lease, String reason, boolean byProof) impl
                 transitions.grants().released(state);
             }
         }
-        if (transitions.isEmpty()) {
-            return Decision.nothing(false);
-        }
-        String sentence = Sentences.join(
-                "The lease of broker " + id + " expired: " + Sentences.clause(reason), transitions.summary());
-        return new Decision<>(
-                        Decision.cause(CauseKind.LEASE_OVER, Decision.CONTROLLER, sentence),
-                        transitions.records(),
-                        offset -> true)
+        return transitions
+                .decision(
+                        CauseKind.LEASE_OVER,
+                        Decision.CONTROLLER,
+                        "The lease of broker " + id + " expired: " + Sentences.clause(reason))
                 .withRest(transitions.isFull(), this);
     }
 }

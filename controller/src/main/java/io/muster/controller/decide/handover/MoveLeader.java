@@ -19,7 +19,6 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.ChangeReply;
 import io.muster.rpc.v1.MovePartitionRequest;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -69,12 +68,11 @@ public record MoveLeader(MovePartitionRequest request) implements AdminCommand<C
                 "it has no replica of it; its replicas are on the brokers " + Arrays.toString(before.replicas()));
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
         int index = transitions.brokers().indexOf(to.id());
-        Map<String, String> tags = before.resource().requiredTags();
         check(
-                transitions.brokers().mayLead(index, tags),
+                transitions.brokers().mayLead(index, before.resource()),
                 what,
                 to,
-                transitions.brokers().objection(Question.LEAD, index, tags));
+                transitions.brokers().objection(Question.LEAD, index, before.resource()));
         Blocker blocker = Blocker.of(image, before);
         check(
                 before.isReady(to.id()),

@@ -3,6 +3,7 @@ package io.muster.controller.decide.handover;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.Attribution;
+import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.Sentences;
@@ -11,6 +12,7 @@ import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Elections;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.Neighbours;
+import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.PassedOverRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
@@ -207,6 +209,14 @@ public final class PartitionTransitions {
             }
         }
         return records;
+    }
+
+    /** The changes as a decision whose reply is true if there are any. Its sentence is {@code head} and the {@link #summary}. */
+    public Decision<Boolean> decision(CauseKind kind, String actor, String head) {
+        return isEmpty()
+                ? Decision.nothing(false)
+                : new Decision<>(
+                        Decision.cause(kind, actor, Sentences.join(head, summary())), records(), offset -> true);
     }
 
     /** What happened to leaderships, for a sentence: "100 partitions moved to 2 brokers"; empty if nothing did. */

@@ -21,7 +21,6 @@ import io.muster.rpc.v1.ReassignPartitionRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Places one partition on the brokers that an operator names and pins it there, or lets it move again. New replicas are made ready before
@@ -133,17 +132,16 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
         if (leavesHolder && blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED) {
             throw refused(ErrorCode.FAILED_PRECONDITION, what, blocker.explain(state));
         }
-        Map<String, String> tags = state.resource().requiredTags();
         for (int id : wanted) {
             KnownBrokers.named(image, id);
             int index = transitions.brokers().indexOf(id);
             // After a restore the operator states where the data is, and a cordon or a drain does not change that.
             boolean holds = state.hasReplica(id) || (blocker == Blocker.UNCONFIRMED && id == wanted.get(0));
-            if (!holds && !transitions.brokers().mayReceive(index, tags)) {
+            if (!holds && !transitions.brokers().mayReceive(index, state.resource())) {
                 throw refused(
                         ErrorCode.FAILED_PRECONDITION,
                         what,
-                        transitions.brokers().objection(Question.RECEIVE, index, tags));
+                        transitions.brokers().objection(Question.RECEIVE, index, state.resource()));
             }
         }
     }

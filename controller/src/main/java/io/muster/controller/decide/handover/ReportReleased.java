@@ -26,6 +26,15 @@ public record ReportReleased(int id, long epoch, List<Released> released) implem
         released = List.copyOf(released);
     }
 
+    /** The acknowledgement of the partition's hand-over. */
+    public static Released of(PartitionState state) {
+        return Released.newBuilder()
+                .setResourceId(state.resource().id())
+                .setPartition(state.partition())
+                .setLeaderEpoch(state.leaderEpoch())
+                .build();
+    }
+
     @Override
     public String name() {
         return "report-released";
@@ -40,10 +49,8 @@ public record ReportReleased(int id, long epoch, List<Released> released) implem
             if (transitions.isFull()) {
                 break;
             }
-            PartitionState state =
-                    image.partition(ack.getResourceId(), ack.getPartition()).orElse(null);
             // Read through the changes: the same ack may be there twice.
-            PartitionState now = state == null ? null : transitions.now(state.slot());
+            PartitionState now = transitions.partition(ack.getResourceId(), ack.getPartition());
             if (now != null && now.releasing() == id && now.leaderEpoch() == ack.getLeaderEpoch()) {
                 transitions.grants().released(now);
                 acks++;

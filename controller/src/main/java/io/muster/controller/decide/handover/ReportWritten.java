@@ -43,15 +43,10 @@ public record ReportWritten(int id, long epoch, List<PartitionRefs> written) imp
                 transitions.putUnprotected(state.edit().written(true).build());
             }
         });
-        if (transitions.isEmpty()) {
-            return Decision.nothing(false);
-        }
-        String sentence =
+        String head =
                 "Broker " + id + " acknowledged the first write of " + Sentences.count(transitions.size(), "partition");
-        return new Decision<>(
-                        Decision.cause(CauseKind.READY_CHANGE, Decision.actor(id), sentence),
-                        transitions.records(),
-                        offset -> true)
+        return transitions
+                .decision(CauseKind.READY_CHANGE, Decision.actor(id), head)
                 .withRest(!done, this);
     }
 }

@@ -32,7 +32,7 @@ final class StandbyEviction {
     /** Call it after all free room has been used. False if the decision is full before it is done. */
     boolean run() {
         for (int b = 0; b < brokers.size(); b++) {
-            if (brokers.lacksOnlyRoom(b, Map.of())) {
+            if (brokers.isFull(b) && brokers.isLive(b)) {
                 candidates.put(b, new Standbys(brokers.id(b)));
             }
         }

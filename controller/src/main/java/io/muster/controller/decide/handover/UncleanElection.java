@@ -21,7 +21,6 @@ import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.ReplicaPosition;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -146,12 +145,11 @@ final class UncleanElection {
         }
         BrokerIndex brokers = transitions.brokers();
         int index = brokers.indexOf(request.getTo());
-        Map<String, String> tags = state.resource().requiredTags();
         // After a restore the operator states where the data is, and a cordon or a drain does not change that.
         boolean mayHold = state.hasReplica(request.getTo()) || blocker == Blocker.UNCONFIRMED;
-        String objection = mayHold ? "" : brokers.objection(Question.RECEIVE, index, tags);
+        String objection = mayHold ? "" : brokers.objection(Question.RECEIVE, index, state.resource());
         return objection.isEmpty() && mayBeLed
-                ? brokers.objection(Question.LEAD_AS_LAST_RESORT, index, tags)
+                ? brokers.objection(Question.LEAD_AS_LAST_RESORT, index, state.resource())
                 : objection;
     }
 

@@ -53,7 +53,7 @@ public record Need(Purpose purpose, int source, int destination, Wait waitsFor) 
         PINNED,
         ROLLOUT,
         BALANCE_PAUSE,
-        /** This and the following are found only by {@link Reason}. The allocator meets them when it tries to move. */
+        /** This and the following are found only by {@link Reasons}. The allocator meets them when it tries to move. */
         NO_DESTINATION,
         /** A co-located partition moves after its anchor. */
         ANCHOR,

@@ -43,11 +43,6 @@ public final class Needs {
         this.neighbours = neighbours;
     }
 
-    /** For a query. */
-    public static Needs of(MetadataImage image, DecisionContext context) {
-        return new Needs(context, context.brokers(image), new Neighbours(image, image::partitionAt));
-    }
-
     /** The most urgent change of the replicas that can proceed, or else the most urgent one that waits. */
     public @Nullable Need first(PartitionState state) {
         Need first = null;
@@ -171,9 +166,8 @@ public final class Needs {
 
     private @Nullable Need policy(PartitionState state, int id) {
         PartitionState apart = neighbours.apartFrom(state);
-        int b = brokers.indexOf(id);
-        boolean isMisplaced = brokers.isMisplaced(b, state.resource())
-                || (apart != null && apart.keeps(id) && brokers.mayRebalance(b));
+        boolean isMisplaced = brokers.isMisplaced(id, state.resource())
+                || (apart != null && apart.keeps(id) && brokers.mayRebalance(brokers.indexOf(id)));
         return isMisplaced && neighbours.anchor(state) == null
                 ? need(Purpose.POLICY, state, id, NONE, immovable().getOrDefault(state.slot(), Wait.NOTHING))
                 : null;
@@ -187,9 +181,7 @@ public final class Needs {
             if (!pinned.contains(id) && !state.hasReplica(absent)) {
                 int b = brokers.indexOf(absent);
                 Wait wait = immovable().getOrDefault(state.slot(), Wait.PINNED);
-                Wait own = b >= 0 && brokers.mayReceive(b, state.resource().requiredTags())
-                        ? Wait.NOTHING
-                        : Wait.DESTINATION;
+                Wait own = b >= 0 && brokers.mayReceive(b, state.resource()) ? Wait.NOTHING : Wait.DESTINATION;
                 first = Need.first(first, need(Purpose.PIN, state, id, absent, wait == Wait.PINNED ? own : wait));
             }
         }

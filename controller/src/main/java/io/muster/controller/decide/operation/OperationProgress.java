@@ -4,9 +4,9 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.need.Need;
-import io.muster.controller.decide.need.Needs;
-import io.muster.controller.decide.need.Reason;
+import io.muster.controller.decide.need.Reasons;
 import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.BrokerIndex;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
@@ -16,8 +16,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.OperationInfo;
 import java.util.Optional;
-import java.util.PrimitiveIterator;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiPredicate;
 
 /** An operation's progress, computed from the image. Stateless. */
 public final class OperationProgress {
@@ -34,33 +33,43 @@ public final class OperationProgress {
         if (movesLeadersOnly(operation) || operation.getKind() == OperationKind.REPLACE_NOW) {
             return steps;
         }
-        for (int id : operation.getBrokersList()) {
-            PrimitiveIterator.OfInt slots = image.work(id).iterator();
-            while (slots.hasNext()) {
-                PartitionState state = image.partitionAt(slots.nextInt());
-                boolean owns = state.leader() == id || state.releasing() == id;
-                steps += owns && state.resource().replicationFactor() > 1 ? 1 : 0;
-            }
-        }
-        return steps;
+        return steps
+                + count(
+                        image,
+                        operation,
+                        (state, id) -> (state.leader() == id || state.releasing() == id)
+                                && state.resource().replicationFactor() > 1);
+    }
+
+    /** The replicas of the operation's brokers that match, each given with its broker's id. */
+    private static int count(
+            MetadataImage image, OperationRecord operation, BiPredicate<PartitionState, Integer> matches) {
+        return operation.getBrokersList().stream()
+                .mapToInt(id -> (int) image.partitionsOn(id)
+                        .filter(state -> matches.test(state, id))
+                        .count())
+                .sum();
     }
 
     /** The remaining replicas; or the unreleased leaderships, if only these move. */
     public static int left(MetadataImage image, OperationRecord operation) {
-        int left = 0;
-        for (int id : operation.getBrokersList()) {
-            left += left(image, operation, id);
+        if (operation.getKind() == OperationKind.REPLACE_NOW) {
+            return count(image, operation, (state, id) -> isToMove(image, operation, state, id));
         }
-        return left;
+        return operation.getBrokersList().stream()
+                .map(image::work)
+                .mapToInt(
+                        work -> movesLeadersOnly(operation) ? work.leaders() + work.releasingCount() : work.replicas())
+                .sum();
     }
 
-    private static int left(MetadataImage image, OperationRecord operation, int broker) {
-        if (operation.getKind() == OperationKind.REPLACE_NOW) {
-            return Replaceable.count(image, broker);
-        }
-        return movesLeadersOnly(operation)
-                ? image.work(broker).leaders() + image.work(broker).releasingCount()
-                : image.work(broker).replicas();
+    /** True if a replica is moving, or a broker can take one. All count as live: one that restarts now takes replicas in a moment. */
+    static boolean canContinue(MetadataImage image, OperationRecord operation, BrokerIndex brokers) {
+        image.brokers().forEach(broker -> brokers.setLive(broker.id(), true));
+        return operation.getBrokersList().stream()
+                .anyMatch(id -> image.partitionsOn(id)
+                        .anyMatch(state -> Blocker.isAdvancing(image, state)
+                                || (isToMove(image, operation, state, id) && brokers.hasDestination(state))));
     }
 
     /** True if the brokers keep their replicas. */
@@ -95,21 +104,22 @@ public final class OperationProgress {
 
     /** Partitions that a broker goes on leading because nobody else can, or the replicas that a leaving broker cannot give away. */
     private static int staying(MetadataImage image, OperationRecord operation, DecisionContext context) {
-        if (!movesLeadersOnly(operation)) {
-            return OwnLeave.is(operation)
-                    ? OwnLeave.staying(image, context.brokers(image), operation.getBrokers(0))
-                    : 0;
-        }
         PartitionTransitions transitions = new PartitionTransitions(image, context);
-        int staying = 0;
-        for (int id : operation.getBrokersList()) {
-            PrimitiveIterator.OfInt slots = image.work(id).iterator();
-            while (slots.hasNext()) {
-                PartitionState state = image.partitionAt(slots.nextInt());
-                staying += state.leader() == id && !transitions.elections().hasSuccessor(state) ? 1 : 0;
-            }
+        if (OwnLeave.is(operation)) {
+            return count(
+                    image,
+                    operation,
+                    (state, id) -> !state.isMoving()
+                            && !state.isHandingOver()
+                            && !transitions.brokers().hasDestination(state));
         }
-        return staying;
+        return movesLeadersOnly(operation)
+                ? count(
+                        image,
+                        operation,
+                        (state, id) ->
+                                state.leader() == id && !transitions.elections().hasSuccessor(state))
+                : 0;
     }
 
     private static OperationInfo.Builder info(OperationRecord operation) {
@@ -153,30 +163,21 @@ public final class OperationProgress {
             return "Waiting for broker " + successor.get().id() + ", the replacement, which is "
                     + successor.get().state();
         }
-        int moving = 0;
-        @Nullable PartitionState stays = null;
-        int on = 0;
-        for (int id : operation.getBrokersList()) {
-            PrimitiveIterator.OfInt slots = image.work(id).iterator();
-            while (slots.hasNext()) {
-                PartitionState state = image.partitionAt(slots.nextInt());
-                if ((state.isMoving() && !Blocker.blocksMoves(image, state)) || state.isHandingOver()) {
-                    moving++;
-                } else if (stays == null && isToMove(image, operation, state, id)) {
-                    stays = state;
-                    on = id;
-                }
-            }
-        }
-        if (moving > 0 || stays == null) {
-            return "Waiting for " + Sentences.count(moving, "partition") + " to finish moving";
-        }
-        return "Waiting for " + stays.name() + ": " + whyItStays(image, context, stays, on);
+        int moving = count(image, operation, (state, id) -> Blocker.isAdvancing(image, state));
+        return operation.getBrokersList().stream()
+                .filter(id -> moving == 0)
+                .flatMap(id -> image.partitionsOn(id)
+                        .filter(state -> isToMove(image, operation, state, id))
+                        .limit(1)
+                        .map(state -> "Waiting for " + state.name() + ": " + whyItStays(image, context, state, id)))
+                .findFirst()
+                .orElse("Waiting for " + Sentences.count(moving, "partition") + " to finish moving");
     }
 
+    /** The last copy on a dead broker stays, and so does a replica whose replacement would have nothing to copy from. */
     private static boolean isToMove(MetadataImage image, OperationRecord operation, PartitionState state, int from) {
         return operation.getKind() == OperationKind.REPLACE_NOW
-                ? !Replaceable.mustStay(image, state, from)
+                ? !state.dependsOn(from) && !Blocker.blocksMoves(image, state)
                 : !movesLeadersOnly(operation) || state.leader() == from;
     }
 
@@ -185,11 +186,11 @@ public final class OperationProgress {
         if (blocker != Blocker.NONE) {
             return blocker.explain(state);
         }
-        Needs needs = Needs.of(image, context);
-        Need need = needs.of(Need.Purpose.EVACUATE, state, on);
-        need = need != null ? need : needs.of(Need.Purpose.REPAIR, state, on);
+        Reasons reasons = new Reasons(image, context, state);
+        Need need = reasons.needs().of(Need.Purpose.EVACUATE, state, on);
+        need = need != null ? need : reasons.needs().of(Need.Purpose.REPAIR, state, on);
         if (need != null) {
-            return Reason.of(image, context, state, need).clause();
+            return reasons.of(need).clause();
         }
         return state.leader() == on
                         && !new PartitionTransitions(image, context).elections().hasSuccessor(state)

@@ -106,14 +106,15 @@ final class OperationRound {
         Optional<Broker> successor = image.broker(to); // it may have joined after the operation began
         String rack = image.broker(old).map(Broker::rack).orElse("");
         if (successor.isPresent() && !successor.get().rack().equals(rack)) {
-            put(operation.toBuilder().clearReplacement().build());
-            sentences.add("Broker " + to + " is in a different rack from broker " + old
-                    + "; the replicas are spread over all brokers");
+            dropSuccessor(
+                    operation,
+                    "Broker " + to + " is in a different rack from broker " + old
+                            + "; the replicas are spread over all brokers");
             return;
         }
         if (transitions.brokers().recentFailures().avoids(to)) {
-            put(operation.toBuilder().clearReplacement().build());
-            sentences.add(
+            dropSuccessor(
+                    operation,
                     "Work fails on broker " + to + "; the replicas of broker " + old + " are spread over all brokers");
             return;
         }
@@ -122,29 +123,32 @@ final class OperationRound {
         while (slots.hasNext()) {
             PartitionState state = transitions.now(slots.nextInt());
             Need need = transitions.needs().of(Need.Purpose.EVACUATE, state, old);
-            hasMore |= need == null
-                    ? (state.isMoving() || state.isHandingOver()) && !Blocker.blocksMoves(image, state)
-                    : need.waitsFor() != Need.Wait.NO_SOURCE;
+            hasMore |= need == null ? Blocker.isAdvancing(image, state) : need.waitsFor() != Need.Wait.NO_SOURCE;
             if (need != null && need.canProceed() && budget.hasRoom() && !transitions.isFull()) {
                 transitions.moves().start(budget, state, old, to);
             }
         }
         if (!hasMore) {
-            put(operation.toBuilder().clearReplacement().build());
-            sentences.add("Broker " + to + " has taken all eligible replicas of broker " + old
-                    + "; the rest are spread over all brokers");
+            dropSuccessor(
+                    operation,
+                    "Broker " + to + " has taken all eligible replicas of broker " + old
+                            + "; the rest are spread over all brokers");
         }
+    }
+
+    private void dropSuccessor(OperationRecord operation, String why) {
+        put(operation.toBuilder().clearReplacement().build());
+        sentences.add(why);
     }
 
     /** Balance replaces the replicas. Who is back is waited for again when it dies another time. */
     private void replaceNow(OperationRecord operation) {
-        Replaceable replaceable = new Replaceable(image, context);
         List<Integer> dead = operation.getBrokersList().stream()
                 .filter(id -> image.broker(id).map(Broker::isFenced).orElse(false))
                 .toList();
         OperationRecord rest =
                 operation.toBuilder().clearBrokers().addAllBrokers(dead).build();
-        if (dead.stream().noneMatch(replaceable::isAnyOn)) {
+        if (!OperationProgress.canContinue(image, rest, context.brokers(image))) {
             int stay = dead.stream().mapToInt(id -> image.work(id).replicas()).sum();
             String tail = stay == 0
                     ? dead.isEmpty() ? ": all brokers are back" : ""

@@ -16,7 +16,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -69,13 +68,9 @@ public final class StopCheck {
             if (!voters.all().contains(id) && image.removedBroker(id).isEmpty()) {
                 KnownBrokers.named(image, id);
             }
-            PrimitiveIterator.OfInt of = image.work(id).iterator();
-            while (of.hasNext()) {
-                int slot = of.nextInt();
-                if (stopping.size() == 1 || slots.add(slot)) {
-                    check(image.partitionAt(slot));
-                }
-            }
+            image.partitionsOn(id)
+                    .filter(state -> stopping.size() == 1 || slots.add(state.slot()))
+                    .forEach(this::check);
         }
     }
 

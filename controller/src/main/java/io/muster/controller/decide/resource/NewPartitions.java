@@ -12,8 +12,8 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Where the partitions go that a resource does not have yet, and the steps in which they are created. A plan holds the replica lists of
@@ -95,32 +95,29 @@ final class NewPartitions {
         }
         return "it requires " + Sentences.count(resource.replicationFactor(), "replica") + " and " + count(eligible)
                 + " of " + Sentences.count(brokers.size(), "broker") + " may get one"
-                + objection(resource.requiredTags(), brokers, eligible);
+                + objection(resource, brokers, eligible);
     }
 
     private static boolean[] eligible(Resource resource, BrokerIndex brokers) {
         boolean[] eligible = new boolean[brokers.size()];
         for (int b = 0; b < eligible.length; b++) {
             // Every first replica leads from the start, and each broker is the first of some.
-            eligible[b] = brokers.mayReceive(b, resource.requiredTags()) && brokers.mayLead(b, resource.requiredTags());
+            eligible[b] = brokers.mayHost(b, resource);
         }
         return eligible;
     }
 
     private static int count(boolean[] eligible) {
-        int count = 0;
-        for (boolean each : eligible) {
-            count += each ? 1 : 0;
-        }
-        return count;
+        return (int)
+                IntStream.range(0, eligible.length).filter(b -> eligible[b]).count();
     }
 
     /** Why the first of those that may not get a replica may not. */
-    private static String objection(Map<String, String> tags, BrokerIndex brokers, boolean[] eligible) {
+    private static String objection(Resource resource, BrokerIndex brokers, boolean[] eligible) {
         for (int b = 0; b < eligible.length; b++) {
             if (!eligible[b]) {
-                Question asked = brokers.mayReceive(b, tags) ? Question.LEAD : Question.RECEIVE;
-                return ": " + brokers.objection(asked, b, tags);
+                Question asked = brokers.mayReceive(b, resource) ? Question.LEAD : Question.RECEIVE;
+                return ": " + brokers.objection(asked, b, resource);
             }
         }
         return "";
@@ -158,7 +155,7 @@ final class NewPartitions {
             int leader = PartitionState.NONE;
             for (int i = width - 1; i >= 0 && !resource.isPaused(); i--) {
                 int id = plan.getReplicas(list + i);
-                leader = brokers.mayLead(brokers.indexOf(id), resource.requiredTags()) ? id : leader;
+                leader = brokers.mayLead(brokers.indexOf(id), resource) ? id : leader;
             }
             for (int i = 0; i < width; i++) {
                 step.addReplicas(plan.getReplicas(list + i));

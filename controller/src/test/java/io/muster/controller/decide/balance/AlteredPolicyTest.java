@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Partitions follow the policy of their resource. */
-class PolicyRoundTest {
+class AlteredPolicyTest {
     private final Decider decider = Decider.cluster(6);
 
     private CreateResourceReply alter(UnaryOperator<AlterResourceRequest.Builder> change) {

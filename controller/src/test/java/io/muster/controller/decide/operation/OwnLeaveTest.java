@@ -120,7 +120,11 @@ class OwnLeaveTest {
 
         assertThat(decider.partitions()).allMatch(state -> state.isReady(3));
         for (int id : List.of(1, 2)) {
-            assertThat(OwnLeave.staying(decider.image(), decider.context().brokers(decider.image()), id))
+            assertThat(OperationProgress.of(
+                                    decider.image(),
+                                    decider.image().operations().openOn(id).orElseThrow(),
+                                    decider.context())
+                            .getStaying())
                     .isEqualTo(decider.replicas(id));
         }
     }

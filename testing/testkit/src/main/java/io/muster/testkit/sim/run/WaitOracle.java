@@ -3,8 +3,8 @@ package io.muster.testkit.sim.run;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.need.Need;
 import io.muster.controller.decide.need.Need.Purpose;
-import io.muster.controller.decide.need.Needs;
-import io.muster.controller.decide.need.Reason;
+import io.muster.controller.decide.need.Reasons;
+import io.muster.controller.decide.need.Reasons.Reason;
 import io.muster.controller.placement.AllocationLimits;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.Colocation;
@@ -57,8 +57,9 @@ final class WaitOracle {
             Waiting now = last != null && last.state().equals(state) ? last : new Waiting(state, 0, 0);
             int wrongFor = now.wrongFor();
             if (now.samples() % CHECK_EVERY == CHECK_EVERY - 1) {
-                Need need = Needs.of(image, context).first(state);
-                Reason reason = need == null ? null : Reason.of(image, context, state, need);
+                Reasons reasons = new Reasons(image, context, state);
+                Need need = reasons.needs().first(state);
+                Reason reason = need == null ? null : reasons.of(need);
                 boolean isTrue = need != null && reason != null && holds(image, context, facts, need, reason);
                 wrongFor = isTrue ? 0 : wrongFor + CHECK_EVERY;
                 cluster.invariants()
