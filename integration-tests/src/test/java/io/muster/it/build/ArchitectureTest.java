@@ -16,6 +16,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.grpc.ManagedChannelBuilder;
+import io.muster.controller.placement.BrokerIndex;
+import io.muster.metadata.image.PartitionEdit;
 import java.time.Clock;
 import java.time.Instant;
 
@@ -230,6 +232,35 @@ class ArchitectureTest {
             .resideInAPackage("io.muster.testkit.sim.quorum")
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.muster.controller..", "io.muster.agent.."));
+
+    /** Apart from {@code Moves}, these keep the last copies of durable data, or give a stateless partition its only live replica. */
+    @ArchTest
+    static final ArchRule ONLY_MOVES_CHANGES_REPLICAS = onlyThese(
+            "Moves|Adoption|LastCopy|EligibleReplicas|LostCopies",
+            PartitionEdit.class,
+            "replicas|addReplica|dropReplica|adding|removing");
+
+    /** {@code PartitionTransitions} vetoes the grant of a parked partition. */
+    @ArchTest
+    static final ArchRule ONLY_GRANTS_CHANGES_LEADERS =
+            onlyThese("Grants|PartitionTransitions", PartitionEdit.class, "leader");
+
+    @ArchTest
+    static final ArchRule ONLY_THE_CONTEXT_INDEXES_BROKERS = onlyThese("DecisionContext", BrokerIndex.class, "<init>");
+
+    /** In the controller, only the classes whose simple names match may call these methods of {@code owner}. */
+    private static ArchRule onlyThese(String classes, Class<?> owner, String methods) {
+        return noClasses()
+                .that()
+                .resideInAPackage("io.muster.controller..")
+                .and()
+                .haveNameNotMatching(".*\\.(" + classes + ")")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "is " + methods + " of " + owner.getSimpleName(),
+                        access -> access.getTargetOwner().isEquivalentTo(owner)
+                                && access.getName().matches(methods)));
+    }
 
     @ArchTest
     static final ArchRule PACKAGES_HAVE_NO_CYCLES = slices().assignedFrom(EACH_PACKAGE)

@@ -1,0 +1,282 @@
+package io.muster.controller.decide.balance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.config.Settings;
+import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.FencingHold;
+import io.muster.controller.decide.Voters;
+import io.muster.controller.decide.handover.ReassignPartition;
+import io.muster.controller.decide.operation.AdvanceOperations;
+import io.muster.controller.decide.operation.OperationProgress;
+import io.muster.controller.decide.operation.SetCordon;
+import io.muster.controller.decide.operation.StartOperation;
+import io.muster.controller.decide.resource.AlterResource;
+import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.explain.PartitionExplanation;
+import io.muster.controller.forecast.Forecast;
+import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.RecentFailures;
+import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.OperationKind;
+import io.muster.log.v1.OperationRecord;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.PartitionState;
+import io.muster.rpc.v1.AlterResourceRequest;
+import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.ForecastRequest;
+import io.muster.rpc.v1.PauseBalanceRequest;
+import io.muster.rpc.v1.ReassignPartitionRequest;
+import io.muster.rpc.v1.SetBrokerCordonRequest;
+import io.muster.rpc.v1.StartOperationRequest;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rules that hold for every kind of move, and the reasons of waits. */
+class AllocationTest {
+    private final Decider decider = Decider.cluster(0);
+
+    /** Brokers from 1 on, each with its rack as the tag {@code zone}. */
+    private void join(String... racks) {
+        for (String rack : racks) {
+            int id = decider.image().brokerCount() + 1;
+            decider.join(Decider.record(id, rack, 100, "i" + id).toBuilder()
+                    .putTags("zone", rack)
+                    .build());
+        }
+    }
+
+    private void create(String name, int partitions, int replicas, String anchor) {
+        decider.run(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName(name)
+                .setPartitions(partitions)
+                .setReplicas(replicas)
+                .setStateKind(StateKind.STATE_DURABLE)
+                .setColocateWith(anchor)
+                .build()));
+        decider.settle();
+    }
+
+    private void alter(String name, UnaryOperator<AlterResourceRequest.Builder> change) {
+        decider.run(AlterResource.of(
+                change.apply(AlterResourceRequest.newBuilder().setName(name)).build()));
+    }
+
+    private void cordon(int id, boolean isCordoned) {
+        decider.run(new SetCordon(SetBrokerCordonRequest.newBuilder()
+                .setId(id)
+                .setCordoned(isCordoned)
+                .build()));
+    }
+
+    private void pauseBalance() {
+        decider.run(new PauseBalance(
+                PauseBalanceRequest.newBuilder().setDurationMs(3_600_000).build()));
+    }
+
+    private String movement(PartitionState state) {
+        return new PartitionExplanation(decider.image(), decider.image().partitionAt(state.slot()), decider.context())
+                .reply()
+                .getMovement();
+    }
+
+    private void assertTwoRacks(String resource) {
+        assertThat(decider.partitions())
+                .filteredOn(state -> state.resource().name().equals(resource))
+                .isNotEmpty()
+                .allSatisfy(state -> assertThat(Arrays.stream(state.replicas())
+                                .mapToObj(id -> decider.broker(id).rack()))
+                        .containsExactlyInAnyOrder("a", "b"));
+    }
+
+    private long mostCopiesToOneBroker() {
+        return IntStream.rangeClosed(1, decider.image().brokerCount())
+                .mapToLong(id -> decider.image()
+                        .partitionsOn(id)
+                        .filter(state -> state.isAdding(id))
+                        .count())
+                .max()
+                .orElseThrow();
+    }
+
+    @Test
+    void aColocatedPartitionStaysInTwoRacksBesideACordonedBroker() {
+        join("a", "a", "b", "b");
+        create("orders", 48, 2, "");
+        cordon(4, true);
+        create("index", 48, 2, "orders");
+        assertTwoRacks("index");
+
+        decider.fence(3, CauseKind.PROOF_OF_DEATH);
+        join("b");
+        decider.advance(Decider.DELAY_MS);
+        decider.settle();
+        assertTwoRacks("index");
+    }
+
+    @Test
+    void aColocatedPartitionWithFewerReplicasTakesBrokersOfDifferentRacks() {
+        join("a", "a", "b");
+        create("orders", 24, 3, "");
+        create("index", 24, 2, "orders");
+
+        assertTwoRacks("index");
+        IntStream.range(0, 24)
+                .forEach(p -> assertThat(decider.partition("index", p).leader())
+                        .isEqualTo(decider.partition("orders", p).leader()));
+    }
+
+    @Test
+    void aReplacementObeysTheLimitForEachBroker() {
+        join("a", "a");
+        create("orders", 40, 1, "");
+        join("a");
+        decider.limits(100, 2);
+        decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.REPLACE)
+                .addBrokers(1)
+                .setReplacement(3)
+                .build()));
+        decider.run(new AdvanceOperations());
+        assertThat(mostCopiesToOneBroker()).isEqualTo(2);
+
+        decider.settle();
+        assertThat(List.of(decider.replicas(1), decider.replicas(3))).containsExactly(0, 20);
+    }
+
+    @Test
+    void colocationObeysTheLimitForEachBroker() {
+        join("a", "a", "a");
+        create("orders", 60, 1, "");
+        create("index", 60, 1, "");
+        decider.limits(100, 2);
+        pauseBalance();
+        alter("index", request -> request.setColocateWith("orders"));
+        decider.balance();
+        assertThat(mostCopiesToOneBroker()).isBetween(1L, 2L);
+
+        decider.settle();
+        IntStream.range(0, 60)
+                .forEach(p -> assertThat(decider.partition("index", p).replicas())
+                        .isEqualTo(decider.partition("orders", p).replicas()));
+    }
+
+    @Test
+    void policiesApplyWhileBalancingIsPausedAndEvennessDoesNot() {
+        join("a", "b");
+        create("orders", 12, 1, "");
+        create("backup", 12, 1, "");
+        pauseBalance();
+        alter("backup", request -> request.setApartFrom("orders"));
+        alter(
+                "orders",
+                request -> request.setRequiredTags(
+                        AlterResourceRequest.Tags.newBuilder().putTags("zone", "a")));
+        decider.settle();
+        assertThat(decider.partitions())
+                .allMatch(state -> state.hasReplica(state.resource().name().equals("orders") ? 1 : 2));
+
+        join("a");
+        decider.settle();
+        assertThat(decider.replicas(3)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aMoveToCordonedBrokersEnds(int replicas) {
+        join("a", "a", "a", "a", "a", "a");
+        create("orders", 1, replicas, "");
+        PartitionState before = decider.partition("orders", 0);
+        List<Integer> others = IntStream.rangeClosed(1, 6)
+                .filter(id -> !before.hasReplica(id))
+                .limit(replicas)
+                .boxed()
+                .toList();
+        decider.run(new ReassignPartition(ReassignPartitionRequest.newBuilder()
+                .setResource("orders")
+                .addAllReplicas(others)
+                .build()));
+        others.forEach(id -> cordon(id, true));
+        decider.settle();
+
+        assertThat(decider.partition("orders", 0).replicas())
+                .containsExactly(others.stream().mapToInt(id -> id).toArray());
+        assertThat(decider.partition("orders", 0).leader()).isIn(others);
+    }
+
+    @Test
+    void aLostReplicaNamesWhatItsReplacementWaitsFor() {
+        join("a", "a", "a");
+        create("orders", 12, 2, "");
+        PartitionState state = decider.partition("orders", 0);
+        int lost = state.replica(1);
+        decider.fence(lost, CauseKind.PROOF_OF_DEATH);
+        assertThat(movement(state))
+                .startsWith("Its replica on broker " + lost + " needs to be replaced")
+                .contains("replacement delay of 300 s");
+
+        decider.advance(Decider.DELAY_MS);
+        assertThat(movement(state)).endsWith("its move is queued.");
+        decider.hold(new FencingHold("3 of 5 brokers", Set.of(), Set.of(), true));
+        assertThat(movement(state)).contains("fencing hold", "3 of 5 brokers");
+    }
+
+    @Test
+    void aDrainNamesTheHold() {
+        join("a", "a", "a");
+        create("orders", 12, 2, "");
+        decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN)
+                .addBrokers(1)
+                .build()));
+        decider.hold(new FencingHold("3 of 5 brokers", Set.of(), Set.of(), true));
+        decider.settle();
+
+        OperationRecord drain = decider.image().operations().openOn(1).orElseThrow();
+        assertThat(OperationProgress.of(decider.image(), drain, decider.context())
+                        .getWaitsFor())
+                .contains("fencing hold");
+    }
+
+    @Test
+    void aPartitionThatWasAddedLaterIsRepairedToo() {
+        join("a", "a", "a");
+        decider.pieceBytes(40);
+        create("orders", 12, 2, "");
+        alter("orders", request -> request.setPartitions(30));
+        decider.settle();
+        decider.fence(1, CauseKind.PROOF_OF_DEATH);
+        decider.advance(Decider.DELAY_MS);
+        decider.settle();
+
+        assertThat(decider.replicas(1)).isZero();
+    }
+
+    @Test
+    void aForecastGivesAnAvoidedBrokerNoOptionalWork() {
+        join("a", "a");
+        create("orders", 12, 1, "");
+        join("a");
+        RecentFailures avoided = new RecentFailures(
+                1, Map.of(), Map.of(3, RecentFailures.Trust.AVOIDED), Map.of(), Map.of(), Set.of(), Set.of());
+        decider.reports(Evidence.assuming(avoided), CopyReports.ASSUMED);
+
+        assertThat(Forecast.of(
+                                decider.image(),
+                                Voters.NONE,
+                                decider.context(),
+                                Settings.DEFAULTS,
+                                ForecastRequest.getDefaultInstance(),
+                                () -> false)
+                        .getMoveCount())
+                .isZero();
+    }
+}
