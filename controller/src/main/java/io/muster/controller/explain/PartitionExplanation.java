@@ -65,10 +65,9 @@ public final class PartitionExplanation {
             return head + "because it is the preferred leader (the first replica).";
         }
         Need need = reasons.needs().leader(state);
-        return need == null
-                ? head + "and broker " + preferred + " is the preferred leader: it takes over after the move."
-                : head + "and broker " + need.destination() + " is the preferred leader: " + reasons.ofLeader(need)
-                        + ".";
+        String role = anchor == null ? " is the preferred leader: " : " is to lead it: ";
+        return head + "and broker " + (need == null ? preferred : need.destination()) + role
+                + (need == null ? "it takes over after the move" : reasons.ofLeader(need)) + ".";
     }
 
     private String movement() {

@@ -117,11 +117,11 @@ public final class MoveBudget {
                 if (urgency == MovePriority.REPAIR && targets.length > 0 && !countRepair(brokers.indexOf(targets[0]))) {
                     urgency = MovePriority.DRAIN; // it began as another kind of move, and leaves the last place free
                 }
+                // The limit for each broker is one of copies. A finished copy may wait long for the other replicas.
+                int[] copying = state.brokersIn(targets.length == 0 ? 0 : state.addingMask() | state.removingMask());
                 use(
                         urgency.ordinal(),
-                        Arrays.stream(state.brokersIn(state.addingMask() | state.removingMask()))
-                                .map(brokers::indexOf)
-                                .toArray());
+                        Arrays.stream(copying).map(brokers::indexOf).toArray());
             }
         }
     }
@@ -224,7 +224,7 @@ public final class MoveBudget {
             refused++;
             return false;
         }
-        if (!admits(state) || !allows(sources, destinations)) {
+        if (!hasRoom() || !admits(state) || !allows(sources, destinations)) {
             return false;
         }
         Arrays.stream(destinations).forEach(id -> repairs[brokers.indexOf(id)] += priority == REPAIR ? 1 : 0);

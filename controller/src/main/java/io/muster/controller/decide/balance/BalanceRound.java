@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.PrimitiveIterator;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -93,17 +94,18 @@ final class BalanceRound implements ClusterPlan.Proposals {
         transitions.grants().grantLeaderless(false);
         paused = transitions.grants().parkPaused();
         if (surplus.drop() && !transitions.isFull() && !context.hold().isActive()) {
+            followAnchors(this::isLeftBehind);
             if (throttle.startsMoves()) {
                 repair();
             }
             evacuate();
-            followAnchors();
-            int before = moved + reordered;
+            followAnchors(state -> true);
+            int before = transitions.size();
             if (throttle.changesMax() > 0) {
                 budget.within(throttle.changesMax(), throttle::of, this::rebalance);
             }
-            if (moved + reordered > before) {
-                followAnchors();
+            if (transitions.size() > before) {
+                followAnchors(state -> true);
             }
         }
         budget.planFor(MovePriority.BALANCE);
@@ -164,18 +166,21 @@ final class BalanceRound implements ClusterPlan.Proposals {
     private void meet(Purpose purpose, PrimitiveIterator.OfInt slots) {
         while (slots.hasNext() && hasRoom()) {
             PartitionState state = transitions.now(slots.nextInt());
-            Need need = transitions.anchor(state) == null ? needs.of(purpose, state) : null;
-            if (need != null && need.canProceed() && (need.destination() == NONE || purpose == Purpose.PIN)) {
-                plan().move(state, need.source(), need.destination());
-            }
+            needs.all(purpose, state)
+                    .filter(need -> need.canProceed() && (need.destination() == NONE || purpose == Purpose.PIN))
+                    .filter(need -> transitions.anchor(state) == null)
+                    .forEach(need -> plan().move(state, need.source(), need.destination()));
         }
     }
 
     /** Co-located partitions meet all their needs here, each with its own priority. */
-    private void followAnchors() {
+    private void followAnchors(Predicate<PartitionState> isSelected) {
         for (Resource resource : image.resourceIndex().colocated()) {
             for (int p = 0; p < resource.partitions() && throttle.startsMoves() && !transitions.isFull(); p++) {
                 PartitionState state = transitions.now(resource.slotOf(p));
+                if (!isSelected.test(state)) {
+                    continue;
+                }
                 Need need = needs.of(Purpose.COLOCATION, state);
                 if (need != null && need.canProceed()) {
                     budget.planFor(MovePriority.of(state, brokers));
@@ -188,13 +193,20 @@ final class BalanceRound implements ClusterPlan.Proposals {
         }
     }
 
-    /** A plan that is made while leaderships return would be revised by the next one. */
+    /** True if its anchor has already left a lost or leaving broker. Further anchors must not take all of that broker's budget first. */
+    private boolean isLeftBehind(PartitionState state) {
+        PartitionState anchor = transitions.anchor(state);
+        return anchor != null
+                && Arrays.stream(state.replicas())
+                        .anyMatch(id -> (brokers.isLost(state, id) || brokers.isLeaving(id)) && !anchor.keeps(id));
+    }
+
     private void rebalance() {
         if (!needs.isBalancePaused()) {
             returns.returnFrom(leader -> true, budget);
         }
         // Preferred leaders change without a budget, which moves leaderships off a drained broker first.
-        if (!throttle.startsMoves() || (plan == null && (!hasRoom() || returns.hasBacklog()))) {
+        if (!throttle.startsMoves() || (plan == null && !hasRoom())) {
             return;
         }
         freeze(returns.handled());

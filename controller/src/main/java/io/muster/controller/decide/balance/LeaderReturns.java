@@ -93,11 +93,6 @@ final class LeaderReturns {
         return true;
     }
 
-    /** True if more hand-overs start as soon as those in progress end. */
-    boolean hasBacklog() {
-        return areInProgress && postponed > 0;
-    }
-
     /** The slots whose hand-over has started, or waits for its owner or its target. */
     IntStream handled() {
         return handled.stream();

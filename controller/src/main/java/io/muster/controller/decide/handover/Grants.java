@@ -214,7 +214,9 @@ public final class Grants {
 
     PartitionEdit give(PartitionState s, PartitionEdit edit, int next) {
         if (s.resource().stateKind() == StateKind.STATE_DURABLE && !s.isComplete(next)) {
-            tally.unclean(s);
+            if (s.leaderEpoch() > 0) { // otherwise nothing was written
+                tally.unclean(s);
+            }
             LostCopies.clearReady(s, edit);
         }
         if (!s.hasReplica(next)) {

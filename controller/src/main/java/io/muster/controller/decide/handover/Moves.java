@@ -59,8 +59,7 @@ public final class Moves {
         for (int i = now; i < destinations.length && i - now < sources.length; i++) {
             step.set(step.indexOf(destinations[i]), sources[i - now]);
         }
-        if (sources.length + destinations.length > 0
-                && !(budget.hasRoom() && budget.take(state, sources, destinations))) {
+        if (sources.length + destinations.length > 0 && !budget.take(state, sources, destinations)) {
             return false;
         }
         Arrays.stream(destinations).forEach(id -> brokers.addReplica(brokers.indexOf(id), 1));

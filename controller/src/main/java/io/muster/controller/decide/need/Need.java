@@ -1,7 +1,5 @@
 package io.muster.controller.decide.need;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * One change that a partition needs.
  *
@@ -62,10 +60,5 @@ public record Need(Purpose purpose, int source, int destination, Wait waitsFor) 
 
     public boolean canProceed() {
         return waitsFor == Wait.NOTHING;
-    }
-
-    /** The first that can proceed, or else the first. */
-    static @Nullable Need first(@Nullable Need a, @Nullable Need b) {
-        return a == null || (!a.canProceed() && b != null && b.canProceed()) ? b : a;
     }
 }

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,29 +46,29 @@ public final class Needs {
 
     /** The most urgent change of the replicas that can proceed, or else the most urgent one that waits. */
     public @Nullable Need first(PartitionState state) {
-        Need first = null;
-        for (Purpose purpose : Purpose.values()) {
-            first = Need.first(first, of(purpose, state));
-        }
-        return first;
+        List<Need> all = Stream.of(Purpose.values())
+                .flatMap(purpose -> all(purpose, state))
+                .toList();
+        return all.stream().filter(Need::canProceed).findFirst().orElse(all.isEmpty() ? null : all.get(0));
     }
 
-    /** A change of the replicas. */
+    /** The alternatives for one purpose. A partition has one move at a time, and some of them may have no destination. */
+    public Stream<Need> all(Purpose purpose, PartitionState state) {
+        Stream<@Nullable Need> moves = Arrays.stream(state.replicas()).mapToObj(id -> of(purpose, state, id));
+        return Stream.concat(moves, Stream.of(of(purpose, state))).filter(Objects::nonNull);
+    }
+
+    /** A change of the replicas that has no single source. */
     public @Nullable Need of(Purpose purpose, PartitionState state) {
         int missing = state.resource().replicationFactor() - state.replicaCount();
-        if (!isAtRest(state)) {
-            return null;
-        }
-        Need first = null;
-        for (int i = 0; i < state.replicaCount(); i++) {
-            first = Need.first(first, of(purpose, state, state.replica(i)));
-        }
-        return switch (purpose) {
-            case REPAIR -> missing <= 0 ? first : Need.first(first, need(purpose, state, NONE, NONE, Wait.NOTHING));
-            case SURPLUS -> missing >= 0 ? null : surplus(state);
-            case COLOCATION -> colocation(state);
-            case EVACUATE, POLICY, PIN, PREFERRED_LEADER -> first;
-        };
+        return !isAtRest(state)
+                ? null
+                : switch (purpose) {
+                    case REPAIR -> missing <= 0 ? null : need(purpose, state, NONE, NONE, Wait.NOTHING);
+                    case SURPLUS -> missing >= 0 ? null : surplus(state);
+                    case COLOCATION -> colocation(state);
+                    case EVACUATE, POLICY, PIN, PREFERRED_LEADER -> null;
+                };
     }
 
     /** A move of the replica on broker {@code source}. */
@@ -176,16 +177,21 @@ public final class Needs {
     /** A replica that had to leave its pinned broker returns. */
     private @Nullable Need pin(PartitionState state, int id) {
         List<Integer> pinned = image.sets().pinnedBrokers(state.slot());
-        Need first = null;
-        for (int absent : pinned) {
-            if (!pinned.contains(id) && !state.hasReplica(absent)) {
-                int b = brokers.indexOf(absent);
-                Wait wait = immovable().getOrDefault(state.slot(), Wait.PINNED);
-                Wait own = b >= 0 && brokers.mayReceive(b, state.resource()) ? Wait.NOTHING : Wait.DESTINATION;
-                first = Need.first(first, need(Purpose.PIN, state, id, absent, wait == Wait.PINNED ? own : wait));
-            }
+        int[] absent = pinned.stream()
+                .mapToInt(each -> each)
+                .filter(each -> !state.hasReplica(each))
+                .toArray();
+        if (absent.length == 0 || pinned.contains(id)) {
+            return null;
         }
-        return first;
+        OptionalInt free = Arrays.stream(absent)
+                .filter(each -> brokers.indexOf(each) >= 0
+                        && brokers.mayReceive(brokers.indexOf(each), state.resource())
+                        && !brokers.recentFailures().avoids(each))
+                .findFirst();
+        Wait wait = immovable().getOrDefault(state.slot(), Wait.PINNED);
+        Wait own = free.isPresent() ? Wait.NOTHING : Wait.DESTINATION;
+        return need(Purpose.PIN, state, id, free.orElse(absent[0]), wait == Wait.PINNED ? own : wait);
     }
 
     private @Nullable Need colocation(PartitionState state) {

@@ -149,18 +149,20 @@ public final class Reasons {
                 brokers.versions().rollout().clause() + ", so the leadership does not return to another version";
             case BALANCE_PAUSE -> "balance is paused by an operator; 'muster balance resume' resumes it";
             case MOVE_LIMIT -> "its move is queued, because of moves.in.flight.max or moves.per.broker.max";
-            case NOTHING, NO_DESTINATION -> "its move is queued";
+            case NOTHING, NO_DESTINATION ->
+                need.purpose() == Purpose.POLICY ? "its move is queued behind any repair" : "its move is queued";
         };
     }
 
     private String destination(Need need) {
-        int b = brokers.indexOf(need.destination());
-        if (need.purpose() == Purpose.EVACUATE) {
-            brokers.setUse(need.destination(), BrokerUse.OPEN); // its cordon only reserves it
+        int id = need.destination();
+        if (brokers.indexOf(id) < 0 || brokers.recentFailures().avoids(id)) {
+            return "broker " + id + " " + (brokers.indexOf(id) < 0 ? "is not registered" : AVOIDED);
         }
-        return b < 0
-                ? "broker " + need.destination() + " is not registered"
-                : brokers.objection(Question.RECEIVE, b, state.resource());
+        if (need.purpose() == Purpose.EVACUATE) {
+            brokers.setUse(id, BrokerUse.OPEN); // its cordon only reserves it
+        }
+        return brokers.objection(Question.RECEIVE, brokers.indexOf(id), state.resource());
     }
 
     private String failures() {

@@ -3,6 +3,7 @@ package io.muster.controller.decide.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.config.Settings;
+import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.Voters;
@@ -19,6 +20,7 @@ import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.StateKind;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -170,6 +173,25 @@ class AllocationTest {
     }
 
     @Test
+    void colocatedPartitionsAreRepairedInStepWithTheirAnchors() {
+        join("a", "a", "a", "a");
+        create("orders", 40, 2, "");
+        create("index", 40, 2, "orders");
+        decider.limits(100, 2);
+        decider.fence(1, CauseKind.PROOF_OF_DEATH);
+        decider.advance(Decider.DELAY_MS);
+        for (int round = 0; round < 6; round++) {
+            decider.balance();
+            decider.agentsWork();
+        }
+
+        Map<String, Long> left = decider.image()
+                .partitionsOn(1)
+                .collect(Collectors.groupingBy(state -> state.resource().name(), Collectors.counting()));
+        assertThat(left.get("index")).isBetween(left.get("orders"), left.get("orders") + 2);
+    }
+
+    @Test
     void policiesApplyWhileBalancingIsPausedAndEvennessDoesNot() {
         join("a", "b");
         create("orders", 12, 1, "");
@@ -244,6 +266,49 @@ class AllocationTest {
         assertThat(OperationProgress.of(decider.image(), drain, decider.context())
                         .getWaitsFor())
                 .contains("fencing hold");
+    }
+
+    @Test
+    void theLostReplicaThatHasADestinationIsReplaced() {
+        join("a", "a", "b", "b");
+        create("orders", 24, 3, "");
+        decider.fence(2, CauseKind.PROOF_OF_DEATH);
+        decider.fence(4, CauseKind.PROOF_OF_DEATH);
+        decider.advance(Decider.DELAY_MS);
+        decider.settle();
+
+        assertThat(decider.partitions()).allMatch(state -> state.isReady(1) && state.isReady(3));
+    }
+
+    @Test
+    void theFirstElectionOfAPartitionIsNotUnclean() {
+        join("a", "a");
+        decider.pieceBytes(40);
+        Command<?> rest = decider.runOnePiece(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("orders")
+                .setPartitions(60)
+                .setReplicas(1)
+                .setStateKind(StateKind.STATE_DURABLE)
+                .setFailures(FailurePolicy.newBuilder().setUncleanElection(true))
+                .build()));
+        decider.fence(1, CauseKind.PROOF_OF_DEATH);
+        decider.run(rest);
+        List<Integer> neverLed = decider.partitions().stream()
+                .filter(state -> state.leaderEpoch() == 0)
+                .map(PartitionState::slot)
+                .toList();
+        decider.advance(Decider.DELAY_MS);
+        decider.balance();
+        decider.balance();
+
+        assertThat(neverLed)
+                .isNotEmpty()
+                .allMatch(slot -> decider.image().partitionAt(slot).leader() == 2);
+        assertThat(decider.since(0).stream()
+                        .flatMap(batch -> batch.getRecordsList().stream())
+                        .flatMap(record -> record.getUncleanElection().getSlotsList().stream())
+                        .toList())
+                .doesNotContainAnyElementsOf(neverLed);
     }
 
     @Test

@@ -116,7 +116,7 @@ final class WaitOracle {
             }
             case OPERATION -> image.operations().openOn(need.source()).isPresent();
             case DESTINATION ->
-                freeHosts(image, state).noneMatch(id -> id == need.destination())
+                freeHosts(image, state).noneMatch(id -> id == need.destination() && !failures.avoids(id))
                         && (need.purpose() != Purpose.EVACUATE
                                 || image.broker(need.destination())
                                         .filter(Broker::isUnfenced)
