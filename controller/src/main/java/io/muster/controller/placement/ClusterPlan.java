@@ -13,12 +13,9 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What evens out a whole cluster: {@linkplain PartitionGroup group} by group first, then over all groups of the same weight where that
- * leaves each inside its bands. Heavier ones come first, and lighter ones are shared out by the capacity that they leave. Counts with the state in which all moves under way are done, so nothing is planned twice. Each planned step lowers
- * what is outside the bands, so repeated planning ends, and at the end plans nothing (invariants 9 and 10). Plans nothing for co-located
- * partitions: they go with others.
- *
- * <p>Not thread-safe; lives for one decision.
+ * Chooses destinations, and evens out a cluster: each {@linkplain PartitionGroup group}, heaviest first, and then the totals of the groups of
+ * one weight. It counts the moves in progress as done. Each step reduces what is outside the fair shares, so repeated planning ends
+ * (invariants 9 and 10). It omits co-located partitions. Not thread-safe; lives for one decision.
  */
 public final class ClusterPlan {
     /** The most partitions whose order one plan changes. */

@@ -12,10 +12,9 @@ import java.util.stream.IntStream;
  * How many more moves may begin now, in the cluster and for each broker. A move counts only against its own {@link MovePriority} and the lower
  * ones. So a repair never waits for balance, and no partial copy is discarded to make room for it.
  *
- * <p>A move that cannot progress must not keep others from
- * beginning. So a {@linkplain Blocker blocked} move holds no budget, nor does one that waits for its owner's long action. Two other kinds have limits of their own: the moves to a broker
- * that cannot prepare them, and those of durable partitions without a leader, which most applications cannot copy. Not thread-safe; lives
- * for one decision.
+ * <p>A move that cannot progress must not keep others from starting. So a {@linkplain Blocker blocked} move holds no budget, nor does one that
+ * waits for a long guarded action. Moves to a broker that cannot prepare them, and those of leaderless durable partitions, have limits of
+ * their own. Not thread-safe; lives for one decision.
  */
 public final class MoveBudget {
     private static final int PRIORITIES = MovePriority.values().length;

@@ -5,10 +5,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import java.util.List;
 
-/**
- * Why brokers hold a replica of one partition or do not. It asks the same rules and counts the same shares as placement, so the
- * explanation cannot differ from the reason. Not thread-safe.
- */
+/** Says why brokers hold a replica of one partition or do not, by the rules and shares of placement. Not thread-safe. */
 public final class ReplicaPlacement {
     private final PartitionState state;
     private final PartitionGroup group;
