@@ -14,7 +14,7 @@ import io.muster.rpc.v1.StatusUpdate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class DropDutyTest {
+class RetryDutyTest {
     @Test
     void aDeferredDropWritesNothingAndFollowsTheConfirmationToANewController() {
         try (Rig rig = new Rig().lead()) {
