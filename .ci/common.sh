@@ -80,7 +80,7 @@ run_tagged() {
   local files started
   files=$(tagged_files "$1")
   started=$(now)
-  prebuilt_mvn test failsafe:integration-test failsafe:verify -am -pl "$(sed 's:/src/test/.*::' <<<"$files" | sort -u | paste -sd,)" \
+  prebuilt_mvn test failsafe:integration-test failsafe:verify -am -pl "$(awk -F /src/test/ '{ print $1 }' <<<"$files" | sort -u | paste -sd,)" \
     "-Dgroups=$1" "-Dsurefire.reportNameSuffix=$1" "-Dtest=$(class_names Test <<<"$files")" "-Dit.test=$(class_names IT <<<"$files")" \
     "${@:2}" && check_skips "$started"
 }

@@ -35,6 +35,7 @@ import io.muster.rpc.v1.StartOperationRequest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -188,7 +189,8 @@ class AllocationTest {
         Map<String, Long> left = decider.image()
                 .partitionsOn(1)
                 .collect(Collectors.groupingBy(state -> state.resource().name(), Collectors.counting()));
-        assertThat(left.get("index")).isBetween(left.get("orders"), left.get("orders") + 2);
+        assertThat(left.getOrDefault("index", 0L) - left.getOrDefault("orders", 0L))
+                .isBetween(0L, 2L);
     }
 
     @Test
@@ -292,7 +294,7 @@ class AllocationTest {
                 .setFailures(FailurePolicy.newBuilder().setUncleanElection(true))
                 .build()));
         decider.fence(1, CauseKind.PROOF_OF_DEATH);
-        decider.run(rest);
+        decider.run(Objects.requireNonNull(rest));
         List<Integer> neverLed = decider.partitions().stream()
                 .filter(state -> state.leaderEpoch() == 0)
                 .map(PartitionState::slot)
