@@ -72,6 +72,11 @@ public interface PlantedBugs extends QuorumBugs, WorkBugs {
         return true;
     }
 
+    /** False lets a run continue with a wait that has no true reason, to show that a later check finds the bug too. */
+    default boolean checksWaits() {
+        return true;
+    }
+
     /** A controller answers a heartbeat immediately, without a confirming write. */
     default boolean answersWithoutBarrier() {
         return false;

@@ -50,7 +50,7 @@ final class WaitOracle {
         Map<Integer, Waiting> next = new HashMap<>();
         for (PartitionFacts facts : world.partitions()) {
             PartitionState state = facts.state;
-            if (!canCommit || !isOutOfPlace(image, state)) {
+            if (!canCommit || !cluster.bugs().checksWaits() || !isOutOfPlace(image, state)) {
                 continue;
             }
             Waiting last = waiting.get(state.slot());

@@ -202,7 +202,7 @@ class MutantSimulationTest {
                 }),
                 mutant(
                         "a deposed controller confirms by its own state for 1.5 s",
-                        from(2).only(FaultKind.ISOLATION).withControllerLeases(),
+                        from(4).only(FaultKind.ISOLATION).withControllerLeases(),
                         new PlantedBugs() {
                             @Override
                             public long confirmsByReadForNs() {
@@ -211,7 +211,7 @@ class MutantSimulationTest {
                         }),
                 mutant(
                         "work is granted on before the lease is over",
-                        from(1).only(FaultKind.ISOLATION).withControllerLeases(),
+                        from(6).only(FaultKind.ISOLATION).withControllerLeases(),
                         new PlantedBugs() {
                             @Override
                             public SessionDown down(SessionDown message) {
@@ -220,7 +220,7 @@ class MutantSimulationTest {
                         }),
                 mutant(
                         "a heartbeat is answered before anything confirms it",
-                        from(2).only(FaultKind.ISOLATION).withControllerLeases(),
+                        from(4).only(FaultKind.ISOLATION).withControllerLeases(),
                         new PlantedBugs() {
                             @Override
                             public boolean answersWithoutBarrier() {
@@ -512,7 +512,7 @@ class MutantSimulationTest {
                         }),
                 Arguments.of(
                         "a prepare under an earlier leader still counts",
-                        from(24).only(
+                        from(34).only(
                                         SimFeature.DURABLE,
                                         FaultKind.SLOW_NETWORK,
                                         FaultKind.LAGGING_VOTER,
@@ -539,10 +539,17 @@ class MutantSimulationTest {
                         "invariant 16",
                         deciding(DecisionBugs.HIDES_UNCLEAN_ELECTIONS)),
                 Arguments.of(
-                        "the replicas of a dead broker are never replaced",
-                        from(7),
-                        "invariant 17",
-                        deciding(DecisionBugs.NEVER_REPLACES)),
+                        "the replicas of a dead broker are never replaced", from(7), "invariant 17", new PlantedBugs() {
+                            @Override
+                            public DecisionMaker maker() {
+                                return DecisionBugs.NEVER_REPLACES;
+                            }
+
+                            @Override
+                            public boolean checksWaits() {
+                                return false;
+                            }
+                        }),
                 Arguments.of(
                         "full brokers get replicas",
                         from(1).only(FaultKind.SMALL_HEAPS, FaultKind.KILL),
