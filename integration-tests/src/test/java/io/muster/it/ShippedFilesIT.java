@@ -99,13 +99,14 @@ class ShippedFilesIT {
     @ParameterizedTest
     @CsvSource({
         "metadata-log, io/muster/error/.*",
-        "client, io/muster/(error|client|routes)/.*",
+        "libraries/client, io/muster/(error|client|routes)/.*",
         "broker-agent, io/muster/(?!testkit/).*",
-        "voter, io/muster/(?!testkit/).*",
-        "testkit, .*"
+        "libraries/voter, io/muster/(?!testkit/).*",
+        "testing/testkit, .*"
     })
     void aJavadocJarHasTheApiOfItsArtifactAndItsDependencies(String module, String pages) throws IOException {
-        String artifact = Distribution.home().getFileName().toString().replace("muster", "muster-" + module);
+        String name = "muster-" + Path.of(module).getFileName();
+        String artifact = Distribution.home().getFileName().toString().replace("muster", name);
 
         try (ZipFile jar = new ZipFile(
                 SOURCES.resolve(module + "/target/" + artifact + "-javadoc.jar").toFile())) {
