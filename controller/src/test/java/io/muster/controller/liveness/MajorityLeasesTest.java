@@ -289,6 +289,18 @@ class MajorityLeasesTest {
     }
 
     @Test
+    void aHoldDoesNotPassOverABrokerThatSendsHeartbeatsAndCanStillGetALease() {
+        List.of(11, 12, 13).forEach(brokers::remove);
+        pass(500);
+        cut.addAll(List.of(new BrokenLink(2, 14), new BrokenLink(3, 14)));
+        pass(3000);
+
+        assertThat(leader().batches(CauseKind.SESSION_TIMEOUT).get(0).getRecordsList())
+                .flatMap(record -> record.getPassedOver().getBrokersList())
+                .containsExactly(12, 13);
+    }
+
+    @Test
     void aBrokerThatRenewsWithoutASessionIsAGrayFailure() {
         withoutHeartbeats.add(11);
 

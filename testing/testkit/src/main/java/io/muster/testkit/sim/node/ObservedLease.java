@@ -30,7 +30,6 @@ final class ObservedLease {
 
     private long epoch = -1;
     private long endNs;
-    private long sinceNs;
     private long usableFromOffset;
 
     /** @param delayUntil the true time until the agent's clock shows a value */
@@ -49,7 +48,6 @@ final class ObservedLease {
             epoch = core.brokerEpoch();
             answers.clear();
         }
-        sinceNs = endNs <= queue.nowNs() ? queue.nowNs() : sinceNs;
         endNs = core.hasLease() ? queue.nowNs() + delayUntil.applyAsLong(core.leaseUntilNs()) : 0;
         if (endNs == 0) {
             usableFromOffset = 0;
@@ -98,11 +96,6 @@ final class ObservedLease {
                     () -> "broker " + broker + " uses its lease at offset " + offset
                             + ", but the promises apply from offset " + usableFromOffset);
         }
-    }
-
-    /** True if the lease is valid, and has been for long enough that a report of the voters can have reached the controller. */
-    boolean isReported() {
-        return core.hasLease() && queue.nowNs() - sinceNs >= 100 * MS;
     }
 
     long epoch() {

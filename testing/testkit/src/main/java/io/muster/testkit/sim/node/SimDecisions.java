@@ -77,7 +77,7 @@ final class SimDecisions {
             if (image.leases().areRenewedByMajority()
                     && isRegistered
                     && node.broker != null
-                    && !node.broker.lease().isReported()) {
+                    && !node.broker.core().hasLease()) {
                 brokers.add(node.brokerId);
             }
         }
