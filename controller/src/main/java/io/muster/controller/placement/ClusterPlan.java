@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * (invariants 9 and 10). It omits co-located partitions. Not thread-safe; lives for one decision.
  */
 public final class ClusterPlan {
-    /** The most partitions whose order one plan changes. */
-    private static final int MAX_REORDERS = 10_000;
+    /** The most partitions whose order one plan changes. They fit into one piece, and are far more than can be handed over meanwhile. */
+    private static final int MAX_REORDERS = 1_000;
 
     private final BrokerIndex brokers;
     private final Separation separation;
@@ -32,6 +32,8 @@ public final class ClusterPlan {
     private final Proposals proposals;
     private final boolean hasLoads;
     private int reordersLeft = MAX_REORDERS;
+    /** Many resources have the same shares as the one before. */
+    private @Nullable FairShares shares;
 
     /** Takes what the plan proposes. Brokers are named by id. */
     public interface Proposals {
@@ -100,9 +102,10 @@ public final class ClusterPlan {
         boolean[] counted = haveShare(resource, whole);
         double[] left =
                 capacity.share(counted, table.group().load(1), table.group().load());
-        FairShares fairShares =
-                new FairShares(brokers, left, counted, table.partitions(), resource.replicationFactor());
-        ReplicaMoves moves = new ReplicaMoves(table, fairShares, sink());
+        if (shares == null || !shares.areOf(left, counted, table.partitions(), table.width())) {
+            shares = new FairShares(brokers, left, counted, table.partitions(), table.width());
+        }
+        ReplicaMoves moves = new ReplicaMoves(table, shares, sink());
         (table.group().isPool() ? pools : byResource.computeIfAbsent(resource.id(), id -> new ArrayList<>(1)))
                 .add(moves);
         return moves;

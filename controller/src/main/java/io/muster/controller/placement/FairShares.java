@@ -19,6 +19,8 @@ public final class FairShares {
     private final double[] rackQuota;
     private final IntUnaryOperator most;
     private final int perRack;
+    private final int partitions;
+    private final int replicas;
 
     /**
      * @param capacity what each broker can take, relative to the others; see {@link CapacityLeft}
@@ -41,6 +43,8 @@ public final class FairShares {
         this.capacity = capacity.clone();
         this.counted = counted.clone();
         this.most = most;
+        this.partitions = partitions;
+        this.replicas = replicas;
         this.quota = new double[brokers.size()];
         this.rackQuota = new double[brokers.rackCount()];
         int[] inRack = new int[brokers.rackCount()];
@@ -143,6 +147,13 @@ public final class FairShares {
 
     public int ceil(int broker) {
         return ceilOf(quota[broker]);
+    }
+
+    boolean areOf(double[] left, boolean[] takePart, int size, int width) {
+        return partitions == size
+                && replicas == width
+                && Arrays.equals(counted, takePart)
+                && Arrays.equals(capacity, left);
     }
 
     boolean isCounted(int broker) {

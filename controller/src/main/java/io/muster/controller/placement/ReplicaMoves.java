@@ -58,6 +58,9 @@ final class ReplicaMoves {
 
     /** Moves until every broker is inside its band, nothing more can move, or the sink is full. */
     void even() {
+        if (!isAny(b -> table.replicas(b) < fairShares.floor(b) || table.replicas(b) > fairShares.ceil(b))) {
+            return;
+        }
         run(this::isOver, this::isUnder, true);
         run(this::isOver, this::hasRoom, true);
         run(this::canGive, this::isUnder, !isSurplusOnTheWay());
@@ -85,6 +88,13 @@ final class ReplicaMoves {
     void conform() {
         IntPredicate isMisplaced = b -> table.replicas(b) > 0
                 && table.brokers().isMisplaced(table.brokers().id(b), table.resource());
+        if (isAny(isMisplaced)) {
+            moveOff(isMisplaced);
+        }
+        separate();
+    }
+
+    private void moveOff(IntPredicate isMisplaced) {
         run(isMisplaced, this::isUnder, false);
         run(isMisplaced, this::hasRoom, false);
         for (int b = 0; b < table.brokers().size() && sink.hasRoom(); b++) {
@@ -95,7 +105,6 @@ final class ReplicaMoves {
                 }
             }
         }
-        separate();
     }
 
     private boolean isAvoided(int b) {
@@ -164,6 +173,10 @@ final class ReplicaMoves {
             }
         }
         return best;
+    }
+
+    private boolean isAny(IntPredicate broker) {
+        return mostLoaded(broker, new BitSet(0)) >= 0;
     }
 
     private double surplus(int b) {
