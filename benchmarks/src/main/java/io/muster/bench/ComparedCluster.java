@@ -1,7 +1,7 @@
 package io.muster.bench;
 
 import io.muster.config.ports.FreePorts;
-import io.muster.task.Waits;
+import io.muster.testkit.process.ManagedProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,10 +29,12 @@ abstract class ComparedCluster implements AutoCloseable {
 
     private final Path directory;
     private final int[] ports;
-    private final Map<Integer, Process> processes = new HashMap<>();
+    final BenchmarkProcesses launcher;
+    private final Map<Integer, ManagedProcess> processes = new HashMap<>();
 
     ComparedCluster(Path directory) {
         this.directory = directory;
+        this.launcher = new BenchmarkProcesses(directory, TIMEOUT);
         FreePorts free = new FreePorts(new Random());
         this.ports = IntStream.range(0, 2 * NODES.size()).map(i -> free.next()).toArray();
     }
@@ -87,37 +89,12 @@ abstract class ComparedCluster implements AutoCloseable {
         }
     }
 
-    /** Runs a tool to its end. */
-    final void run(int node, List<String> command) {
-        if (launch(node, command).onExit().join().exitValue() != 0) {
-            throw new IllegalStateException(command + " failed; see " + log(node));
-        }
-    }
-
-    private Path log(int node) {
-        return directory.resolve(node + ".log");
-    }
-
-    private Process launch(int node, List<String> command) {
-        try {
-            return new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log(node).toFile()))
-                    .start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     final void start(int node) {
-        processes.put(node, launch(node, command(node)));
+        processes.put(node, launcher.start(node, command(node), Map.of()));
     }
 
     final void kill(int node) {
-        Objects.requireNonNull(processes.remove(node))
-                .destroyForcibly()
-                .onExit()
-                .join();
+        Objects.requireNonNull(processes.remove(node)).kill();
     }
 
     final List<Integer> running() {
@@ -135,19 +112,13 @@ abstract class ComparedCluster implements AutoCloseable {
 
     private Duration cpuTime() {
         return processes.values().stream()
+                .flatMap(node -> node.process().stream())
                 .map(process -> process.info().totalCpuDuration().orElse(Duration.ZERO))
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
     final void await(String what, BooleanSupplier condition) {
-        try {
-            if (!Waits.until(condition, TIMEOUT)) {
-                throw new IllegalStateException("Timed out waiting for " + what + "; see the logs in " + directory);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        launcher.await(what, condition);
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Measures Muster and then Kafka with the same steps. Prints the table of {@code docs/benchmarks.md} and writes the README's chart. */
 public final class KafkaComparison {
@@ -20,9 +20,6 @@ public final class KafkaComparison {
     /** Arguments: Muster's launcher; unless only Muster is measured, Kafka's class path and the file for the chart. */
     public static void main(String[] args) throws IOException {
         Quiet.logs();
-        Runtime.getRuntime()
-                .addShutdownHook(
-                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         boolean withKafka = args.length > 1;
         List<ComparedFigures> systems = new ArrayList<>();
         systems.add(new ComparedFigures("Muster", directory -> new MusterProcesses(directory, args[0])));
@@ -47,7 +44,7 @@ public final class KafkaComparison {
     }
 
     private static void printRow(String first, List<ComparedFigures> systems, Function<ComparedFigures, String> cell) {
-        System.out.println(systems.stream().map(cell).collect(Collectors.joining(" | ", "| " + first + " | ", " |")));
+        Table.row(Stream.concat(Stream.of(first), systems.stream().map(cell)).toArray());
     }
 
     static String number(double value) {

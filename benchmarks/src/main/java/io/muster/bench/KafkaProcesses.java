@@ -50,7 +50,7 @@ final class KafkaProcesses extends ComparedCluster {
                 node,
                 "controller.listener.names=CONTROLLER\nlisteners=PLAINTEXT://" + HOST + ":" + brokerPort(node)
                         + ",CONTROLLER://" + HOST + ":" + quorumPort(node) + "\n" + settings);
-        run(node, java("kafka.tools.StorageTool", "format", "--cluster-id=" + clusterId, "-c", config(node)));
+        launcher.run(node, java("kafka.tools.StorageTool", "format", "--cluster-id=" + clusterId, "-c", config(node)));
     }
 
     @Override

@@ -7,8 +7,6 @@ import io.muster.routes.Routes;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.ListBrokersRequest;
-import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -19,16 +17,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Three processes of {@code muster node} with the default settings, used through the public clients. */
 final class MusterProcesses extends ComparedCluster {
-    private final String launcher;
+    private final String muster;
     private final String clusterId = UUID.randomUUID().toString();
     private final String bootstrap = join(node -> HOST + ":" + brokerPort(node));
     private final MusterAdmin admin = MusterAdmin.connect(bootstrap, TIMEOUT);
     /** Connected on first use, so that the creation benchmark does not pay for a follower. */
     private @Nullable MusterClient client;
 
-    MusterProcesses(Path directory, String launcher) {
+    MusterProcesses(Path directory, String muster) {
         super(directory);
-        this.launcher = launcher;
+        this.muster = muster;
     }
 
     @Override
@@ -37,27 +35,18 @@ final class MusterProcesses extends ComparedCluster {
                 node,
                 "listener=" + HOST + ":" + brokerPort(node) + "\ncontroller.quorum.bootstrap.servers=" + bootstrap
                         + "\n");
-        run(node, List.of(launcher, "storage", "format", "-c", config(node), "--cluster-id", clusterId));
+        launcher.run(node, List.of(muster, "storage", "format", "-c", config(node), "--cluster-id", clusterId));
     }
 
     @Override
     List<String> command(int node) {
-        return List.of(launcher, "node", "-c", config(node));
+        return List.of(muster, "node", "-c", config(node));
     }
 
     @Override
     void awaitBrokers() {
-        // Connections that are refused would make the client back off.
-        NODES.forEach(node -> await("the listener of node " + node, () -> listens(node)));
+        NODES.forEach(node -> launcher.awaitListener(HOST, brokerPort(node)));
         await("three unfenced brokers", () -> unfenced() == NODES.size());
-    }
-
-    private boolean listens(int node) {
-        try (Socket socket = new Socket(HOST, brokerPort(node))) {
-            return socket.isConnected();
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     private long unfenced() {

@@ -9,7 +9,6 @@ import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.Channels;
 import io.muster.config.ports.ClusterLayout;
 import io.muster.config.ports.FreePorts;
-import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.CanStopReply;
@@ -43,7 +42,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -53,7 +51,7 @@ import org.awaitility.core.ConditionTimeoutException;
  * A cluster of real processes on loopback: combined nodes 1..n, and broker-only nodes after them. Closing it kills what it
  * started, by process handle. Not thread-safe.
  */
-final class ProcessCluster implements AutoCloseable {
+final class ProcessCluster extends ObservedCluster implements AutoCloseable {
     static final String CLUSTER_ID = "5f0c2a3e-7f0b-4c55-9d7e-0f4a6d1b2c3d";
 
     /** The default timeouts of these clusters: a node on saturated processors must not look dead. */
@@ -295,7 +293,8 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Waits until {@code condition} holds; a failure shows the end of every node's log. */
-    void awaitThat(String what, java.util.concurrent.Callable<Boolean> condition) {
+    @Override
+    public void awaitThat(String what, java.util.concurrent.Callable<Boolean> condition) {
         until(what, () -> condition.call() ? Optional.of(true) : Optional.empty());
     }
 
@@ -305,54 +304,27 @@ final class ProcessCluster implements AutoCloseable {
                 .collect(Collectors.joining("\n"));
     }
 
-    int controllerId() {
-        return controller(stub -> stub.describeQuorum(DescribeQuorumRequest.getDefaultInstance()))
-                .getLeaderId();
-    }
-
-    DescribeQuorumReply quorum() {
+    @Override
+    public DescribeQuorumReply quorum() {
         return controller(stub -> stub.describeQuorum(DescribeQuorumRequest.getDefaultInstance()));
     }
 
-    Map<Integer, BrokerInfo> brokers() {
-        return controller(stub -> stub.listBrokers(ListBrokersRequest.getDefaultInstance())).getBrokersList().stream()
-                .collect(Collectors.toMap(BrokerInfo::getId, b -> b));
+    @Override
+    public Map<Integer, BrokerInfo> brokers() {
+        return controller(ProcessCluster::allBrokers);
     }
 
-    BrokerInfo broker(int id) {
-        BrokerInfo info = brokers().get(id);
-        if (info == null) {
-            throw new AssertionError("the controller does not know broker " + id);
-        }
-        return info;
+    @Override
+    protected Optional<Map<Integer, BrokerInfo>> tryBrokers() {
+        return tryController(ProcessCluster::allBrokers);
     }
 
-    private Optional<Map<Integer, BrokerInfo>> tryBrokers() {
-        return tryController(stub -> stub.listBrokers(ListBrokersRequest.getDefaultInstance()))
-                .map(reply -> reply.getBrokersList().stream().collect(Collectors.toMap(BrokerInfo::getId, b -> b)));
+    private static Map<Integer, BrokerInfo> allBrokers(AdminServiceGrpc.AdminServiceBlockingStub stub) {
+        return byId(stub.listBrokers(ListBrokersRequest.getDefaultInstance()).getBrokersList());
     }
 
-    void awaitState(BrokerState state, int... ids) {
-        awaitBrokers("are " + state, broker -> broker.getState() == state, ids);
-    }
-
-    /** After a restart this waits for the new process: the controller may still list the former one as unfenced. */
-    void awaitUnfenced(int... ids) {
-        awaitBrokers("are UNFENCED", broker -> broker.getState() == BrokerState.UNFENCED && isCurrent(broker), ids);
-    }
-
-    private void awaitBrokers(String what, Predicate<BrokerInfo> condition, int... ids) {
-        awaitThat(
-                "brokers " + java.util.Arrays.toString(ids) + " " + what,
-                () -> tryBrokers()
-                        .map(all -> IntStream.of(ids)
-                                .mapToObj(all::get)
-                                .allMatch(broker -> broker != null && condition.test(broker)))
-                        .orElse(false));
-    }
-
-    /** False if the registration is that of another process than the one that runs the node now. */
-    private boolean isCurrent(BrokerInfo broker) {
+    @Override
+    protected boolean isCurrent(BrokerInfo broker) {
         return nodes.stream()
                 .filter(node -> node.id() == broker.getId())
                 .allMatch(node -> node.process()
@@ -389,7 +361,13 @@ final class ProcessCluster implements AutoCloseable {
         controller(stub -> stub.createResource(request.build()));
     }
 
-    List<PartitionInfo> partitions() {
+    @Override
+    protected Optional<List<PartitionInfo>> tryPartitions() {
+        return tryController(ProcessCluster::allPartitions);
+    }
+
+    @Override
+    public List<PartitionInfo> partitions() {
         return controller(ProcessCluster::allPartitions);
     }
 
@@ -400,29 +378,14 @@ final class ProcessCluster implements AutoCloseable {
         return all;
     }
 
-    /** Waits until every partition has a leader among {@code brokers}. */
-    void awaitAllLedBy(int... brokers) {
-        awaitThat(
-                "every partition is led by one of " + java.util.Arrays.toString(brokers),
-                () -> tryController(ProcessCluster::allPartitions)
-                        .map(all -> !all.isEmpty()
-                                && all.stream()
-                                        .allMatch(p -> IntStream.of(brokers).anyMatch(b -> b == p.getLeader())))
-                        .orElse(false));
-    }
-
-    /** Like {@link #awaitAllLedBy}, but asks only {@code brokers}: the others may be paused and never answer. */
+    /** Like {@link #awaitAllLedBy(int...)}, but asks only {@code brokers}: the others may be paused and never answer. */
     void awaitAllLedByAsking(int... brokers) {
-        awaitThat(
-                "every partition is led by one of " + java.util.Arrays.toString(brokers),
+        awaitAllLedBy(
                 () -> IntStream.of(brokers)
                         .mapToObj(id -> ask(node(id), ProcessCluster::allPartitions))
                         .flatMap(Optional::stream)
-                        .findFirst()
-                        .map(all -> !all.isEmpty()
-                                && all.stream()
-                                        .allMatch(p -> IntStream.of(brokers).anyMatch(b -> b == p.getLeader())))
-                        .orElse(false));
+                        .findFirst(),
+                brokers);
     }
 
     void awaitCanStop(int node) {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * The nodes of {@link SoakIT}: three voters and two brokers that run the replicated example. A restart would hide a leak, so the
@@ -70,6 +71,13 @@ final class SoakCluster {
                         exampleClasses.toString());
     }
 
+    private void whileFenced(String action, int id, Consumer<NodeProcess> fault, Runnable meanwhile) {
+        report.progress(action + " node " + id);
+        fault.accept(cluster.node(id));
+        cluster.awaitState(BrokerState.FENCED, id);
+        meanwhile.run();
+    }
+
     private void start(int id) {
         launch(id);
         awaitSettled();
@@ -94,19 +102,13 @@ final class SoakCluster {
 
     /** Runs {@code meanwhile} between the node's fence and its restart. */
     void kill(int id, Runnable meanwhile) {
-        report.progress("Killing node " + id);
-        cluster.node(id).kill();
-        cluster.awaitState(BrokerState.FENCED, id);
-        meanwhile.run();
+        whileFenced("Killing", id, NodeProcess::kill, meanwhile);
         start(id);
     }
 
     /** Runs {@code meanwhile} between the node's fence and its resumption. */
     void pause(int id, Runnable meanwhile) {
-        report.progress("Pausing node " + id);
-        cluster.node(id).pause();
-        cluster.awaitState(BrokerState.FENCED, id);
-        meanwhile.run();
+        whileFenced("Pausing", id, NodeProcess::pause, meanwhile);
         cluster.node(id).resume();
         awaitSettled();
     }

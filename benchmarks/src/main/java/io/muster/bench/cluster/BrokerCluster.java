@@ -1,5 +1,6 @@
 package io.muster.bench.cluster;
 
+import io.muster.bench.BenchmarkProcesses;
 import io.muster.client.MusterAdmin;
 import io.muster.config.ports.FreePorts;
 import io.muster.log.v1.CauseKind;
@@ -10,11 +11,9 @@ import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DescribeQuorumRequest;
 import io.muster.rpc.v1.ListBrokersRequest;
 import io.muster.rpc.v1.ReadHistoryRequest;
-import io.muster.task.Waits;
 import io.muster.testkit.process.ManagedProcess;
 import io.muster.testkit.process.NodeHosts;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,6 +37,7 @@ final class BrokerCluster implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Path directory = Files.createTempDirectory("muster-benchmark");
+    private final BenchmarkProcesses launcher = new BenchmarkProcesses(directory, TIMEOUT);
     private final String clusterId = UUID.randomUUID().toString();
     private final FreePorts ports = new FreePorts(new Random());
     private final List<ManagedProcess> voters = new ArrayList<>();
@@ -52,9 +53,6 @@ final class BrokerCluster implements AutoCloseable {
         this.hosts = hosts;
         listeners = VOTERS.stream().map(this::newAddress).toList();
         admin = MusterAdmin.connect(String.join(",", listeners), TIMEOUT);
-        Runtime.getRuntime()
-                .addShutdownHook(
-                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
     }
 
     /** Holds the data and logs of all nodes. It stays if a step fails. */
@@ -63,36 +61,23 @@ final class BrokerCluster implements AutoCloseable {
     }
 
     /** Starts the voters, and waits for a controller. */
-    void startVoters(Map<String, String> environment) throws IOException, InterruptedException {
+    void startVoters(Map<String, String> environment) throws IOException {
         String quorum = VOTERS.stream().map(id -> id + "@" + newAddress(id)).collect(Collectors.joining(","));
+        Map<Integer, List<String>> commands = new TreeMap<>();
         for (int id : VOTERS) {
             Path config = format(id, "controller", listeners.get(id - 1), "controller.quorum.voters=" + quorum);
             List<String> command = new ArrayList<>(hosts.launcher(id));
             command.addAll(List.of(distribution.resolve("bin/muster").toString(), "node", "-c", config.toString()));
-            voters.add(new ManagedProcess(id, directory.resolve(id + ".log"), false) {
-                @Override
-                public void start() {
-                    launch(command, environment);
-                }
-            });
+            commands.put(id, command);
         }
-        voters.forEach(ManagedProcess::start);
-        await("the voters' listeners", () -> listeners.stream().allMatch(BrokerCluster::listens));
+        commands.forEach((id, command) -> voters.add(launcher.start(id, command, environment)));
+        listeners.stream().map(HostPort::parse).forEach(each -> launcher.awaitListener(each.host(), each.port()));
         controller();
-    }
-
-    private static boolean listens(String address) {
-        HostPort listener = HostPort.parse(address);
-        try (Socket socket = new Socket(listener.host(), listener.port())) {
-            return socket.isConnected();
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     /** Starts a JVM with {@code count} brokers; each also gets the config line {@code setting}. */
     BrokerJvm startBrokers(int host, int count, String setting, List<String> jvmFlags) throws IOException {
-        Path log = directory.resolve(nextBrokerId + ".log");
+        Path log = launcher.log(nextBrokerId);
         List<String> command = new ArrayList<>(hosts.launcher(host));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvmFlags);
@@ -143,7 +128,7 @@ final class BrokerCluster implements AutoCloseable {
     }
 
     /** Creates the resource, and waits until every partition has a valid owner. */
-    void create(int partitions, int replicas) throws InterruptedException {
+    void create(int partitions, int replicas) {
         admin.createResource(CreateResourceRequest.newBuilder()
                         .setName("work")
                         .setPartitions(partitions)
@@ -154,7 +139,7 @@ final class BrokerCluster implements AutoCloseable {
         awaitServed(partitions);
     }
 
-    void awaitServed(int partitions) throws InterruptedException {
+    void awaitServed(int partitions) {
         await("an owner for every partition", () -> BrokerJvm.valid(brokers).cardinality() == partitions);
     }
 
@@ -176,10 +161,8 @@ final class BrokerCluster implements AutoCloseable {
         return fencings.get();
     }
 
-    void await(String what, BooleanSupplier condition) throws InterruptedException {
-        if (!Waits.until(condition, TIMEOUT)) {
-            throw new IllegalStateException("Timed out waiting for " + what + "; see the logs in " + directory);
-        }
+    void await(String what, BooleanSupplier condition) {
+        launcher.await(what, condition);
     }
 
     /** Stops all processes, and deletes their files unless {@code KEEP_LOGS} is set. */

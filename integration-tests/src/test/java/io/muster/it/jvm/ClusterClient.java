@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
-import io.muster.log.v1.BrokerState;
+import io.muster.it.ObservedCluster;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DescribeQuorumReply;
@@ -17,19 +17,14 @@ import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.ReadHistoryRequest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Requests to the controller of a cluster in this JVM, and waits for its state. A rejected request fails the test. Not thread-safe. */
-public abstract class ClusterClient {
+public abstract class ClusterClient extends ObservedCluster {
     protected static final Duration CONVERGENCE = Duration.ofSeconds(45);
 
     protected abstract MusterAdmin admin();
@@ -49,23 +44,18 @@ public abstract class ClusterClient {
                 .build()));
     }
 
+    @Override
     public DescribeQuorumReply quorum() {
         return controller(admin -> admin.describeQuorum(DescribeQuorumRequest.getDefaultInstance()));
     }
 
-    public int controllerId() {
-        return quorum().getLeaderId();
-    }
-
+    @Override
     public Map<Integer, BrokerInfo> brokers() {
-        return controller(admin -> admin.listBrokers(ListBrokersRequest.getDefaultInstance())).getBrokersList().stream()
-                .collect(Collectors.toMap(BrokerInfo::getId, broker -> broker));
+        return byId(controller(admin -> admin.listBrokers(ListBrokersRequest.getDefaultInstance()))
+                .getBrokersList());
     }
 
-    public BrokerInfo broker(int id) {
-        return Objects.requireNonNull(brokers().get(id), "the controller does not know broker " + id);
-    }
-
+    @Override
     public List<PartitionInfo> partitions() {
         return controller(admin -> admin.listPartitions(ListPartitionsRequest.getDefaultInstance()))
                 .getPartitionsList();
@@ -93,6 +83,7 @@ public abstract class ClusterClient {
         assertThat(after.getLeaderEpoch()).as("term").isEqualTo(before.getLeaderEpoch());
     }
 
+    @Override
     public void awaitThat(String description, Callable<Boolean> condition) {
         await(description)
                 .atMost(CONVERGENCE)
@@ -103,33 +94,9 @@ public abstract class ClusterClient {
                 .until(condition);
     }
 
-    public void awaitState(BrokerState state, int... ids) {
-        awaitBrokers(state, broker -> true, ids);
-    }
-
-    /** After a restart this waits for the new run: the controller may still list the previous one as unfenced. */
-    public void awaitUnfenced(int... ids) {
-        awaitBrokers(BrokerState.UNFENCED, this::isCurrent, ids);
-    }
-
-    private boolean isCurrent(BrokerInfo broker) {
+    @Override
+    protected boolean isCurrent(BrokerInfo broker) {
         return nodes().stream()
                 .anyMatch(node -> node.id() == broker.getId() && node.hasBrokerEpoch(broker.getBrokerEpoch()));
-    }
-
-    private void awaitBrokers(BrokerState state, Predicate<BrokerInfo> condition, int... ids) {
-        awaitThat(
-                "brokers " + Arrays.toString(ids) + " are " + state,
-                () -> IntStream.of(ids)
-                        .mapToObj(brokers()::get)
-                        .allMatch(broker -> broker != null && broker.getState() == state && condition.test(broker)));
-    }
-
-    public void awaitAllLedBy(int... ids) {
-        awaitThat("every partition is led by one of " + Arrays.toString(ids), () -> {
-            List<PartitionInfo> all = partitions();
-            return !all.isEmpty()
-                    && all.stream().allMatch(p -> IntStream.of(ids).anyMatch(id -> id == p.getLeader()));
-        });
     }
 }
