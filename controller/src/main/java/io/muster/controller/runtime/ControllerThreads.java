@@ -1,26 +1,19 @@
 package io.muster.controller.runtime;
 
-import io.muster.controller.decide.Command;
 import io.muster.controller.liveness.DeathSigns;
 import io.muster.controller.loop.DecisionMaker;
-import io.muster.controller.submit.Submitter;
 import io.muster.logging.SafeLogger;
-import io.muster.metadata.image.Applied;
-import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.log.Leadership;
-import io.muster.metadata.log.LogListener;
 import io.muster.metadata.log.MetadataLog;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
 /**
- * The controller of one voter, with its two threads: the decision loop and liveness. Give it to
+ * The controller of one voter, with its two threads: the decision loop and liveness. Give its {@link #runtime} to
  * {@link MetadataLog#start} as the listener (alone or among others). Thread-safe.
  */
-public final class ControllerThreads implements LogListener, Submitter, AutoCloseable {
+public final class ControllerThreads implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(ControllerThreads.class);
     private static final long RESIGN_TIMEOUT_MS = 3000;
 
@@ -64,11 +57,6 @@ public final class ControllerThreads implements LogListener, Submitter, AutoClos
         return runtime;
     }
 
-    @Override
-    public <R> CompletionStage<R> submit(Command<R> command) {
-        return runtime.submit(command);
-    }
-
     /** True while this voter is the controller. */
     public boolean isActive() {
         return runtime.isActive();
@@ -94,40 +82,5 @@ public final class ControllerThreads implements LogListener, Submitter, AutoClos
         runtime.onNotLeading("it is closing");
         loop.close();
         livenessLoop.close();
-    }
-
-    @Override
-    public void onApplied(Applied applied, long term) {
-        runtime.onApplied(applied, term);
-    }
-
-    @Override
-    public void onBarrier(long term, long barrierId) {
-        runtime.onBarrier(term, barrierId);
-    }
-
-    @Override
-    public void onImageReplaced(MetadataImage image) {
-        runtime.onImageReplaced(image);
-    }
-
-    @Override
-    public void onLeading(long epoch, MetadataImage image) {
-        runtime.onLeading(epoch, image);
-    }
-
-    @Override
-    public void onNotLeading(String why) {
-        runtime.onNotLeading(why);
-    }
-
-    @Override
-    public void onLeaderKnown(Leadership leadership) {
-        runtime.onLeaderKnown(leadership);
-    }
-
-    @Override
-    public void onFailure(String reason, Throwable cause) {
-        runtime.onFailure(reason, cause);
     }
 }

@@ -210,7 +210,8 @@ final class QuorumVoter implements VoterRole {
         this.admin = new AdminService(controller.runtime(), System::nanoTime, others);
         StatusSummary summary = new StatusSummary(controller.runtime(), System::nanoTime);
         this.status = new StatusService(summary, admin);
-        this.listeners = new LogListeners(ring, summary, controller, sampler, new ChangeLog(controller::isActive));
+        this.listeners =
+                new LogListeners(ring, summary, controller.runtime(), sampler, new ChangeLog(controller::isActive));
         controller.runtime().relays().enable(nodeId, new RelayClient(channels));
         controller.runtime().findEndpointsBy(peers::endpointOf);
         this.connections = new ProofConnections(controller.runtime(), peers, otherVoters);
