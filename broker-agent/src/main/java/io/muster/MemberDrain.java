@@ -5,8 +5,8 @@ import io.muster.client.MusterAdmin;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.OperationKind;
-import io.muster.log.v1.OperationState;
 import io.muster.logging.SafeLogger;
+import io.muster.metadata.image.Operations;
 import io.muster.rpc.v1.ChangeOperationRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.ListOperationsRequest;
@@ -34,9 +34,7 @@ record MemberDrain(MusterAdmin admin, int nodeId) {
     void end() {
         for (OperationInfo operation : Answers.await(admin.listOperations(ListOperationsRequest.getDefaultInstance()))
                 .getOperationsList()) {
-            boolean isOpen =
-                    operation.getState() == OperationState.RUNNING || operation.getState() == OperationState.PAUSED;
-            if (isOpen
+            if (Operations.isOpen(operation.getState())
                     && operation.getKind() == OperationKind.DRAIN_LEADERS
                     && operation.getBrokersList().contains(nodeId)) {
                 cancel(operation);

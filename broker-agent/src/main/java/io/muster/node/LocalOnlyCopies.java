@@ -2,10 +2,10 @@ package io.muster.node;
 
 import io.muster.agent.Partition;
 import io.muster.client.status.BrokerHealth;
-import io.muster.log.v1.OperationState;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.Operations;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.ListBrokersRequest;
 import io.muster.rpc.v1.ListOperationsRequest;
@@ -109,7 +109,7 @@ record LocalOnlyCopies(int nodeId) {
 
     /** True if the operation is open, and moves all replicas off its brokers. */
     static boolean isEmptying(OperationInfo operation) {
-        return (operation.getState() == OperationState.RUNNING || operation.getState() == OperationState.PAUSED)
+        return Operations.isOpen(operation.getState())
                 && switch (operation.getKind()) {
                     case DECOMMISSION, DRAIN, REPLACE, REMOVE -> true;
                     default -> false;

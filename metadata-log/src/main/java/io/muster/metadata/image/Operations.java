@@ -58,7 +58,11 @@ public final class Operations {
 
     /** True if it runs or is paused. */
     public static boolean isOpen(OperationRecord operation) {
-        return operation.getState() == OperationState.RUNNING || operation.getState() == OperationState.PAUSED;
+        return isOpen(operation.getState());
+    }
+
+    public static boolean isOpen(OperationState state) {
+        return state == OperationState.RUNNING || state == OperationState.PAUSED;
     }
 
     /**

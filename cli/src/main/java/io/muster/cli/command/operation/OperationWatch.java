@@ -10,6 +10,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationState;
+import io.muster.metadata.image.Operations;
 import io.muster.rpc.v1.ListOperationsRequest;
 import io.muster.rpc.v1.OperationInfo;
 import java.io.PrintWriter;
@@ -89,9 +90,7 @@ final class OperationWatch {
 
     /** Maintenance counts as reached when nothing more can leave the broker; it lasts longer. */
     private static boolean isOver(OperationInfo operation) {
-        boolean goesOn =
-                operation.getState() == OperationState.RUNNING || operation.getState() == OperationState.PAUSED;
-        return !goesOn
+        return !Operations.isOpen(operation.getState())
                 || (operation.getKind() == OperationKind.MAINTENANCE
                         && operation.getDone() + operation.getStaying() >= operation.getTotal());
     }
