@@ -77,22 +77,13 @@ final class MeasuredCluster {
     }
 
     private <R> R run(Command<R> command) {
-        Command<R> rest = command;
-        while (true) {
-            Decision<R> decision =
-                    rest.decide(image, DecisionContext.at(clockMs).withLimits(limits));
-            R reply = decision.reply().apply(image.nextOffset());
-            if (!decision.isEmpty()) {
-                apply(decision);
-            }
-            rest = decision.rest();
-            if (rest == null) {
-                return reply;
-            }
-        }
+        return command.decideAll(this::image, DecisionContext.at(clockMs).withLimits(limits), this::apply);
     }
 
     private void apply(Decision<?> decision) {
+        if (decision.isEmpty()) {
+            return;
+        }
         Applied applied = image.apply(Batch.newBuilder()
                 .setControllerEpoch(1)
                 .setBaseOffset(image.nextOffset())

@@ -1,6 +1,8 @@
 package io.muster.controller.decide;
 
 import io.muster.metadata.image.MetadataImage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Something the controller may be asked to decide. A pure function: same image, same context, same decision.
@@ -45,5 +47,19 @@ public interface Command<R> {
     /** As {@link #decide(MetadataImage, DecisionContext)} at this time on the cluster's clock. */
     default Decision<R> decide(MetadataImage image, long clockMs) {
         return decide(image, DecisionContext.at(clockMs));
+    }
+
+    /** Decides all pieces without a log, and returns the reply. {@code apply} must advance {@code image} by each piece that is not empty. */
+    default R decideAll(Supplier<MetadataImage> image, DecisionContext context, Consumer<Decision<R>> apply) {
+        Command<R> rest = this;
+        while (true) {
+            Decision<R> decision = rest.decide(image.get(), context);
+            R reply = decision.reply().apply(image.get().nextOffset());
+            apply.accept(decision);
+            rest = decision.rest();
+            if (rest == null) {
+                return reply;
+            }
+        }
     }
 }

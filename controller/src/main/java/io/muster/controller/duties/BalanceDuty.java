@@ -108,7 +108,7 @@ final class BalanceDuty {
     private boolean goesOn(MetadataImage committed, DutySettings now, long nowNs) {
         return hasMore
                 && nowNs - lastNs >= Math.min(now.balanceIntervalNs(), shortestPauseNs(committed))
-                && moves.count(committed) <= now.movesInFlightMax() / 2;
+                && moves.count(committed) <= now.limits().movesInFlightMax() / 2;
     }
 
     /** Between two rounds of a duty that reads many partitions. */
@@ -144,7 +144,7 @@ final class BalanceDuty {
                 nowNs,
                 changes -> {
                     underWay = false;
-                    hasMore = changes >= command.movesInFlightMax() / 2 && changes > 0;
+                    hasMore = changes >= command.limits().movesInFlightMax() / 2 && changes > 0;
                     if (changes == 0 && loads == loadsBefore) {
                         // It reads every partition: not again until something changes or falls due.
                         balancedOffset = offset;

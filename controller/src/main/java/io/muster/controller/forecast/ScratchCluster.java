@@ -4,7 +4,6 @@ import io.muster.config.ClusterKeys;
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.decide.Command;
-import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.FencingHold;
 import io.muster.controller.decide.FencingLimits;
@@ -100,18 +99,11 @@ final class ScratchCluster {
 
     /** Decides a command, all of it. */
     <R> R decide(Command<R> command) {
-        Command<R> next = command;
-        while (true) {
-            Decision<R> decision = next.decide(image, context());
-            R reply = decision.reply().apply(image.nextOffset());
+        return command.decideAll(this::image, context(), decision -> {
             if (!decision.isEmpty()) {
                 apply(decision.cause(), decision.records());
             }
-            if (decision.rest() == null) {
-                return reply;
-            }
-            next = decision.rest();
-        }
+        });
     }
 
     /** Takes facts as they are. */

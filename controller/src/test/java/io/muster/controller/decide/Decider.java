@@ -3,6 +3,7 @@ package io.muster.controller.decide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.balance.Balance;
+import io.muster.controller.decide.balance.Throttle;
 import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.handover.ExpiredLease;
 import io.muster.controller.decide.handover.ReportReady;
@@ -123,15 +124,7 @@ public final class Decider {
     /** Decides all of it, piece by piece. */
     public <R> R run(Command<R> command) {
         pieces = 0;
-        Command<R> rest = command;
-        R reply = null;
-        while (rest != null) {
-            Decision<R> decision = rest.decide(image, context());
-            reply = decision.reply().apply(image.nextOffset());
-            rest = decision.rest();
-            apply(decision);
-        }
-        return java.util.Objects.requireNonNull(reply);
+        return command.decideAll(this::image, context(), this::apply);
     }
 
     /** As the controller that dies after the first piece: the rest of the command, null if that was all. */
@@ -340,7 +333,7 @@ public final class Decider {
     }
 
     public int balance() {
-        return run(new Balance(limits.movesInFlightMax(), limits.movesPerBrokerMax(), DELAY_MS, Parking.DEFAULTS));
+        return run(new Balance(limits, Parking.DEFAULTS, Throttle.NONE));
     }
 
     /** Lets agents and balance work until nothing changes any more; the number of rounds. */

@@ -45,7 +45,7 @@ class BalanceDutyTest {
 
     @Test
     void aRoundThatUsedUpTheBudgetIsFollowedByTheNext() {
-        queue.changes = SETTINGS.movesInFlightMax();
+        queue.changes = SETTINGS.limits().movesInFlightMax();
         assertThat(roundsWithin(image(), 2000)).isGreaterThan(30);
     }
 

@@ -16,8 +16,10 @@ import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.controller.observed.BrokerReport;
 import io.muster.controller.observed.DepartedBrokers;
 import io.muster.controller.observed.ObservedStatus;
+import io.muster.controller.placement.AllocationLimits;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.ReplacementDelay;
 import io.muster.controller.placement.ReplicaId;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
@@ -130,7 +132,13 @@ final class HealingCluster {
 
     private DutySettings settings() {
         return new DutySettings(
-                3_000, delayMs, 0, 1_000, movesMax, NEVER, 5_000, Flapping.of(Settings.DEFAULTS), Parking.DEFAULTS);
+                3_000,
+                0,
+                1_000,
+                new AllocationLimits(movesMax, NEVER, new ReplacementDelay(delayMs)),
+                5_000,
+                Flapping.of(Settings.DEFAULTS),
+                Parking.DEFAULTS);
     }
 
     private long nowNs() {

@@ -45,12 +45,15 @@ class SettingsOfTheClusterTest {
     void theNextControllerGoesByTheLogAndNotByItsFile() {
         leads(1, first);
         set(first, "moves.in.flight.max", "50");
-        assertThat(first.controller.settings().duties().movesInFlightMax()).isEqualTo(50);
+        assertThat(first.controller.settings().duties().limits().movesInFlightMax())
+                .isEqualTo(50);
 
         leads(2, second);
-        assertThat(second.controller.settings().duties().movesInFlightMax()).isEqualTo(50);
+        assertThat(second.controller.settings().duties().limits().movesInFlightMax())
+                .isEqualTo(50);
         set(second, "moves.in.flight.max", "");
-        assertThat(second.controller.settings().duties().movesInFlightMax()).isEqualTo(9);
+        assertThat(second.controller.settings().duties().limits().movesInFlightMax())
+                .isEqualTo(9);
     }
 
     /** Three of four fall silent: more than half of them, so there is a hold until the operator allows more. */

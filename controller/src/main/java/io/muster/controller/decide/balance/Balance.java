@@ -16,27 +16,21 @@ import java.util.Set;
  * load. A timer submits it, and the reply is the number of changed partitions. At a fixed point the decision is empty (invariant 9), and
  * stays so until the image changes or {@link #nextDueMs} comes.
  *
- * @param movesInFlightMax most moves and hand-overs at once, counting those of the same or a higher priority
- * @param movesPerBrokerMax most moves that one broker may take part in at once
- * @param replacementDelayMs how long a broker may be away before its replicas are replaced, milliseconds; see {@link ReplacementDelay}
+ * @param limits replace those of the context
  * @param parking when a suspicion against a partition is dropped
  * @param throttle further limits while the cluster is strained
  */
-public record Balance(
-        int movesInFlightMax, int movesPerBrokerMax, long replacementDelayMs, Parking parking, Throttle throttle)
-        implements Command<Integer> {
-    /** Without a throttle. */
-    public Balance(int movesInFlightMax, int movesPerBrokerMax, long replacementDelayMs, Parking parking) {
-        this(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, Throttle.NONE);
-    }
-
+public record Balance(AllocationLimits limits, Parking parking, Throttle throttle) implements Command<Integer> {
+    /** Without a throttle or a limit for each broker. */
     public Balance(int movesInFlightMax, long replacementDelayMs) {
-        this(movesInFlightMax, Integer.MAX_VALUE, replacementDelayMs, Parking.DEFAULTS);
+        this(
+                new AllocationLimits(movesInFlightMax, Integer.MAX_VALUE, new ReplacementDelay(replacementDelayMs)),
+                Parking.DEFAULTS,
+                Throttle.NONE);
     }
 
-    /** The same limits, and those of {@code limits} as well. */
-    public Balance throttled(Throttle limits) {
-        return new Balance(movesInFlightMax, movesPerBrokerMax, replacementDelayMs, parking, limits);
+    public Balance throttled(Throttle further) {
+        return new Balance(limits, parking, further);
     }
 
     @Override
@@ -51,8 +45,7 @@ public record Balance(
 
     @Override
     public Decision<Integer> decide(MetadataImage image, DecisionContext context) {
-        DecisionContext limited =
-                context.withLimits(new AllocationLimits(movesInFlightMax, movesPerBrokerMax, replacementDelay()));
+        DecisionContext limited = context.withLimits(limits);
         BalanceRound round = new BalanceRound(image, this, limited, false);
         boolean done = round.run();
         if (round.needsBusyPartitions()) {
@@ -69,7 +62,7 @@ public record Balance(
     /** The next time, on the cluster's clock, at which a broker's place is given to others, a suspicion is dropped or a pause ends; {@link Long#MAX_VALUE} if none. */
     public long nextDueMs(MetadataImage image, long clockMs) {
         long due = clockMs < image.balancePausedUntilMs() ? image.balancePausedUntilMs() : Long.MAX_VALUE;
-        Set<ReplacementDelay> delays = replacementDelay().all(image);
+        Set<ReplacementDelay> delays = limits.replacementDelay().all(image);
         for (Broker broker : image.brokers()) {
             if (broker.isFenced()
                     && !ReplacementDelay.isReplacementDeferred(image, broker)
@@ -85,9 +78,5 @@ public record Balance(
             }
         }
         return due;
-    }
-
-    ReplacementDelay replacementDelay() {
-        return new ReplacementDelay(replacementDelayMs);
     }
 }

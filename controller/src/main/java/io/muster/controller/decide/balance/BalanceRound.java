@@ -94,18 +94,11 @@ final class BalanceRound implements ClusterPlan.Proposals {
         transitions.grants().grantLeaderless(false);
         paused = transitions.grants().parkPaused();
         if (surplus.drop() && !transitions.isFull() && !context.hold().isActive()) {
-            followAnchors(this::isLeftBehind);
             if (throttle.startsMoves()) {
-                repair();
-            }
-            evacuate();
-            followAnchors(state -> true);
-            int before = transitions.size();
-            if (throttle.changesMax() > 0) {
-                budget.within(throttle.changesMax(), throttle::of, this::rebalance);
-            }
-            if (transitions.size() > before) {
-                followAnchors(state -> true);
+                meetAllNeeds();
+            } else {
+                returnFromLeaving();
+                withinThrottle(this::returnToPreferred);
             }
         }
         budget.planFor(MovePriority.BALANCE);
@@ -123,6 +116,24 @@ final class BalanceRound implements ClusterPlan.Proposals {
             review.review(slot);
             budget.count(transitions.now(slot));
             isRepairing |= isAdvancingRepair(transitions.now(slot));
+        }
+    }
+
+    private void meetAllNeeds() {
+        followAnchors(this::isLeftBehind);
+        repair();
+        evacuate();
+        followAnchors(state -> true);
+        int before = transitions.size();
+        withinThrottle(this::rebalance);
+        if (transitions.size() > before) {
+            followAnchors(state -> true);
+        }
+    }
+
+    private void withinThrottle(Runnable optional) {
+        if (throttle.changesMax() > 0) {
+            budget.within(throttle.changesMax(), throttle::of, optional);
         }
     }
 
@@ -145,8 +156,8 @@ final class BalanceRound implements ClusterPlan.Proposals {
         meet(Purpose.REPAIR, image.sets().wrongSize());
     }
 
-    /** The moves to a named successor are started by its operation. */
-    private void evacuate() {
+    /** Returns the ids of the leaving brokers. */
+    private int[] returnFromLeaving() {
         int[] leaving = IntStream.range(0, brokers.size())
                 .map(brokers::id)
                 .filter(brokers::isLeaving)
@@ -155,7 +166,13 @@ final class BalanceRound implements ClusterPlan.Proposals {
         if (leaving.length > 0) {
             returns.returnFrom(brokers::isLeaving, budget);
         }
-        if (leaving.length > 0 && throttle.startsMoves() && hasRoom()) {
+        return leaving;
+    }
+
+    /** The moves to a named successor are started by its operation. */
+    private void evacuate() {
+        int[] leaving = returnFromLeaving();
+        if (leaving.length > 0 && hasRoom()) {
             freeze(returns.handled());
             plan().drain();
             Arrays.stream(leaving)
@@ -166,17 +183,18 @@ final class BalanceRound implements ClusterPlan.Proposals {
     private void meet(Purpose purpose, PrimitiveIterator.OfInt slots) {
         while (slots.hasNext() && hasRoom()) {
             PartitionState state = transitions.now(slots.nextInt());
-            needs.all(purpose, state)
-                    .filter(need -> need.canProceed() && (need.destination() == NONE || purpose == Purpose.PIN))
-                    .filter(need -> transitions.anchor(state) == null)
-                    .forEach(need -> plan().move(state, need.source(), need.destination()));
+            if (transitions.anchor(state) == null) {
+                needs.all(purpose, state)
+                        .filter(need -> need.canProceed() && (need.destination() == NONE || purpose == Purpose.PIN))
+                        .forEach(need -> plan().move(state, need.source(), need.destination()));
+            }
         }
     }
 
     /** Co-located partitions meet all their needs here, each with its own priority. */
     private void followAnchors(Predicate<PartitionState> isSelected) {
         for (Resource resource : image.resourceIndex().colocated()) {
-            for (int p = 0; p < resource.partitions() && throttle.startsMoves() && !transitions.isFull(); p++) {
+            for (int p = 0; p < resource.partitions() && !transitions.isFull(); p++) {
                 PartitionState state = transitions.now(resource.slotOf(p));
                 if (!isSelected.test(state)) {
                     continue;
@@ -201,12 +219,16 @@ final class BalanceRound implements ClusterPlan.Proposals {
                         .anyMatch(id -> (brokers.isLost(state, id) || brokers.isLeaving(id)) && !anchor.keeps(id));
     }
 
-    private void rebalance() {
+    private void returnToPreferred() {
         if (!needs.isBalancePaused()) {
             returns.returnFrom(leader -> true, budget);
         }
+    }
+
+    private void rebalance() {
+        returnToPreferred();
         // Preferred leaders change without a budget, which moves leaderships off a drained broker first.
-        if (!throttle.startsMoves() || (plan == null && !hasRoom())) {
+        if (plan == null && !hasRoom()) {
             return;
         }
         freeze(returns.handled());

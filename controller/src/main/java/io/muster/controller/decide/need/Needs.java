@@ -99,15 +99,17 @@ public final class Needs {
         } else if (own == Wait.NOTHING && purpose.waitsForPause() && isBalancePaused()) {
             wait = Wait.BALANCE_PAUSE;
         } else if (own == Wait.NOTHING && isPlanned && neighbours.anchor(state) == null) {
-            boolean hasSurplus = state.replicaCount() > state.resource().replicationFactor();
-            // The partition's own copy of its resource does not follow a resize.
-            wait = image.resource(state.resource().id())
-                            .filter(Resource::isComplete)
-                            .isEmpty()
-                    ? Wait.RESIZE
-                    : hasSurplus ? Wait.CONFIRMATION : own;
+            wait = planWait(state);
         }
         return new Need(purpose, source, destination, wait);
+    }
+
+    private Wait planWait(PartitionState state) {
+        // The partition's own copy of its resource does not follow a resize.
+        if (!image.resource(state.resource().id()).map(Resource::isComplete).orElse(false)) {
+            return Wait.RESIZE;
+        }
+        return state.replicaCount() > state.resource().replicationFactor() ? Wait.CONFIRMATION : Wait.NOTHING;
     }
 
     public boolean isBalancePaused() {
@@ -197,10 +199,11 @@ public final class Needs {
     private @Nullable Need colocation(PartitionState state) {
         PartitionState anchor = neighbours.anchor(state);
         List<Integer> held = ids(state);
-        if (anchor == null || Colocation.replicas(state, anchor, brokers).equals(held)) {
+        List<Integer> besideAnchor = anchor == null ? held : Colocation.replicas(state, anchor, brokers);
+        if (besideAnchor.equals(held)) {
             return null;
         }
-        List<Integer> wanted = colocatedReplicas(state);
+        List<Integer> wanted = nextStep(state, besideAnchor);
         boolean onlyDrops = held.containsAll(wanted);
         boolean dropsLastCopy = held.stream()
                 .filter(id -> !wanted.contains(id))
@@ -209,10 +212,14 @@ public final class Needs {
         return need(Purpose.COLOCATION, state, NONE, NONE, wait);
     }
 
-    /** Where a co-located partition is to move now. One that should stay only gets its missing replicas, unless a broker is lost or leaving. */
+    /** Where a co-located partition is to move now. */
     public List<Integer> colocatedReplicas(PartitionState state) {
+        return nextStep(state, Colocation.replicas(state, Objects.requireNonNull(neighbours.anchor(state)), brokers));
+    }
+
+    /** A partition that should stay only gets its missing replicas, unless a broker is lost or leaving. */
+    private List<Integer> nextStep(PartitionState state, List<Integer> wanted) {
         List<Integer> held = ids(state);
-        List<Integer> wanted = Colocation.replicas(state, Objects.requireNonNull(neighbours.anchor(state)), brokers);
         if (ownWait(state) == Wait.NOTHING
                 || held.stream().anyMatch(id -> brokers.isLeaving(id) || brokers.isLost(state, id))) {
             return wanted;

@@ -7,6 +7,7 @@ import io.muster.controller.decide.need.Need;
 import io.muster.controller.decide.need.Reasons;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Elections;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
@@ -104,22 +105,18 @@ public final class OperationProgress {
 
     /** Partitions that a broker goes on leading because nobody else can, or the replicas that a leaving broker cannot give away. */
     private static int staying(MetadataImage image, OperationRecord operation, DecisionContext context) {
-        PartitionTransitions transitions = new PartitionTransitions(image, context);
         if (OwnLeave.is(operation)) {
+            BrokerIndex brokers = context.brokers(image);
             return count(
                     image,
                     operation,
-                    (state, id) -> !state.isMoving()
-                            && !state.isHandingOver()
-                            && !transitions.brokers().hasDestination(state));
+                    (state, id) -> !state.isMoving() && !state.isHandingOver() && !brokers.hasDestination(state));
         }
-        return movesLeadersOnly(operation)
-                ? count(
-                        image,
-                        operation,
-                        (state, id) ->
-                                state.leader() == id && !transitions.elections().hasSuccessor(state))
-                : 0;
+        if (!movesLeadersOnly(operation)) {
+            return 0;
+        }
+        Elections elections = new PartitionTransitions(image, context).elections();
+        return count(image, operation, (state, id) -> state.leader() == id && !elections.hasSuccessor(state));
     }
 
     private static OperationInfo.Builder info(OperationRecord operation) {

@@ -147,7 +147,7 @@ final class ClusterQueries {
                     .setMoving(image.sets().unsettledCount())
                     .addAllWaiting(hold.isActive() ? List.of(hold.description()) : List.of())
                     .addAllWaiting(BlockedPartitions.describe(image, observation.recentFailures()))
-                    .setMovesAtOnce(duties.movesInFlightMax())
+                    .setMovesAtOnce(duties.limits().movesInFlightMax())
                     .setNotPreferred(image.sets().notPreferredCount())
                     .setNotReady(image.sets().notReadyCount())
                     .setNextChanges(changes)

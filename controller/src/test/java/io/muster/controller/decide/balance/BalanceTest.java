@@ -6,6 +6,8 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.suspicion.Parking;
+import io.muster.controller.placement.AllocationLimits;
+import io.muster.controller.placement.ReplacementDelay;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
@@ -24,7 +26,8 @@ class BalanceTest {
         decider.settle();
         decider.join(Decider.record(5));
         decider.join(Decider.record(6));
-        Balance slow = new Balance(100, 3, Decider.DELAY_MS, Parking.DEFAULTS);
+        Balance slow = new Balance(
+                new AllocationLimits(100, 3, new ReplacementDelay(Decider.DELAY_MS)), Parking.DEFAULTS, Throttle.NONE);
         for (int moves = decider.run(slow); moves > 0; moves = decider.run(slow)) {
             for (int id = 1; id <= 6; id++) {
                 int broker = id;

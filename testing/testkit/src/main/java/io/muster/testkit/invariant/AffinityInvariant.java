@@ -100,6 +100,4 @@ final class AffinityInvariant {
         }
         return false;
     }
-
-    /** A broker that names none is a rack of its own. */
 }

@@ -4,6 +4,7 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.balance.Balance;
 import io.muster.controller.decide.operation.AdvanceOperations;
+import io.muster.controller.placement.AllocationLimits;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.ReplicaId;
@@ -51,13 +52,10 @@ record AllocationChecks(
             return null;
         }
         RecentFailures failures = context.evidence().recentFailures();
+        AllocationLimits limits = command instanceof Balance balance ? balance.limits() : context.limits();
         return new AllocationChecks(
-                command instanceof Balance balance
-                        ? balance.movesInFlightMax()
-                        : context.limits().movesInFlightMax(),
-                command instanceof Balance balance
-                        ? balance.movesPerBrokerMax()
-                        : context.limits().movesPerBrokerMax(),
+                limits.movesInFlightMax(),
+                limits.movesPerBrokerMax(),
                 Set.copyOf(failures.stalls().keySet()),
                 Set.copyOf(failures.awaitingOwner()),
                 !failures.trust().isEmpty() || context.hold().isActive());

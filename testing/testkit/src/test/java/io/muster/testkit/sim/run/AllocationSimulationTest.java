@@ -101,7 +101,7 @@ class AllocationSimulationTest {
     void balanceIgnoresTheLimitForEachBroker() {
         assertCaught(
                 "moves.per.broker.max is 4",
-                balance -> new Balance(100, balance.replacementDelayMs()),
+                balance -> new Balance(100, balance.limits().replacementDelay().ms()),
                 context -> context);
     }
 
