@@ -301,6 +301,17 @@ class MajorityLeasesTest {
     }
 
     @Test
+    void aBrokerThatIsAboutToLoseItsLeaseIsNoSurvivor() {
+        for (List<Integer> together : List.of(List.of(11, 12, 13), List.of(14, 15))) {
+            together.forEach(id -> cut.addAll(List.of(new BrokenLink(2, id), new BrokenLink(3, id))));
+            pass(500);
+        }
+        pass(4000);
+
+        assertThat(leader().batches(CauseKind.SESSION_TIMEOUT)).isEmpty();
+    }
+
+    @Test
     void aBrokerThatRenewsWithoutASessionIsAGrayFailure() {
         withoutHeartbeats.add(11);
 
