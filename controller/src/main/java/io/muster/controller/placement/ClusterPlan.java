@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * (invariants 9 and 10). It omits co-located partitions. Not thread-safe; lives for one decision.
  */
 public final class ClusterPlan {
-    /** The most partitions whose order one plan changes. They fit into one piece, and are far more than can be handed over meanwhile. */
-    private static final int MAX_REORDERS = 1_000;
-
     private final BrokerIndex brokers;
     private final Separation separation;
     /** By weight, the heaviest first. */
@@ -31,7 +28,8 @@ public final class ClusterPlan {
     private final MoveBudget budget;
     private final Proposals proposals;
     private final boolean hasLoads;
-    private int reordersLeft = MAX_REORDERS;
+    /** A plan reorders as many partitions as can be handed over at once, within bounds that keep it short. */
+    private int reordersLeft;
     /** Many resources have the same shares as the one before. */
     private @Nullable FairShares shares;
 
@@ -59,6 +57,7 @@ public final class ClusterPlan {
             Proposals proposals) {
         this.brokers = brokers;
         this.budget = budget;
+        this.reordersLeft = Math.min(Math.max(budget.all, 1_000), 10_000);
         this.proposals = proposals;
         this.hasLoads = !image.sets().loads().isEmpty();
         this.separation = new Separation(image);

@@ -36,7 +36,7 @@ public final class MoveBudget {
     /** Repairs in progress, by the index of their target. */
     private final int[] repairs;
 
-    private final int all;
+    final int all;
 
     /** By priority. */
     private final int[] room = new int[PRIORITIES];

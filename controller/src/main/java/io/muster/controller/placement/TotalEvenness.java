@@ -16,18 +16,12 @@ final class TotalEvenness {
     private final LeaderOrder[] orders;
 
     /** By resource, then by broker: the partitions that preferred it when first asked; later changes only make them stale. */
-    private final Map<Integer, int[][]> byFirst = new HashMap<>();
+    private final Map<ReplicaTable, int[][]> byFirst = new HashMap<>();
 
     TotalEvenness(BrokerIndex brokers, List<ReplicaMoves> resources, LeaderOrder[] orders) {
         this.brokers = brokers;
         this.resources = resources;
         this.orders = orders;
-    }
-
-    private int[] preferring(int resource, int broker) {
-        int[][] lists =
-                byFirst.computeIfAbsent(resource, r -> resources.get(r).table().byFirst());
-        return lists[broker];
     }
 
     /** Moves something of one resource between two brokers; false if nothing can move. */
@@ -68,7 +62,8 @@ final class TotalEvenness {
         int[] left = {limit};
         run(share, held, false, () -> left[0] > 0, (resource, from, to) -> {
             ReplicaTable table = resources.get(resource).table();
-            for (int p : orders[resource].mayShift(from, to) ? preferring(resource, from) : new int[0]) {
+            boolean mayShift = orders[resource].mayShift(from, to);
+            for (int p : mayShift ? byFirst.computeIfAbsent(table, ReplicaTable::byFirst)[from] : new int[0]) {
                 if (table.first(p) == from && !table.isFrozen(p) && table.holds(p, to)) {
                     table.prefer(p, to);
                     changed.accept(table, p);

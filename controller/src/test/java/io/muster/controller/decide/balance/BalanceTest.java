@@ -2,8 +2,12 @@ package io.muster.controller.decide.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Decision;
+import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.handover.Departure;
+import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.placement.AllocationLimits;
@@ -11,8 +15,11 @@ import io.muster.controller.placement.ReplacementDelay;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.StartOperationRequest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +61,40 @@ class BalanceTest {
         decider.advance(10 * Decider.DELAY_MS);
         assertThat(decider.balance()).isZero();
         assertThat(decider.image().nextOffset()).isEqualTo(before);
+    }
+
+    @Test
+    void aHigherLimitOfMovesAlsoChangesMorePreferredLeadersInOneRound() {
+        decider.create("orders", 6000, 3);
+        decider.agentsWork();
+        List<Integer> changed = new ArrayList<>();
+        for (int limit : List.of(100, 1500)) {
+            Decider skewed = Decider.from(decider.image(), decider.wallMs(), Integer.MAX_VALUE);
+            skewed.run(new PreferFirstBroker());
+            skewed.run(new Balance(limit, Decider.DELAY_MS));
+            changed.add((int) skewed.partitions().stream()
+                    .filter(state -> state.replica(0) != 1)
+                    .count());
+        }
+
+        assertThat(changed).containsExactly(1000, 1500);
+    }
+
+    /** Makes broker 1 the preferred leader and the leader of every partition. */
+    private record PreferFirstBroker() implements Command<Boolean> {
+        @Override
+        public String name() {
+            return "prefer-first-broker";
+        }
+
+        @Override
+        public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
+            PartitionTransitions transitions = new PartitionTransitions(image, context);
+            image.partitionsOn(1)
+                    .forEach(state -> transitions.put(
+                            state.edit().replicas(new int[] {1, 2, 3}).leader(1).build()));
+            return transitions.decision(CauseKind.OPERATOR, "test", "Broker 1 leads everything");
+        }
     }
 
     @Test
