@@ -97,7 +97,14 @@ final class BalanceDuty {
             if (isDue) {
                 balance(command, committed, nowNs, clockMs);
             }
-            tick(new TickClock(command, now.flapping()), committed, nowNs, clockMs);
+            TickClock tick = new TickClock(command, now.flapping());
+            if (clockMs >= tick.dueMs(committed)) {
+                commands.normal(
+                        tick,
+                        nowNs,
+                        done -> {},
+                        error -> LOG.debug("Could not record the cluster's clock in the log: {}", error.getMessage()));
+            }
         }
     }
 
@@ -145,6 +152,7 @@ final class BalanceDuty {
                 changes -> {
                     underWay = false;
                     hasMore = changes >= command.limits().movesInFlightMax() / 2 && changes > 0;
+                    moves.roundEnded(changes, command.limits().movesInFlightMax());
                     if (changes == 0 && loads == loadsBefore) {
                         // It reads every partition: not again until something changes or falls due.
                         balancedOffset = offset;
@@ -176,16 +184,6 @@ final class BalanceDuty {
                     underWay = false;
                     Errors.tell(LOG, error, "Could not continue the hand-overs of balance");
                 });
-    }
-
-    private void tick(TickClock tick, MetadataImage committed, long nowNs, long clockMs) {
-        if (clockMs >= tick.dueMs(committed)) {
-            commands.normal(
-                    tick,
-                    nowNs,
-                    done -> {},
-                    error -> LOG.debug("Could not record the cluster's clock in the log: {}", error.getMessage()));
-        }
     }
 
     long nextNs(MetadataImage committed) {

@@ -10,9 +10,16 @@ import io.muster.metadata.image.MetadataImage;
  */
 final class MovesInProgress {
     private int stuck;
+    private int earlier;
 
     void roundBegins(MetadataImage image, RecentFailures recentFailures) {
-        stuck = image.sets().unsettledCount() - MoveBudget.used(image, recentFailures);
+        earlier = MoveBudget.used(image, recentFailures);
+        stuck = image.sets().unsettledCount() - earlier;
+    }
+
+    /** Changes beyond the limit are more urgent than the earlier moves, so the next ones do not wait for those. */
+    void roundEnded(int changes, int limit) {
+        stuck += changes > limit - earlier ? earlier : 0;
     }
 
     int count(MetadataImage image) {

@@ -70,6 +70,20 @@ class BalanceDutyTest {
     }
 
     @Test
+    void slowMovesOfALowerPriorityDoNotSlowRepairsDown() {
+        Decider cluster = Decider.cluster(3);
+        cluster.create("orders", 300, 2);
+        cluster.settle();
+        cluster.join(Decider.record(4));
+        cluster.run(new Balance(15, Decider.DELAY_MS));
+        settings = DutySettings.of(Settings.DEFAULTS.with(ControllerKeys.MOVES_IN_FLIGHT_MAX, 20));
+        assertThat(cluster.image().sets().unsettledCount()).isEqualTo(15);
+        queue.changes = 20;
+
+        assertThat(roundsWithin(cluster.image(), 2000)).isGreaterThan(30);
+    }
+
+    @Test
     void aSmallRoundWaitsForTheInterval() {
         queue.changes = 16;
         assertThat(roundsWithin(image(), 2000)).isEqualTo(2);
