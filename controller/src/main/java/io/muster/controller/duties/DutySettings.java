@@ -5,7 +5,6 @@ import io.muster.config.ControllerKeys;
 import io.muster.config.SessionTimeout;
 import io.muster.config.Settings;
 import io.muster.controller.decide.balance.Balance;
-import io.muster.controller.decide.balance.Throttle;
 import io.muster.controller.decide.membership.Flapping;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.placement.AllocationLimits;
@@ -41,7 +40,7 @@ public record DutySettings(
     }
 
     public Balance balance() {
-        return new Balance(limits, parking, Throttle.NONE);
+        return new Balance(limits, parking);
     }
 
     long balanceIntervalNs() {

@@ -3,7 +3,6 @@ package io.muster.controller.decide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.balance.Balance;
-import io.muster.controller.decide.balance.Throttle;
 import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.handover.ExpiredLease;
 import io.muster.controller.decide.handover.ReportReady;
@@ -333,7 +332,7 @@ public final class Decider {
     }
 
     public int balance() {
-        return run(new Balance(limits, Parking.DEFAULTS, Throttle.NONE));
+        return run(new Balance(limits, Parking.DEFAULTS));
     }
 
     /** Lets agents and balance work until nothing changes any more; the number of rounds. */

@@ -19,18 +19,23 @@ import java.util.Set;
  * @param limits replace those of the context
  * @param parking when a suspicion against a partition is dropped
  * @param throttle further limits while the cluster is strained
+ * @param changedBefore by the earlier pieces of this round
  */
-public record Balance(AllocationLimits limits, Parking parking, Throttle throttle) implements Command<Integer> {
+public record Balance(AllocationLimits limits, Parking parking, Throttle throttle, int changedBefore)
+        implements Command<Integer> {
+    public Balance(AllocationLimits limits, Parking parking) {
+        this(limits, parking, Throttle.NONE, 0);
+    }
+
     /** Without a throttle or a limit for each broker. */
     public Balance(int movesInFlightMax, long replacementDelayMs) {
         this(
                 new AllocationLimits(movesInFlightMax, Integer.MAX_VALUE, new ReplacementDelay(replacementDelayMs)),
-                Parking.DEFAULTS,
-                Throttle.NONE);
+                Parking.DEFAULTS);
     }
 
     public Balance throttled(Throttle further) {
-        return new Balance(limits, parking, further);
+        return new Balance(limits, parking, further, changedBefore);
     }
 
     @Override
@@ -53,10 +58,11 @@ public record Balance(AllocationLimits limits, Parking parking, Throttle throttl
             done = round.run();
         }
         if (round.isEmpty()) {
-            return Decision.nothing(0);
+            return Decision.nothing(changedBefore);
         }
-        int changed = round.size();
-        return new Decision<>(round.cause(), round.records(), offset -> changed).withRest(!done, this);
+        int changed = changedBefore + round.size();
+        return new Decision<>(round.cause(), round.records(), offset -> changed)
+                .withRest(!done, new Balance(limits, parking, throttle, changed));
     }
 
     /** The next time, on the cluster's clock, at which a broker's place is given to others, a suspicion is dropped or a pause ends; {@link Long#MAX_VALUE} if none. */

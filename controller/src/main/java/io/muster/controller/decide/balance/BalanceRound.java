@@ -112,7 +112,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
         PrimitiveIterator.OfInt unsettled = image.sets().unsettled();
         while (unsettled.hasNext() && !transitions.isFull()) {
             int slot = unsettled.nextInt();
-            transitions.settle(image.partitionAt(slot));
+            transitions.moves().settle(image.partitionAt(slot));
             review.review(slot);
             budget.count(transitions.now(slot));
             isRepairing |= isAdvancingRepair(transitions.now(slot));

@@ -50,7 +50,7 @@ public record ContinueHandOvers(List<Request> requests) implements Command<List<
                     .filter(request::isFor)
                     .orElse(null);
             if (state != null && state.isMoving()) {
-                transitions.settle(state);
+                transitions.moves().settle(state);
             } else if (state != null && neededLeader(transitions, state) == request.target()) {
                 returns.begin(state, request.target());
             }
@@ -85,7 +85,7 @@ public record ContinueHandOvers(List<Request> requests) implements Command<List<
                             ? transitions.partition(resource.id(), anchor.partition())
                             : null;
             if (follower != null && follower.isMoving()) {
-                transitions.settle(follower);
+                transitions.moves().settle(follower);
             } else if (follower != null && neededLeader(transitions, follower) != PartitionState.NONE) {
                 returns.begin(follower, neededLeader(transitions, follower));
             }

@@ -34,7 +34,7 @@ public record RetryDrops() implements Command<Boolean> {
         while (slots.hasNext() && !transitions.isFull()) {
             PartitionState state = transitions.now(slots.nextInt());
             if (state.resource().stateKind() == StateKind.STATE_DURABLE) {
-                transitions.settle(state);
+                transitions.moves().settle(state);
             }
         }
         boolean done = !slots.hasNext() && new SurplusReplicas(image, transitions).drop();

@@ -53,7 +53,7 @@ public record CancelHandOver(long resourceId, int partition, long leaderEpoch) i
         if (kept.isRemoving(owner)) {
             return Decision.nothing(false);
         }
-        transitions.settle(kept);
+        transitions.moves().settle(kept);
         String sentence = "The move of " + state.name() + " was cancelled, because a guarded action on broker " + owner
                 + " has not returned; that broker leads it again";
         return new Decision<>(

@@ -60,7 +60,7 @@ public record ChangeReadySets(int id, long epoch, List<ReadyChange> changes)
             if (refusal != null) {
                 refusals.add(refusal);
             } else if (state != null) {
-                transitions.settle(applied(state, change));
+                transitions.moves().settle(applied(state, change));
                 summary.add(state, change);
             }
         }

@@ -187,7 +187,7 @@ public final class Departure {
         } else if (s.target() == id) {
             edit.target(elections.successor(s, id));
         }
-        transitions.settle(edit.build());
+        transitions.moves().settle(edit.build());
     }
 
     /**

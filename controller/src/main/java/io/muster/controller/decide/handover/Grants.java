@@ -107,7 +107,9 @@ public final class Grants {
 
     /** The last owner has released, or its lease is over: grants the partition to the target, or to another candidate. */
     void released(PartitionState s) {
-        transitions.settle(grant(s, s.edit().releasing(NONE), s.releasing()).build());
+        transitions
+                .moves()
+                .settle(grant(s, s.edit().releasing(NONE), s.releasing()).build());
     }
 
     /**
@@ -155,7 +157,7 @@ public final class Grants {
         if (next == NONE) {
             return false;
         }
-        transitions.settle(give(s, s.edit(), next).build());
+        transitions.moves().settle(give(s, s.edit(), next).build());
         return true;
     }
 
@@ -176,7 +178,7 @@ public final class Grants {
     /** Grants a partition that nobody leads or releases to {@code next}, unless it is paused or parked. */
     void grantTo(PartitionState s, int next) {
         if (!isParked(s)) {
-            transitions.settle(give(s, s.edit(), next).build());
+            transitions.moves().settle(give(s, s.edit(), next).build());
         }
     }
 

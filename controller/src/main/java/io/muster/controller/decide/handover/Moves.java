@@ -129,7 +129,7 @@ public final class Moves {
     }
 
     /** Records a new state after the next step of its move, if it is in one and the step can be taken. */
-    void settle(PartitionState wanted) {
+    public void settle(PartitionState wanted) {
         PartitionState state = transitions.protect(wanted);
         if (!state.isMoving()
                 || state.isHandingOver()

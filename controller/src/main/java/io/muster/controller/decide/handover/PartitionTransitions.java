@@ -150,11 +150,6 @@ public final class PartitionTransitions {
         changes.put(state);
     }
 
-    /** As {@link #put}, after the next step of its move, if it is in one and the step can be taken. */
-    public void settle(PartitionState state) {
-        moves.settle(state);
-    }
-
     PartitionState protect(PartitionState next) {
         PartitionState before = changes.get(next.slot());
         boolean isForbiddenGrant = next.leader() != NONE && next.leader() != before.leader() && grants.isParked(next);

@@ -136,7 +136,7 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
         }
         PartitionState now = state.edit().ready(id, true).build();
         if (now.leader() != NONE || now.isHandingOver() || !transitions.grants().grantLeaderless(now, false)) {
-            transitions.settle(now);
+            transitions.moves().settle(now);
         }
         return true;
     }

@@ -33,8 +33,8 @@ class BalanceTest {
         decider.settle();
         decider.join(Decider.record(5));
         decider.join(Decider.record(6));
-        Balance slow = new Balance(
-                new AllocationLimits(100, 3, new ReplacementDelay(Decider.DELAY_MS)), Parking.DEFAULTS, Throttle.NONE);
+        Balance slow =
+                new Balance(new AllocationLimits(100, 3, new ReplacementDelay(Decider.DELAY_MS)), Parking.DEFAULTS);
         for (int moves = decider.run(slow); moves > 0; moves = decider.run(slow)) {
             for (int id = 1; id <= 6; id++) {
                 int broker = id;
@@ -61,6 +61,17 @@ class BalanceTest {
         decider.advance(10 * Decider.DELAY_MS);
         assertThat(decider.balance()).isZero();
         assertThat(decider.image().nextOffset()).isEqualTo(before);
+    }
+
+    @Test
+    void theReplyCountsTheChangesOfAllPieces() {
+        decider.create("orders", 300, 2);
+        decider.settle();
+        decider.join(Decider.record(4));
+        decider.pieceBytes(200);
+
+        assertThat(decider.run(new Balance(40, Decider.DELAY_MS))).isGreaterThanOrEqualTo(40);
+        assertThat(decider.pieces()).isGreaterThan(1);
     }
 
     @Test
