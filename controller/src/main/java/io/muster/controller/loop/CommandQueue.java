@@ -22,8 +22,8 @@ final class CommandQueue {
     private final Deque<PendingCommand<?>> callers = new ArrayDeque<>();
     /** Callers' commands that can wait. */
     private final Deque<PendingCommand<?>> patient = new ArrayDeque<>();
-    /** What is left of decisions that come in pieces; they take turns. */
-    private final Deque<PendingCommand<?>> rests = new ArrayDeque<>();
+    /** What is left of decisions that come in pieces; they take turns, but a fence goes first. */
+    private final List<PendingCommand<?>> rests = new ArrayList<>();
 
     CommandQueue(int max) {
         this.max = max;
@@ -54,13 +54,13 @@ final class CommandQueue {
 
     /** What is left of a decision after a piece of it. */
     void addRest(PendingCommand<?> command) {
-        rests.addLast(command);
+        rests.add(command.isFencing ? 0 : rests.size(), command);
     }
 
     /** Takes what is left of a decision; null if every decision is whole. */
     @Nullable
     PendingCommand<?> nextRest() {
-        return rests.pollFirst();
+        return rests.isEmpty() ? null : rests.remove(0);
     }
 
     /** Commands to be decided again, before those that came later. */
@@ -87,8 +87,7 @@ final class CommandQueue {
 
     /** Whether {@link #nextRest} is the rest of an urgent command. */
     boolean isNextRestUrgent() {
-        PendingCommand<?> rest = rests.peekFirst();
-        return rest != null && !rest.command.canWait();
+        return !rests.isEmpty() && !rests.get(0).command.canWait();
     }
 
     /** Whether there are rests, and all of them {@linkplain io.muster.controller.decide.Command#addsLoad add load}. */
@@ -143,7 +142,7 @@ final class CommandQueue {
         return removed;
     }
 
-    private static void removeFencing(Deque<PendingCommand<?>> from, List<PendingCommand<?>> removed) {
+    private static void removeFencing(Iterable<PendingCommand<?>> from, List<PendingCommand<?>> removed) {
         Iterator<PendingCommand<?>> all = from.iterator();
         while (all.hasNext()) {
             PendingCommand<?> command = all.next();

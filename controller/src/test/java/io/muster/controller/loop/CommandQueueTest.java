@@ -51,6 +51,19 @@ class CommandQueueTest {
     }
 
     @Test
+    void thePiecesOfAFenceDoNotWaitForThoseOfOtherDecisions() {
+        PendingCommand<Long> other = command(false);
+        PendingCommand<Long> fence = command(true);
+        queue.addRest(other);
+        for (int piece = 0; piece < 2; piece++) {
+            queue.addRest(fence);
+            assertThat(queue.nextRest()).isSameAs(fence);
+        }
+
+        assertThat(queue.nextRest()).isSameAs(other);
+    }
+
+    @Test
     void fencingIsTakenOutWhereverItWaits() {
         PendingCommand<Long> urgent = command(true);
         PendingCommand<Long> again = command(true);
