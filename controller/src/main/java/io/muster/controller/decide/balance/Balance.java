@@ -57,7 +57,7 @@ public record Balance(AllocationLimits limits, Parking parking, Throttle throttl
             round = new BalanceRound(image, this, limited, true);
             done = round.run();
         }
-        if (round.isEmpty()) {
+        if (round.size() == 0) {
             return Decision.nothing(changedBefore);
         }
         int changed = changedBefore + round.size();

@@ -298,7 +298,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
     /** True if only partitions with a long guarded action could still make the cluster more even. */
     boolean needsBusyPartitions() {
         return hasLeftBusy
-                && isEmpty()
+                && size() == 0
                 && budget.hasRoom()
                 && transitions.handOvers().unseen() == 0;
     }
@@ -325,10 +325,6 @@ final class BalanceRound implements ClusterPlan.Proposals {
     private boolean isLostDurableReplica(PartitionState state, int id) {
         return state.resource().stateKind() == StateKind.STATE_DURABLE
                 && !(Blocker.runs(image, id) && state.isReady(id));
-    }
-
-    boolean isEmpty() {
-        return transitions.isEmpty() && cleared.isEmpty();
     }
 
     int size() {

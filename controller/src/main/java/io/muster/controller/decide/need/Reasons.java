@@ -88,7 +88,9 @@ public final class Reasons {
         }
         MoveBudget budget = MoveBudget.left(image, brokers, context.limits());
         budget.planFor(MovePriority.of(state, brokers));
-        destinations.removeIf(brokers.recentFailures()::avoids);
+        boolean isLastResort = (need.purpose() == Purpose.REPAIR || need.purpose() == Purpose.EVACUATE)
+                && destinations.stream().allMatch(brokers.recentFailures()::avoids);
+        destinations.removeIf(id -> !isLastResort && brokers.recentFailures().avoids(id));
         int[] ids = destinations.stream().mapToInt(id -> id).toArray();
         boolean isAllowed = budget.hasRoom() && budget.admits(state) && budget.allows(new int[] {need.source()}, ids);
         return reason(need, isAllowed ? Wait.NOTHING : Wait.MOVE_LIMIT);

@@ -19,6 +19,7 @@ import io.muster.controller.forecast.Forecast;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.RecentFailures;
+import io.muster.controller.placement.ReplicaId;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
@@ -234,6 +235,39 @@ class AllocationTest {
         assertThat(decider.partition("orders", 0).replicas())
                 .containsExactly(others.stream().mapToInt(id -> id).toArray());
         assertThat(decider.partition("orders", 0).leader()).isIn(others);
+    }
+
+    @Test
+    void aRepairThatOnlyAnAvoidedBrokerCanTakeNamesTheLimitOfThatBroker() {
+        join("a", "a", "a");
+        create("orders", 12, 2, "");
+        decider.limits(100, 1);
+        PartitionState state = decider.partitions().stream()
+                .filter(each -> !each.hasReplica(3))
+                .findFirst()
+                .orElseThrow();
+        PartitionState other = decider.partitions().stream()
+                .filter(each -> !each.hasReplica(3) && each.slot() != state.slot())
+                .findFirst()
+                .orElseThrow();
+        decider.run(new ReassignPartition(ReassignPartitionRequest.newBuilder()
+                .setResource("orders")
+                .setPartition(other.partition())
+                .addAllReplicas(List.of(2, 3))
+                .build()));
+        RecentFailures failures = new RecentFailures(
+                1,
+                Map.of(new ReplicaId(other.slot(), 3), RecentFailures.Stall.WAIT),
+                Map.of(3, RecentFailures.Trust.AVOIDED),
+                Map.of(),
+                Map.of(),
+                Set.of(),
+                Set.of());
+        decider.reports(Evidence.assuming(failures), CopyReports.ASSUMED);
+        decider.fence(1, CauseKind.PROOF_OF_DEATH);
+        decider.advance(Decider.DELAY_MS);
+
+        assertThat(movement(state)).contains("moves.per.broker.max");
     }
 
     @Test
