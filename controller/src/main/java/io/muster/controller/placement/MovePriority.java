@@ -20,7 +20,8 @@ public enum MovePriority {
             int id = state.replica(i);
             int b = brokers.indexOf(id);
             if (b >= 0 && !state.isAdding(id)) {
-                usable += brokers.isLost(state, id) ? 0 : 1;
+                boolean staysReady = state.keeps(id) && state.isReady(id) && brokers.isLive(b);
+                usable += staysReady || !brokers.isLost(state, id) ? 1 : 0;
                 boolean takesNoWork =
                         brokers.use(b) != BrokerUse.OPEN || brokers.broker(b).state() == BrokerState.STOPPING;
                 drains |= brokers.use(b) == BrokerUse.LEAVING

@@ -16,8 +16,10 @@ import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.explain.PartitionExplanation;
 import io.muster.controller.forecast.Forecast;
+import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.ReplicaId;
 import io.muster.log.v1.CauseKind;
@@ -268,6 +270,24 @@ class AllocationTest {
         decider.advance(Decider.DELAY_MS);
 
         assertThat(movement(state)).contains("moves.per.broker.max");
+    }
+
+    @Test
+    void aFollowerThatOftenLagsMakesNoMoveARepairWhileItIsReady() {
+        join("a", "a", "a");
+        create("orders", 1, 2, "");
+        PartitionState state = decider.partition("orders", 0);
+        int follower = state.replica(1);
+        Map<ReplicaId, RecentFailures.Stall> stalls =
+                Map.of(new ReplicaId(state.slot(), follower), RecentFailures.Stall.REPLACE);
+        decider.reports(
+                Evidence.assuming(new RecentFailures(1, stalls, Map.of(), Map.of(), Map.of(), Set.of(), Set.of())),
+                CopyReports.ASSUMED);
+        BrokerIndex brokers = decider.context().brokers(decider.image());
+
+        assertThat(MovePriority.of(state, brokers)).isEqualTo(MovePriority.BALANCE);
+        assertThat(MovePriority.of(state.edit().removing(follower, true).build(), brokers))
+                .isEqualTo(MovePriority.REPAIR);
     }
 
     @Test
