@@ -88,12 +88,14 @@ public final class Reasons {
         }
         MoveBudget budget = MoveBudget.left(image, brokers, context.limits());
         budget.planFor(MovePriority.of(state, brokers));
-        boolean isLastResort = (need.purpose() == Purpose.REPAIR || need.purpose() == Purpose.EVACUATE)
-                && destinations.stream().allMatch(brokers.recentFailures()::avoids);
+        boolean isRequired = need.purpose() == Purpose.REPAIR || need.purpose() == Purpose.EVACUATE;
+        boolean isLastResort = isRequired && destinations.stream().allMatch(brokers.recentFailures()::avoids);
         destinations.removeIf(id -> !isLastResort && brokers.recentFailures().avoids(id));
         int[] ids = destinations.stream().mapToInt(id -> id).toArray();
         boolean isAllowed = budget.hasRoom() && budget.admits(state) && budget.allows(new int[] {need.source()}, ids);
-        return reason(need, isAllowed ? Wait.NOTHING : Wait.MOVE_LIMIT);
+        int backlog = isRequired ? image.work(need.source()).replicas() : 0;
+        boolean isNext = isAllowed && backlog <= context.limits().movesInFlightMax();
+        return reason(need, isNext ? Wait.NOTHING : Wait.MOVE_LIMIT);
     }
 
     private String objection(ReplicaPlacement placement, Need need, int id) {

@@ -303,6 +303,8 @@ class AllocationTest {
 
         decider.advance(Decider.DELAY_MS);
         assertThat(movement(state)).endsWith("its move is queued.");
+        decider.limits(2, Integer.MAX_VALUE);
+        assertThat(movement(state)).as("before the next round").contains("moves.in.flight.max");
         decider.hold(new FencingHold("3 of 5 brokers", Set.of(), Set.of(), true));
         assertThat(movement(state)).contains("fencing hold", "3 of 5 brokers");
     }
