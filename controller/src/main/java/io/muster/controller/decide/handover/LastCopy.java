@@ -76,9 +76,10 @@ final class LastCopy {
         return needed == 0;
     }
 
-    /** Cancelling the addition of a replica that has not caught up drops no copy. */
+    /** Cancelling the addition of a replica drops no copy, unless it has caught up, even if it has since started without its files. */
     static boolean isDropped(PartitionState before, PartitionState after, int id) {
-        return !after.hasReplica(id) && (before.isComplete(id) || !before.isAdding(id));
+        boolean hasCaughtUp = before.expectsFiles(id) || before.isMissing(id) || before.target() == id;
+        return !after.hasReplica(id) && (hasCaughtUp || !before.isAdding(id));
     }
 
     /** They stay as surplus replicas, which are dropped when enough copies are confirmed. */

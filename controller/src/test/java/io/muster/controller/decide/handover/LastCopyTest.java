@@ -18,6 +18,7 @@ import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.GrowResource;
 import io.muster.controller.explain.BlockedPartitions;
 import io.muster.controller.placement.Blocker;
+import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.ReplicaId;
@@ -62,6 +63,30 @@ class LastCopyTest {
 
         c.unfence(4);
         assertThat(c.at(0).leader()).isEqualTo(4);
+    }
+
+    @Test
+    void theTargetOfAMoveThatHadTheLastCopyStaysWhileItsFilesAreMissing() {
+        DurableCluster c = placedOn(2);
+        PartitionState leaderless = c.at(0)
+                .edit()
+                .addReplica(4)
+                .removing(2, true)
+                .leader(PartitionState.NONE)
+                .ready(2, false)
+                .build();
+        List<PartitionState> remembered = List.of(
+                leaderless.edit().missing(4, true).build(),
+                leaderless.edit().unflushed(4, true).build(),
+                leaderless.edit().target(4).build());
+
+        assertThat(mayDropTarget(c, leaderless)).isTrue();
+        assertThat(remembered).noneMatch(state -> mayDropTarget(c, state));
+    }
+
+    private static boolean mayDropTarget(DurableCluster c, PartitionState state) {
+        PartitionState cancelled = state.edit().dropReplica(4).build();
+        return LastCopy.allowsDrops(c.decider.image(), Evidence.ASSUMED, state, cancelled);
     }
 
     @Test
