@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Fixed seeds, so every machine runs the same clusters. {@code -Dmuster.simulation.seeds} sets the last seed of the suite {@code simulator}. */
 class ClusterSimulationTest {
     private static final int DEFAULT_TIER_SEEDS = 3;
-    private static final int LAST_GATE_SEED = 25;
+    private static final int LAST_GATE_SEED = 31;
     private static final int LAST_SEED = Integer.getInteger("muster.simulation.seeds", 200);
     private static final Duration EACH = Duration.ofMinutes(6);
     private static final int THREADS = 2;
