@@ -36,7 +36,7 @@ public final class MoveBudget {
     /** Repairs in progress, by the index of their target. */
     private final int[] repairs;
 
-    final int all;
+    public final int all;
 
     /** By priority. */
     private final int[] room = new int[PRIORITIES];

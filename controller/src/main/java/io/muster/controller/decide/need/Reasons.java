@@ -93,9 +93,8 @@ public final class Reasons {
         destinations.removeIf(id -> !isLastResort && brokers.recentFailures().avoids(id));
         int[] ids = destinations.stream().mapToInt(id -> id).toArray();
         boolean isAllowed = budget.hasRoom() && budget.admits(state) && budget.allows(new int[] {need.source()}, ids);
-        int backlog = isRequired ? image.work(need.source()).replicas() : 0;
-        boolean isNext = isAllowed && backlog <= context.limits().movesInFlightMax();
-        return reason(need, isNext ? Wait.NOTHING : Wait.MOVE_LIMIT);
+        boolean hasBacklog = isRequired && image.work(need.source()).replicas() > budget.all;
+        return reason(need, isAllowed && !hasBacklog ? Wait.NOTHING : Wait.MOVE_LIMIT);
     }
 
     private String objection(ReplicaPlacement placement, Need need, int id) {
