@@ -114,6 +114,7 @@ class PutBackIT {
             startAll(cluster);
             createMany(cluster);
             NodeProcess victim = cluster.node(2);
+            long epoch = cluster.broker(2).getBrokerEpoch();
             victim.kill();
             // Moved aside and back, not copied: then it is the very directory that the process left.
             Path intact = putBack(copy(victim.dir(), "damaged"), victim);
@@ -125,6 +126,13 @@ class PutBackIT {
 
             FileTree.delete(victim.dir());
             Files.move(intact, victim.dir());
+            cluster.create("after-the-refusal", 1, 1); // commits behind any registration of the copy
+            if (cluster.broker(2).getBrokerEpoch() != epoch) {
+                // The copy's broker registered before its voter was refused, and used up this start number.
+                victim.start();
+                assertThat(victim.awaitExit(120)).isEqualTo(1);
+                assertThat(victim.tail()).contains("the same process start", "restart this one");
+            }
             victim.start();
             cluster.awaitUnfenced(1, 2, 3);
             assertNothingIsGone(cluster);
