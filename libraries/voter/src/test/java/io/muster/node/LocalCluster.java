@@ -14,7 +14,6 @@ import io.muster.exit.NodeExit;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
-import io.muster.net.ConnectProbe;
 import io.muster.net.HostPort;
 import io.muster.node.config.NodeConfigReader;
 import io.muster.rpc.v1.AdminServiceGrpc;
@@ -23,7 +22,11 @@ import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.NodeServiceGrpc;
-import java.net.InetAddress;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -160,8 +163,14 @@ public final class LocalCluster implements AutoCloseable {
 
     /** True if a node's gRPC port refuses connections: the proof to others that it owns nothing. */
     boolean portIsClosed(int id) {
-        return ConnectProbe.at(InetAddress.getLoopbackAddress(), rpcPort(id), ConnectProbe.TIMEOUT_MS_MAX)
-                == ConnectProbe.REFUSED;
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress("127.0.0.1", rpcPort(id)), 5_000);
+            return false;
+        } catch (ConnectException e) {
+            return true;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     AdminServiceGrpc.AdminServiceBlockingStub admin() {
