@@ -301,6 +301,16 @@ class MajorityLeasesTest {
     }
 
     @Test
+    void aHoldPassesOverABrokerThatDiedAfterItsLastHeartbeat() {
+        List.of(11, 12, 13).forEach(id -> brokers.remove(id).die());
+        pass(200);
+
+        assertThat(leader().batches(CauseKind.PROOF_OF_DEATH).get(0).getRecordsList())
+                .flatMap(record -> record.getPassedOver().getBrokersList())
+                .containsExactly(12, 13);
+    }
+
+    @Test
     void aBrokerThatIsAboutToLoseItsLeaseIsNoSurvivor() {
         for (List<Integer> together : List.of(List.of(11, 12, 13), List.of(14, 15))) {
             together.forEach(id -> cut.addAll(List.of(new BrokenLink(2, id), new BrokenLink(3, id))));
