@@ -127,6 +127,15 @@ public final class PartitionEdit {
         return replicas(longer).adding(broker, true);
     }
 
+    /** Appends a replica that {@code earlier} has, and keeps whether it was missing or unflushed there. */
+    public PartitionEdit restoreReplica(PartitionState earlier, int broker) {
+        boolean isUnflushed = (earlier.unflushedMask() & 1 << earlier.indexOf(broker)) != 0;
+        return addReplica(broker)
+                .adding(broker, false)
+                .missing(broker, earlier.isMissing(broker))
+                .unflushed(broker, isUnflushed);
+    }
+
     public PartitionEdit dropReplica(int broker) {
         return replicas(
                 java.util.Arrays.stream(replicas).filter(b -> b != broker).toArray());

@@ -31,8 +31,9 @@ final class LastCopy {
                 && !before.resource().policy().failures().getUncleanElection()) {
             return before;
         }
-        PartitionState next = LastComplete.keep(image, before, keepLast(image, evidence, before, after));
-        return allowsDrops(image, evidence, before, next) ? next : withDropped(before, next);
+        PartitionState next = keepLast(image, evidence, before, after);
+        PartitionState allowed = allowsDrops(image, evidence, before, next) ? next : withDropped(before, next);
+        return LastComplete.keep(image, before, allowed);
     }
 
     /** A replica without the data leads only by policy, or once {@link LostCopies} has made it ready on consent or on evidence. */
@@ -87,7 +88,7 @@ final class LastCopy {
         PartitionEdit edit = after.edit();
         for (int id : before.replicas()) {
             if (isDropped(before, after, id)) {
-                edit.addReplica(id).adding(id, false);
+                edit.restoreReplica(before, id);
             }
         }
         return edit.build();

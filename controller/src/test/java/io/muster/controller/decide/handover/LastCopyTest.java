@@ -84,6 +84,27 @@ class LastCopyTest {
         assertThat(remembered).noneMatch(state -> mayDropTarget(c, state));
     }
 
+    @Test
+    void aReplicaThatMustNotBeDroppedIsStillRememberedAsComplete() {
+        DurableCluster c = placedOn(2);
+        PartitionState leaderless =
+                c.at(0).edit().addReplica(4).leader(PartitionState.NONE).build();
+        MetadataImage image = c.decider.image();
+        FakeReports reports = new FakeReports(c);
+        reports.silent.add(2);
+
+        for (PartitionState before : List.of(
+                leaderless.edit().missing(4, true).build(),
+                leaderless.edit().unflushed(4, true).build(),
+                leaderless.edit().target(4).build())) {
+            PartitionState dropped = before.edit().dropReplica(4).build();
+            PartitionState after = LastCopy.protect(image, c.decider.context().evidence(), before, dropped);
+
+            assertThat(LastComplete.of(image, after).contains(4)).isTrue();
+            assertThat(LastComplete.of(image, after)).isEqualTo(LastComplete.of(image, before));
+        }
+    }
+
     private static boolean mayDropTarget(DurableCluster c, PartitionState state) {
         PartitionState cancelled = state.edit().dropReplica(4).build();
         return LastCopy.allowsDrops(c.decider.image(), Evidence.ASSUMED, state, cancelled);
