@@ -1,9 +1,10 @@
 package io.muster.controller.loop;
 
+import io.muster.controller.decide.membership.FenceBroker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -54,7 +55,7 @@ final class CommandQueue {
 
     /** What is left of a decision after a piece of it. */
     void addRest(PendingCommand<?> command) {
-        rests.add(command.isFencing ? 0 : rests.size(), command);
+        rests.add(command.command instanceof FenceBroker ? 0 : rests.size(), command);
     }
 
     /** Takes what is left of a decision; null if every decision is whole. */
@@ -142,15 +143,9 @@ final class CommandQueue {
         return removed;
     }
 
-    private static void removeFencing(Iterable<PendingCommand<?>> from, List<PendingCommand<?>> removed) {
-        Iterator<PendingCommand<?>> all = from.iterator();
-        while (all.hasNext()) {
-            PendingCommand<?> command = all.next();
-            if (command.isFencing) {
-                removed.add(command);
-                all.remove();
-            }
-        }
+    private static void removeFencing(Collection<PendingCommand<?>> from, List<PendingCommand<?>> removed) {
+        from.stream().filter(command -> command.isFencing).forEach(removed::add);
+        from.removeIf(command -> command.isFencing);
     }
 
     /** Takes out everything. */

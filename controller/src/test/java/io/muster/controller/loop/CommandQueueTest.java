@@ -3,6 +3,8 @@ package io.muster.controller.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.Note;
+import io.muster.controller.decide.membership.FenceBroker;
+import io.muster.log.v1.CauseKind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +55,8 @@ class CommandQueueTest {
     @Test
     void thePiecesOfAFenceDoNotWaitForThoseOfOtherDecisions() {
         PendingCommand<Long> other = command(false);
-        PendingCommand<Long> fence = command(true);
+        PendingCommand<Boolean> fence =
+                new PendingCommand<>(new FenceBroker(1, 1, CauseKind.GRAY_FAILURE, "resumed"), 0, false);
         queue.addRest(other);
         for (int piece = 0; piece < 2; piece++) {
             queue.addRest(fence);
