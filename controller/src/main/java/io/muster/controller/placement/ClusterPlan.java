@@ -57,7 +57,7 @@ public final class ClusterPlan {
             Proposals proposals) {
         this.brokers = brokers;
         this.budget = budget;
-        this.reordersLeft = Math.min(Math.max(budget.all, 1_000), 10_000);
+        this.reordersLeft = Math.min(Math.max(budget.limit(), 1_000), 10_000);
         this.proposals = proposals;
         this.hasLoads = !image.sets().loads().isEmpty();
         this.separation = new Separation(image);

@@ -36,7 +36,7 @@ public final class MoveBudget {
     /** Repairs in progress, by the index of their target. */
     private final int[] repairs;
 
-    public final int all;
+    private final int all;
 
     /** By priority. */
     private final int[] room = new int[PRIORITIES];
@@ -196,6 +196,10 @@ public final class MoveBudget {
     private boolean areBelow(int[] ids, IntUnaryOperator limit) {
         return Arrays.stream(ids)
                 .allMatch(id -> brokers.indexOf(id) < 0 || busy[priority][brokers.indexOf(id)] < limit.applyAsInt(id));
+    }
+
+    public int limit() {
+        return all;
     }
 
     /** False when nothing more may begin. */
