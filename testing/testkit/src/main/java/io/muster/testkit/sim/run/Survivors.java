@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.run;
 
+import io.muster.metadata.record.Feature;
 import io.muster.agent.Ownership;
 import io.muster.controller.placement.Colocation;
 import io.muster.log.v1.StateKind;
@@ -217,10 +218,17 @@ final class Survivors {
     /** A partial list omits the last complete copies, and another replica is down or has files of its own. */
     private boolean looksLost(PartitionState state) {
         return !state.resource().isReplicated()
-                && lastComplete(state).allMatch(copy -> state.isMissing(copy.broker()))
+                && lastComplete(state).allMatch(copy -> isMarkedMissing(state, copy.broker()))
                 && cluster.data().files().isOmitted(SimData.name(state))
                 && Arrays.stream(state.replicas())
                         .anyMatch(id -> !cluster.node(id).runs() || (!state.isMissing(id) && isPrepared(state, id)));
+    }
+
+    /** Below format level 7, the log has no mask for this and uses the partition's target. */
+    private boolean isMarkedMissing(PartitionState state, int id) {
+        return Feature.MISSING_FILES.isIn(image().formatLevel())
+                ? state.isMissing(id)
+                : state.target() == id && !state.isReady(id) && !state.isHandingOver();
     }
 
     /** Such a replica reports no position. Its broker runs, so the data oracle forbids discarding its writes. */
