@@ -110,7 +110,11 @@ final class CallDeadlines {
         if (waits.isEmpty()) {
             return;
         }
-        returned.merge(new CallQueue(call.partition().resourceId(), call.kind()), call.id(), Math::min);
+        // Hung calls return when they are cancelled. Each would give the later ones a whole new timeout.
+        PreparationHandle preparation = call.preparation();
+        if (preparation == null || !preparation.isCancelled()) {
+            returned.merge(new CallQueue(call.partition().resourceId(), call.kind()), call.id(), Math::min);
+        }
         Wait wait = waits.get(replica);
         Miss miss = wait == null || !hasSucceeded ? null : wait.miss;
         hasSucceededLate |= miss != null;

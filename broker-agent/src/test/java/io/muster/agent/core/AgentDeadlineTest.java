@@ -176,6 +176,23 @@ class AgentDeadlineTest {
     }
 
     @Test
+    void aCancelledPrepareDoesNotRestartTheTimeoutOfALaterOne() {
+        rig.active().apply(rig.log.register(2, "other"));
+        rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
+        rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 2, ME, ME, 2));
+        assertThat(failuresDuring(290_000)).isEmpty();
+
+        rig.apply(rig.log.change(
+                "orders",
+                edit -> edit.before().partition() == 0
+                        ? edit.leader(2).ready(2, true).dropReplica(ME)
+                        : edit));
+        rig.returns(rig.calls.get(0), new InterruptedException());
+
+        assertReportedAfter(10_000, "prepare has not returned", true);
+    }
+
+    @Test
     void aPauseOfTheProcessDoesNotCount() {
         rig.replicating(ME).freeze(60_000);
         rig.tick();
