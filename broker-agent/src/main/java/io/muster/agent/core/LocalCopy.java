@@ -112,6 +112,11 @@ final class LocalCopy {
         return awaitsCorrection;
     }
 
+    /** True if the image relies on this replica for acknowledged writes. */
+    boolean mustHaveEntries() {
+        return isComplete && state != null && state.isWritten();
+    }
+
     boolean isStored() {
         return presence == Presence.STORED;
     }

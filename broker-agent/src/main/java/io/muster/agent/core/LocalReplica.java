@@ -452,7 +452,16 @@ final class LocalReplica {
                 && phase.hasData()
                 && validity == ReplicaValidity.CURRENT
                 && !failsToPrepare()
-                && !awaitsCorrection();
+                && !awaitsCorrection()
+                && !mayHaveOpenedEmptyLog();
+    }
+
+    private boolean mayHaveOpenedEmptyLog() {
+        return phase.isPrepared()
+                && replication != null
+                && replication.isUnchecked()
+                && copy != null
+                && copy.mustHaveEntries();
     }
 
     boolean isPrepared() {

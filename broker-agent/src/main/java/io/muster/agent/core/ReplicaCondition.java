@@ -51,9 +51,10 @@ record ReplicaCondition(State state, String error, boolean lacksCopy) {
         }
         if (!isLeader) {
             Replication replication = replica.replication();
-            return replication == null || replication.viewFailure().isEmpty()
-                    ? null
-                    : shared(State.FAILING, ApplicationText.line(replication.viewFailure()), lacksCopy);
+            if (replication != null && !replication.viewFailure().isEmpty()) {
+                return shared(State.FAILING, ApplicationText.line(replication.viewFailure()), lacksCopy);
+            }
+            return lacksCopy ? shared(State.PREPARING, reason, true) : null;
         }
         boolean awaitsLease = replica.waitsToLead() && !standing.tenure().holds();
         return shared(awaitsLease ? State.SUSPENDED : State.STARTING, reason, lacksCopy);

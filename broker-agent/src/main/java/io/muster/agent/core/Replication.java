@@ -14,6 +14,7 @@ final class Replication {
     private boolean owesView;
     private boolean isDispensable;
     private boolean isAsOpened;
+    private boolean isUnchecked;
     private boolean awaitsFirstWrite;
 
     /** The last ended leadership that acknowledged a write. */
@@ -42,6 +43,12 @@ final class Replication {
     void reopen() {
         outdateView();
         isAsOpened = true;
+        isUnchecked = true;
+    }
+
+    /** True until the first view after a {@code prepare}, which checks whether the log is empty. */
+    boolean isUnchecked() {
+        return isUnchecked;
     }
 
     /** True while the log has only what {@code prepare} found on the disk. */
@@ -115,6 +122,7 @@ final class Replication {
     /** Returns true if the log was found empty, so that the view is still owed. */
     boolean told(@Nullable Throwable failure) {
         ViewDelivery delivery = Objects.requireNonNull(telling);
+        isUnchecked = false;
         isAsOpened &= !delivery.toldOfLeader();
         owesView |= delivery.foundEmpty();
         viewFailure = failure == null ? "" : failure.toString();

@@ -250,6 +250,22 @@ class StatusReportsTest {
         assertThat(vitals().getLastGiveUp()).contains("orders/0", "consumer died");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {ME, 2})
+    void aWrittenLogIsNotConfirmedUntilItWasCheckedForEntries(int leader) {
+        rig.active().apply(rig.log.register(2, "other"));
+        rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
+        rig.log.failures = FailurePolicy.newBuilder().setReplicated(true).build();
+        rig.apply(rig.log.create("log", StateKind.STATE_DURABLE, 1, leader, ME, 2));
+        rig.apply(rig.log.change("log", edit -> edit.ready(ME, true).written(true)));
+        rig.returnAll();
+        assertThat(rig.call().kind()).isEqualTo(CallbackKind.REPLICAS_CHANGED);
+        assertThat(reported().values()).singleElement().matches(ReplicaUpdate::getLacksCopy);
+
+        rig.returnAll();
+        assertThat(reported().values()).noneMatch(ReplicaUpdate::getLacksCopy);
+    }
+
     @Test
     void aFollowerFailsUntilReplicasChangedReturns() {
         rig.active().apply(rig.log.register(2, "other"));
