@@ -2,16 +2,15 @@ package io.muster.controller.decide.handover;
 
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.placement.CopyReports;
-import io.muster.controller.placement.Evidence;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.CopyReport.Presence;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
 
 /**
  * Decides which replica may lead without consent after the {@link LastComplete} ones have restarted. Only an unclean stop explains a shorter
@@ -36,16 +35,8 @@ final class RestartElection {
         this.image = image;
         this.reports = context.copies();
         this.clockMs = context.clockMs();
-        this.isAnyBrokerDown = isAnyDown(image, context.evidence());
-    }
-
-    private static boolean isAnyDown(MetadataImage image, Evidence evidence) {
-        for (Broker broker : image.brokers()) {
-            if (!evidence.isResponding(broker.id())) {
-                return true;
-            }
-        }
-        return false;
+        this.isAnyBrokerDown = !StreamSupport.stream(image.brokers().spliterator(), false)
+                .allMatch(broker -> context.evidence().isResponding(broker.id()));
     }
 
     Winners of(PartitionState state, LastComplete last) {
