@@ -115,7 +115,7 @@ final class BalanceDuty {
     private boolean goesOn(MetadataImage committed, DutySettings now, long nowNs) {
         return hasMore
                 && nowNs - lastNs >= Math.min(now.balanceIntervalNs(), shortestPauseNs(committed))
-                && moves.count(committed) <= now.limits().movesInFlightMax() / 2;
+                && moves.leavesRoom(committed, now.limits());
     }
 
     /** Between two rounds of a duty that reads many partitions. */
@@ -151,8 +151,7 @@ final class BalanceDuty {
                 nowNs,
                 changes -> {
                     underWay = false;
-                    hasMore = changes >= command.limits().movesInFlightMax() / 2 && changes > 0;
-                    moves.roundEnded(changes, command.limits().movesInFlightMax());
+                    hasMore = moves.roundEnded(changes, command.limits());
                     if (changes == 0 && loads == loadsBefore) {
                         // It reads every partition: not again until something changes or falls due.
                         balancedOffset = offset;

@@ -1,5 +1,6 @@
 package io.muster.controller.duties;
 
+import io.muster.controller.placement.AllocationLimits;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.metadata.image.MetadataImage;
@@ -11,15 +12,24 @@ import io.muster.metadata.image.MetadataImage;
 final class MovesInProgress {
     private int stuck;
     private int earlier;
+    private int nextRoundAt = Integer.MAX_VALUE;
 
     void roundBegins(MetadataImage image, RecentFailures recentFailures) {
         earlier = MoveBudget.used(image, recentFailures);
         stuck = image.sets().unsettledCount() - earlier;
     }
 
-    /** Changes beyond the limit are more urgent than the earlier moves, so the next ones do not wait for those. */
-    void roundEnded(int changes, int limit) {
-        stuck += changes > limit - earlier ? earlier : 0;
+    /** Returns true if a limit may have ended the round, so that there is more to do. */
+    boolean roundEnded(int changes, AllocationLimits limits) {
+        // Changes beyond the limit are more urgent than the earlier moves, so the next ones do not wait for those.
+        stuck += changes > limits.movesInFlightMax() - earlier ? earlier : 0;
+        boolean mayHaveFilledBroker = changes > 0 && earlier + changes >= limits.movesPerBrokerMax();
+        nextRoundAt = mayHaveFilledBroker ? earlier + changes / 2 : Integer.MAX_VALUE;
+        return mayHaveFilledBroker || (changes > 0 && changes >= limits.movesInFlightMax() / 2);
+    }
+
+    boolean leavesRoom(MetadataImage image, AllocationLimits limits) {
+        return count(image) <= Math.min(nextRoundAt, limits.movesInFlightMax() / 2);
     }
 
     int count(MetadataImage image) {

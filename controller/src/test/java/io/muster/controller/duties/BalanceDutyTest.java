@@ -84,6 +84,14 @@ class BalanceDutyTest {
     }
 
     @Test
+    void aRoundThatReachedTheLimitOfABrokerIsFollowedByTheNext() {
+        settings = DutySettings.of(Settings.DEFAULTS.with(ControllerKeys.MOVES_PER_BROKER_MAX, 4));
+        queue.changes = 4;
+
+        assertThat(roundsWithin(image(), 2000)).isGreaterThan(30);
+    }
+
+    @Test
     void aSmallRoundWaitsForTheInterval() {
         queue.changes = 16;
         assertThat(roundsWithin(image(), 2000)).isEqualTo(2);
