@@ -1,6 +1,5 @@
 package io.muster.testkit.sim.run;
 
-import io.muster.metadata.record.Feature;
 import io.muster.agent.Ownership;
 import io.muster.controller.placement.Colocation;
 import io.muster.log.v1.StateKind;
@@ -8,6 +7,7 @@ import io.muster.metadata.image.DataIds;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.record.Feature;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimSettings;
@@ -215,10 +215,12 @@ final class Survivors {
                 && !lastComplete(state).allMatch(copy -> files.isDeclared(SimData.name(state), copy.broker()));
     }
 
-    /** A partial list omits the last complete copies, and another replica is down or has files of its own. */
+    /** A partial list omits the last complete copies that run, and another replica is down or has files of its own. */
     private boolean looksLost(PartitionState state) {
         return !state.resource().isReplicated()
-                && lastComplete(state).allMatch(copy -> isMarkedMissing(state, copy.broker()))
+                && lastComplete(state)
+                        .filter(copy -> cluster.node(copy.broker()).runs())
+                        .allMatch(copy -> isMarkedMissing(state, copy.broker()))
                 && cluster.data().files().isOmitted(SimData.name(state))
                 && Arrays.stream(state.replicas())
                         .anyMatch(id -> !cluster.node(id).runs() || (!state.isMissing(id) && isPrepared(state, id)));
