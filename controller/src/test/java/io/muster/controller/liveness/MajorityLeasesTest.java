@@ -302,7 +302,8 @@ class MajorityLeasesTest {
 
     @Test
     void aHoldPassesOverABrokerThatDiedAfterItsLastHeartbeat() {
-        List.of(11, 12, 13).forEach(id -> brokers.remove(id).die());
+        List.of(11, 12, 13).forEach(id -> broker(id).die());
+        List.of(11, 12, 13).forEach(brokers::remove);
         pass(200);
 
         assertThat(leader().batches(CauseKind.PROOF_OF_DEATH).get(0).getRecordsList())
