@@ -1,5 +1,6 @@
 package io.muster.controller.placement;
 
+import java.util.List;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
 import io.muster.metadata.image.BrokerWork;
@@ -318,6 +319,11 @@ public final class BrokerIndex {
         int a = indexOf(id);
         int b = indexOf(otherId);
         return a >= 0 && b >= 0 && racks[a] == racks[b];
+    }
+
+    /** How many of {@code others} are in the failure domain of broker {@code id}. */
+    public long inRack(int id, List<Integer> others) {
+        return others.stream().filter(other -> isSameRack(id, other)).count();
     }
 
     int rackCount() {

@@ -86,7 +86,7 @@ public final class Colocation {
                     .filter(id -> !isAnchorAtRest || (stays(brokers, id, resource) && !brokers.isLost(state, id)));
             int own = leastCrowded(keepable, chosen, brokers, id -> 0);
             boolean searches =
-                    own == NONE ? chosen.size() < enough : isAnchorAtRest && inRack(own, chosen, brokers) > 0;
+                    own == NONE ? chosen.size() < enough : isAnchorAtRest && brokers.inRack(own, chosen) > 0;
             int other = searches
                     ? destination(
                             state,
@@ -197,12 +197,8 @@ public final class Colocation {
             IntStream ids, List<Integer> chosen, BrokerIndex brokers, IntToDoubleFunction cost) {
         return ids.filter(id -> !chosen.contains(id))
                 .boxed()
-                .min(Comparator.<Integer>comparingLong(id -> inRack(id, chosen, brokers))
+                .min(Comparator.<Integer>comparingLong(id -> brokers.inRack(id, chosen))
                         .thenComparingDouble(cost::applyAsDouble))
                 .orElse(NONE);
-    }
-
-    private static long inRack(int id, List<Integer> chosen, BrokerIndex brokers) {
-        return chosen.stream().filter(other -> brokers.isSameRack(id, other)).count();
     }
 }

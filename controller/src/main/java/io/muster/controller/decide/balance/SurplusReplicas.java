@@ -1,5 +1,6 @@
 package io.muster.controller.decide.balance;
 
+import java.util.List;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.need.Need;
 import io.muster.controller.placement.BrokerIndex;
@@ -77,18 +78,13 @@ final class SurplusReplicas {
         if (isConfirmed != transitions.evidence().confirmsCopy(state, other)) {
             return !isConfirmed;
         }
-        int crowding = Long.compare(inRackOf(state, id), inRackOf(state, other));
+        List<Integer> ids = Arrays.stream(state.replicas()).boxed().toList();
+        int crowding = Long.compare(brokers.inRack(id, ids), brokers.inRack(other, ids));
         if (crowding != 0) {
             return crowding > 0;
         }
         int[] replicas = held(state.resource());
         return (long) replicas[a] * brokers.capacity(b) > (long) replicas[b] * brokers.capacity(a);
-    }
-
-    private long inRackOf(PartitionState state, int id) {
-        return Arrays.stream(state.replicas())
-                .filter(other -> transitions.brokers().isSameRack(id, other))
-                .count();
     }
 
     private int[] held(Resource resource) {
