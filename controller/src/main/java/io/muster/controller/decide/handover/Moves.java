@@ -142,9 +142,7 @@ public final class Moves {
         boolean allReady = (s.addingMask() & ~s.readyMask()) == 0;
         if (!s.isMoving() || !allReady || waitsForCopies(s)) {
             transitions.put(s);
-        } else if (grants.isParked(s)) {
-            transitions.put(finish(s));
-        } else if (s.leader() == NONE) {
+        } else if (s.leader() == NONE && !grants.isParked(s)) {
             int next = transitions.elections().successor(s, NONE);
             transitions.put(
                     next == NONE ? s : finish(grants.give(s, s.edit(), next).build()));
