@@ -326,6 +326,12 @@ public final class BrokerIndex {
         return others.stream().filter(other -> isSameRack(id, other)).count();
     }
 
+    /** True if a move to {@code wanted} puts more replicas into one rack than any rack has now. */
+    public boolean crowdsRack(PartitionState state, List<Integer> wanted) {
+        List<Integer> held = IntStream.of(state.replicas()).boxed().toList();
+        return wanted.stream().anyMatch(id -> held.stream().allMatch(own -> inRack(id, wanted) > inRack(own, held)));
+    }
+
     int rackCount() {
         return rackCount;
     }

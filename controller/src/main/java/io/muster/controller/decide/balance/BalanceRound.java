@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.PrimitiveIterator;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -120,15 +121,12 @@ final class BalanceRound implements ClusterPlan.Proposals {
     }
 
     private void meetAllNeeds() {
-        followAnchors(this::isLeftBehind);
+        followAnchors(this::isLeftBehind, false);
         repair();
         evacuate();
-        followAnchors(state -> true);
-        int before = transitions.size();
+        followAnchors(state -> true, false);
         withinThrottle(this::rebalance);
-        if (transitions.size() > before) {
-            followAnchors(state -> true);
-        }
+        followAnchors(state -> true, true); // only now is it known which anchors stay in a crowded rack
     }
 
     private void withinThrottle(Runnable optional) {
@@ -192,18 +190,20 @@ final class BalanceRound implements ClusterPlan.Proposals {
     }
 
     /** Co-located partitions meet all their needs here, each with its own priority. */
-    private void followAnchors(Predicate<PartitionState> isSelected) {
+    private void followAnchors(Predicate<PartitionState> isSelected, boolean mayCrowdRack) {
         for (Resource resource : image.resourceIndex().colocated()) {
             for (int p = 0; p < resource.partitions() && !transitions.isFull(); p++) {
                 PartitionState state = transitions.now(resource.slotOf(p));
-                if (!isSelected.test(state)) {
+                if (!isSelected.test(state) || transitions.anchor(state) == null) {
                     continue;
                 }
                 Need need = needs.of(Purpose.COLOCATION, state);
                 if (need != null && need.canProceed()) {
+                    List<Integer> wanted = needs.colocatedReplicas(state);
                     budget.planFor(MovePriority.of(state, brokers));
-                    followed += transitions.moves().follow(budget, state, needs.colocatedReplicas(state)) ? 1 : 0;
-                } else if (transitions.anchor(state) != null) {
+                    boolean mayMove = mayCrowdRack || !brokers.crowdsRack(state, wanted);
+                    followed += mayMove && transitions.moves().follow(budget, state, wanted) ? 1 : 0;
+                } else {
                     budget.planFor(MovePriority.BALANCE);
                     returns.start(state, budget);
                 }
@@ -332,9 +332,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
     }
 
     List<Record> records() {
-        List<Record> records = new ArrayList<>(transitions.records());
-        records.addAll(cleared);
-        return records;
+        return Stream.concat(transitions.records().stream(), cleared.stream()).toList();
     }
 
     Cause cause() {

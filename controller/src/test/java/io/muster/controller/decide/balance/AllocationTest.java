@@ -1,5 +1,6 @@
 package io.muster.controller.decide.balance;
 
+import io.muster.controller.placement.FinalReplicas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.config.Settings;
@@ -139,6 +140,26 @@ class AllocationTest {
         IntStream.range(0, 24)
                 .forEach(p -> assertThat(decider.partition("index", p).leader())
                         .isEqualTo(decider.partition("orders", p).leader()));
+    }
+
+    @Test
+    void aColocatedPartitionDoesNotFollowIntoARackThatItsAnchorIsAboutToLeave() {
+        join("a", "a");
+        create("orders", 12, 2, "");
+        pauseBalance();
+        join("b", "b");
+        create("index", 12, 2, "");
+        assertTwoRacks("index");
+        decider.advance(3_600_000);
+
+        alter("index", request -> request.setColocateWith("orders"));
+        decider.balance();
+
+        assertThat(decider.partitions())
+                .allSatisfy(state -> assertThat(Arrays.stream(FinalReplicas.of(state))
+                                .mapToObj(id -> decider.broker(id).rack()))
+                        .as("%s", state)
+                        .containsExactlyInAnyOrder("a", "b"));
     }
 
     @Test

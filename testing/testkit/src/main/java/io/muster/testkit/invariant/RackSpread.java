@@ -23,18 +23,14 @@ public final class RackSpread {
     public static boolean isWorsened(Applied applied, PartitionState before, PartitionState after) {
         MetadataImage image = applied.after();
         boolean isAnyFull = hosts(applied.before(), after).anyMatch(id -> ReplicaLimits.wasFull(applied, id));
+        PartitionState anchor = Colocation.anchor(image, after);
+        boolean sharesAnchor =
+                anchor != null && Arrays.stream(FinalReplicas.of(after)).allMatch(anchor::keeps);
         return !isAnyFull
-                && !sharesAnchor(applied.before(), after)
-                && !sharesAnchor(image, after)
+                && !sharesAnchor
                 && crowd(image, after) > crowd(image, before)
                 && isCrowded(applied.before(), after)
                 && isCrowded(image, after);
-    }
-
-    /** One round may first follow an anchor, and then move that anchor. */
-    private static boolean sharesAnchor(MetadataImage image, PartitionState state) {
-        PartitionState anchor = Colocation.anchor(image, state);
-        return anchor != null && Arrays.stream(FinalReplicas.of(state)).allMatch(anchor::keeps);
     }
 
     /** A partition of a converged cluster that could be spread over more racks. Co-located ones are checked by their anchors. */
