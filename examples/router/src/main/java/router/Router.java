@@ -3,7 +3,9 @@ package router;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.muster.client.MusterClient;
+import io.muster.error.MusterException;
 import io.muster.routes.Leader;
+import io.muster.routes.NotExecutedException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -14,7 +16,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.Executors;
 
 /**
@@ -43,50 +44,39 @@ public final class Router {
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
-            long end = System.nanoTime() + PATIENCE.toNanos();
-            Optional<HttpResponse<byte[]>> answer = Optional.empty();
-            while (answer.isEmpty() && System.nanoTime() < end) {
-                answer = forward(exchange.getRequestMethod(), exchange.getRequestURI(), body);
-                Thread.sleep(answer.isEmpty() ? 20 : 0);
+            String key = exchange.getRequestURI().getPath();
+            try {
+                HttpResponse<byte[]> response = cluster.callLeader(
+                        RESOURCE, key, PATIENCE, (leader, partition) -> forward(leader, exchange, body));
+                exchange.sendResponseHeaders(response.statusCode(), response.body().length);
+                exchange.getResponseBody().write(response.body());
+            } catch (MusterException e) {
+                exchange.sendResponseHeaders(503, -1);
             }
-            byte[] content = answer.map(HttpResponse::body).orElse(new byte[0]);
-            exchange.sendResponseHeaders(answer.map(HttpResponse::statusCode).orElse(503), content.length);
-            exchange.getResponseBody().write(content);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /**
-     * Sends the request to the leader of its partition.
-     *
-     * @return empty if there is none now and the request may be sent again
-     * @throws IOException if a PUT has got no answer: it may still be carried out, even after a later one
-     */
-    private Optional<HttpResponse<byte[]>> forward(String method, URI uri, byte[] body)
+    /** @throws IOException if a PUT got no response: it may still be executed, even after a later one */
+    private HttpResponse<byte[]> forward(Leader leader, HttpExchange exchange, byte[] body)
             throws IOException, InterruptedException {
-        Optional<Leader> leader = leaderOf(uri.getPath());
-        if (leader.isEmpty()) {
-            return Optional.empty();
-        }
         HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + leader.get().endpoints().get("http") + uri))
-                .method(method, BodyPublishers.ofByteArray(body))
+                        URI.create("http://" + leader.endpoints().get("http") + exchange.getRequestURI()))
+                .method(exchange.getRequestMethod(), BodyPublishers.ofByteArray(body))
                 .timeout(Duration.ofSeconds(2))
                 .build();
         try {
-            return Optional.of(http.send(request, BodyHandlers.ofByteArray()))
-                    .filter(answer -> answer.statusCode() != 307 && answer.statusCode() != 503); // no longer the leader
+            HttpResponse<byte[]> response = http.send(request, BodyHandlers.ofByteArray());
+            if (response.statusCode() == 307 || response.statusCode() == 503) {
+                throw new NotExecutedException("it does not serve the partition");
+            }
+            return response;
         } catch (IOException e) {
-            if (method.equals("GET") || e instanceof ConnectException) {
-                return Optional.empty();
+            if (request.method().equals("GET") || e instanceof ConnectException) {
+                throw new NotExecutedException(e.toString());
             }
             throw e;
         }
-    }
-
-    /** Reads memory, and never waits. */
-    private Optional<Leader> leaderOf(String name) {
-        return cluster.leaderOf(RESOURCE, cluster.routes().partitionOf(RESOURCE, name));
     }
 }

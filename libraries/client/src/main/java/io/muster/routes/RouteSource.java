@@ -1,5 +1,6 @@
 package io.muster.routes;
 
+import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,20 @@ public interface RouteSource {
      * @return false if the timeout expired, or this was closed
      */
     boolean awaitOffset(long offset, Duration timeout) throws InterruptedException;
+
+    /**
+     * Sends a request to the leader of the {@linkplain Routes#partitionOf(String, String) key's partition}, over any transport. Waits while
+     * there is no such resource or no leader. If {@code call} throws {@link NotExecutedException}, it is repeated when the leader changes, or
+     * after a backoff of at most 200 ms. Any other exception ends the request, because it may have been executed.
+     *
+     * @param timeout limits the waits and retries; it does not interrupt {@code call}. Zero or less allows one attempt
+     * @return the result of {@code call}
+     * @throws io.muster.error.MusterException UNAVAILABLE if the timeout expired; the request was not executed
+     */
+    default <T extends @Nullable Object, E extends Exception> T callLeader(String resource, String key, Duration timeout, LeaderCall<T, E> call)
+            throws E, InterruptedException {
+        return new RoutedRequest(this, resource, key).send(timeout, call);
+    }
 
     /**
      * Notifies {@code listener} of changes, until the returned watch or this source is closed. Each listener has a dedicated thread, so a slow
