@@ -6,7 +6,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 
-/** Messages as the page sends and reads them: protobuf's JSON, on one line. Stateless. */
+/** Messages as the page sends and reads them: protobuf's JSON, on one line and without secrets. Stateless. */
 final class PageJson {
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().alwaysPrintFieldsWithNoPresence().omittingInsignificantWhitespace();
@@ -15,7 +15,7 @@ final class PageJson {
 
     static String of(Message message) {
         try {
-            return PRINTER.print(message);
+            return PRINTER.print(Redaction.of(message));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(e);
         }

@@ -27,6 +27,13 @@ class ApplicationTextTest {
     }
 
     @Test
+    void hasNoSecretEvenIfTheLimitCutsItsUrl() {
+        assertThat(ApplicationText.line("no driver for jdbc:x://db?password=s3c")).doesNotContain("s3c");
+        assertThat(ApplicationText.line("x".repeat(280) + " pg://app:s3c" + "y".repeat(50) + "@db"))
+                .endsWith(" pg://REDACTED@db");
+    }
+
+    @Test
     void hasNoHalvesOfCharacters() {
         assertThat(ApplicationText.line("a\ud83dz")).isEqualTo("a z");
         for (int before = 290; before <= 300; before++) {

@@ -1,5 +1,6 @@
 package io.muster.cli.command.status;
 
+import io.muster.text.Secrets;
 import io.muster.cli.command.HistoryPrinter;
 import io.muster.cli.output.Json;
 import io.muster.client.Answers;
@@ -20,20 +21,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /** A zip file about a cluster. It is needed when the cluster is sick, so a part that fails is noted and left out. Not thread-safe. */
 final class DebugBundle {
     private static final int CHANGES = 10_000;
-    /** From such a word to the end of the line, however the value is quoted. The end of a JSON string stays. */
-    private static final Pattern SECRET = Pattern.compile(
-            "(?im)(\\bbearer |--(?:password|secret|token) |(?:passw|pwd|secret|token|credential|authorization|(?:api|access|private).?key)"
-                    + "[\\w.-]{0,40} ?(?:=|\\\\u003d|: )).*?(?=\",?$|$)");
-
-    private static final Pattern USER_OF_URL = Pattern.compile("(://)[^\\s/\"]+(?=@)");
-
     private final ZipOutputStream zip;
     private final List<String> missing = new ArrayList<>();
 
@@ -108,8 +101,7 @@ final class DebugBundle {
     }
 
     private void add(String name, String text) throws IOException {
-        String withoutUsers = USER_OF_URL.matcher(text).replaceAll("$1REDACTED");
         zip.putNextEntry(new ZipEntry(name));
-        zip.write(SECRET.matcher(withoutUsers).replaceAll("$1REDACTED").getBytes(StandardCharsets.UTF_8));
+        zip.write(Secrets.redactLines(text).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.resource;
 
+import io.muster.text.Secrets;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -300,8 +300,9 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
     private static String words(Map<String, String> labels) {
         return labels.isEmpty()
                 ? "none"
-                : Sentences.labels(new TreeMap<>(labels)
-                        .entrySet().stream().map(Object::toString).collect(Collectors.joining(",")));
+                : Sentences.labels(Secrets.redact(labels).entrySet().stream()
+                        .map(Object::toString)
+                        .collect(Collectors.joining(",")));
     }
 
     private MusterException refused(ErrorCode code, String why) {

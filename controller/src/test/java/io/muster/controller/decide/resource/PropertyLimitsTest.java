@@ -64,4 +64,12 @@ class PropertyLimitsTest {
         assertThat(set("m", "2").getMessage()).endsWith("properties m=2 instead of m=1 (2 more unchanged)");
         assertThat(set("a", "y".repeat(5_000)).getMessage()).hasSizeLessThan(700);
     }
+
+    @Test
+    void theSentenceHasNoPassword() {
+        create(Map.of("db.password", "old one"));
+
+        assertThat(set("db.password", "new one").getMessage())
+                .endsWith("properties db.password=REDACTED instead of db.password=REDACTED");
+    }
 }
