@@ -237,13 +237,13 @@ groups:
           description: "The partitions that it should lead are not served. After five minutes, another broker is tried."
           runbook: docs/runbooks/MusterPartitionsWaiting.md
       - alert: MusterCallbacksFail
-        expr: muster_agent_partitions_failing > 0
+        expr: muster_agent_partitions_failing > 0 or muster_agent_jobs_failing > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} partitions on {{ $labels.instance }} fail to prepare or to lead"
-          description: "Application callbacks throw exceptions. They are retried with backoff."
+          summary: "{{ $value }} partitions on {{ $labels.instance }} fail to prepare, to lead or to run their job"
+          description: "Application callbacks throw exceptions. They are retried."
           runbook: docs/runbooks/MusterCallbacksFail.md
 
   - name: muster-certificates

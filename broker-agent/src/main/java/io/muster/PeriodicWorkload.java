@@ -5,6 +5,7 @@ import io.muster.agent.Ownership;
 import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.agent.core.OwnershipHandle;
+import io.muster.agent.work.ApplicationFailure;
 import io.muster.logging.SafeLogger;
 import java.time.Duration;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** See {@link Workloads#periodic}. Thread-safe. */
 final class PeriodicWorkload implements Workload {
@@ -54,12 +56,20 @@ final class PeriodicWorkload implements Workload {
                 job.run(ownership);
                 return true;
             });
+            report(ownership, null);
         } catch (Throwable e) { // an Error too: the scheduler would silently end the schedule
             if (!(e instanceof NotOwnerException) || ownership.isValid()) {
                 LOG.warn("The periodic job of {} failed; it runs again after its pause", ownership.partition(), e);
+                report(ownership, ApplicationFailure.of(e).toString());
             }
         } finally {
             running.remove(ownership.partition());
+        }
+    }
+
+    private static void report(Ownership ownership, @Nullable String failure) {
+        if (ownership instanceof OwnershipHandle handle) {
+            handle.jobEnded(failure);
         }
     }
 

@@ -43,7 +43,7 @@ record NodeClients(NodeConfig config, StorageDirectory storage, SeverableChannel
                 marks,
                 channels,
                 voter == null ? FeedChoice.OTHERS : voter::feed);
-        agentMetrics.bind(made::status);
+        agentMetrics.bind(made::status, made::failingJobs);
         return made;
     }
 

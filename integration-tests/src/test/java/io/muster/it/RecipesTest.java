@@ -3,6 +3,7 @@ package io.muster.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.muster.Workloads;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
 import io.muster.it.compat.Cli;
@@ -10,23 +11,37 @@ import io.muster.it.compat.Javac;
 import io.muster.it.compat.Nodes;
 import io.muster.it.jvm.JvmNode;
 import io.muster.metadata.storage.FileTree;
+import io.muster.testkit.FakeOwnership;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Runs "Claim by rename" and "If epochs restart" with the code and the command from docs/recipes.md. */
+/** Runs "Claim by rename", "If epochs restart" and "A daily job" with the code and the command from docs/recipes.md. */
 class RecipesTest {
     private static final Path PAGE = Path.of("..", "docs", "recipes.md");
 
@@ -94,6 +109,67 @@ class RecipesTest {
         }
     }
 
+    @Test
+    void aDailyJobRunsOnceADayAcrossOwnersAndAgainAfterAFailure() throws Exception {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setURL("jdbc:h2:mem:daily");
+        AtomicReference<LocalDate> today = new AtomicReference<>(LocalDate.of(2030, 1, 1));
+        List<Long> epochs = new ArrayList<>();
+        Workloads.Job job = ownership -> {
+            epochs.add(ownership.epoch());
+            if (ownership.epoch() == 1) {
+                throw new IOException("the mail server is down");
+            }
+        };
+        try (URLClassLoader recipes = compileRecipes();
+                Connection connection = database.getConnection();
+                Statement schema = connection.createStatement()) {
+            schema.execute(fromPage("(CREATE TABLE job_run .*)"));
+            Method oncePerDay = recipes.loadClass("Recipes")
+                    .getDeclaredMethod("oncePerDay", DataSource.class, Supplier.class, Workloads.Job.class);
+            Supplier<LocalDate> calendar = today::get;
+            Workloads.Job daily = (Workloads.Job)
+                    Objects.requireNonNull(ReflectionSupport.invokeMethod(oncePerDay, null, database, calendar, job));
+
+            assertThatThrownBy(() -> daily.run(FakeOwnership.of("invoices", 0, 1)))
+                    .isInstanceOf(IOException.class);
+            daily.run(FakeOwnership.of("invoices", 0, 2));
+            daily.run(FakeOwnership.of("invoices", 0, 3));
+            daily.run(FakeOwnership.of("reminders", 0, 4));
+            today.set(LocalDate.of(2030, 1, 2));
+            daily.run(FakeOwnership.of("invoices", 0, 5));
+        }
+
+        assertThat(epochs).containsExactly(1L, 2L, 4L, 5L);
+    }
+
+    @Test
+    void aJobThatKeepsFailingIsAWarningThatMovesNothing() throws Exception {
+        AtomicBoolean isDown = new AtomicBoolean(true);
+        Set<Long> epochs = ConcurrentHashMap.newKeySet();
+        ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+        Workload workload = Workloads.periodic(scheduler, Duration.ofMillis(200), ownership -> {
+            epochs.add(ownership.epoch());
+            if (isDown.get()) {
+                throw new IOException("smtp://app:s3c@mail is down");
+            }
+        });
+        try (Nodes nodes = Nodes.prepare(dir, 1, 0, id -> workload, Map.of()).startAll()) {
+            nodes.awaitUnfenced(1);
+            nodes.create("invoices", 1, 1);
+            nodes.awaitThat(
+                    "health shows the job",
+                    () -> nodes.run("health").out().contains("invoices/0: java.io.IOException: smtp://REDACTED@mail"));
+            assertThat(nodes.run("brokers", "describe", "1").out()).contains("FailingJob");
+
+            isDown.set(false);
+            nodes.awaitThat("the warning ends", () -> !nodes.run("health").out().contains("periodic job"));
+            assertThat(epochs).hasSize(1);
+        } finally {
+            scheduler.shutdownNow();
+        }
+    }
+
     private static void recover(JvmNode node, long generation) throws IOException {
         node.stop();
         String command = fromPage("muster (quorum recover .*)");
@@ -104,7 +180,8 @@ class RecipesTest {
     private URLClassLoader compileRecipes() throws IOException {
         Path source = Files.writeString(
                 dir.resolve("Recipes.java"),
-                "import io.muster.agent.*; import java.io.*; import java.nio.file.*; class Recipes {"
+                "import io.muster.agent.*; import java.io.*; import java.nio.file.*; import io.muster.*; import java.sql.*;"
+                        + " import java.time.*; import java.util.function.*; import javax.sql.*; class Recipes {"
                         + fromPage("(?s)```java\n(static .*?)```") + "}");
         return Javac.compile(
                 source, System.getProperty("java.class.path"), Files.createDirectory(dir.resolve("classes")));

@@ -81,6 +81,9 @@ public final class OwnershipHandle implements Ownership {
 
         /** A guarded action has begun, and the ownership is not watched yet. */
         void acts(OwnershipHandle ownership);
+
+        /** See {@link OwnershipHandle#jobEnded}. */
+        void jobEnded(OwnershipHandle ownership, @Nullable String failure);
     }
 
     OwnershipHandle(Partition partition, long epoch, Tenure tenure, Host host) {
@@ -226,6 +229,11 @@ public final class OwnershipHandle implements Ownership {
         if (isFirst) {
             host.reportsLoad(this);
         }
+    }
+
+    /** A run of its periodic job has ended; {@code failure} is null if it succeeded. */
+    public void jobEnded(@Nullable String failure) {
+        host.jobEnded(this, failure);
     }
 
     /** What the application has said last; not a number if nothing. */

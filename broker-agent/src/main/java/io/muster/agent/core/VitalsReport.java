@@ -8,7 +8,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** Reports this broker's lapses, overlaps, give-ups and data directory when they change. Not thread-safe, except for {@link #dataChecked}. */
+/**
+ * Reports this broker's lapses, overlaps, give-ups, failing jobs and data directory when they change. Not thread-safe, except for
+ * {@link #dataChecked} and {@link #jobs}.
+ */
 final class VitalsReport {
     private static final long LAPSE_WINDOW_NS = Duration.ofMinutes(5).toNanos();
     private static final long OVERLAP_WINDOW_NS = Duration.ofHours(24).toNanos();
@@ -18,6 +21,7 @@ final class VitalsReport {
     private final Deque<Long> lapsesNs = new ArrayDeque<>();
     private final Deque<Long> overlapsNs = new ArrayDeque<>();
     private final Deque<Long> giveUpsNs = new ArrayDeque<>();
+    private final FailingJobs jobs = new FailingJobs();
     private String lastGiveUp = "";
     private volatile BrokerVitals space = BrokerVitals.getDefaultInstance();
     private @Nullable BrokerVitals sent;
@@ -38,6 +42,10 @@ final class VitalsReport {
         }
     }
 
+    FailingJobs jobs() {
+        return jobs;
+    }
+
     String dataProblem() {
         return space.getDataProblem();
     }
@@ -55,7 +63,7 @@ final class VitalsReport {
     }
 
     void fill(StatusUpdate.Builder update, long nowNs) {
-        BrokerVitals vitals = space.toBuilder()
+        BrokerVitals vitals = jobs.addTo(space.toBuilder())
                 .setRecentLapses(countSince(lapsesNs, nowNs - LAPSE_WINDOW_NS))
                 .setRecentOverlaps(countSince(overlapsNs, nowNs - OVERLAP_WINDOW_NS))
                 .setRecentGiveUps(countSince(giveUpsNs, nowNs - GIVE_UP_WINDOW_NS))

@@ -115,8 +115,11 @@ public final class AgentMetrics implements AgentListener, CallbackListener {
         return Timer.builder(name).description(description).serviceLevelObjectives(BUCKETS);
     }
 
-    /** Registers the gauges that read {@code status}. */
-    public void bind(Supplier<AgentStatus> status) {
+    /** Registers the gauges. */
+    public void bind(Supplier<AgentStatus> status, Supplier<Number> failingJobs) {
+        Gauge.builder("muster.agent.jobs.failing", failingJobs)
+                .description("Led partitions whose periodic job has failed at least three times in a row.")
+                .register(registry);
         for (AgentState state : AgentState.values()) {
             Gauge.builder("muster.agent.state", () -> status.get().state() == state ? 1 : 0)
                     .description("1 for the agent's current state, 0 for the others.")

@@ -336,6 +336,11 @@ public final class Agent implements AutoCloseable {
         core.dataChecked(freeBytes, totalBytes, problem);
     }
 
+    /** The partitions whose periodic job keeps failing. */
+    public int failingJobs() {
+        return core.failingJobs();
+    }
+
     /** See {@link io.muster.Muster#failReplica}. */
     public void failReplica(Partition partition, boolean dataLost, String reason) {
         core.failReplica(partition, dataLost, reason, CLOCK.getAsLong());

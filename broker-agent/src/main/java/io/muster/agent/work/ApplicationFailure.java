@@ -26,7 +26,7 @@ public final class ApplicationFailure extends Exception {
     }
 
     /** A copy of {@code thrown}; a {@link RetryLater} stays one. */
-    static Throwable of(Throwable thrown) {
+    public static Throwable of(Throwable thrown) {
         try {
             if (thrown instanceof RetryLater request) {
                 return new RetryLater(request.pause(), ApplicationText.line(request.getMessage()));

@@ -28,7 +28,8 @@ class ApplicationTextTest {
 
     @Test
     void hasNoSecretEvenIfTheLimitCutsItsUrl() {
-        assertThat(ApplicationText.line("no driver for jdbc:x://db?password=s3c")).doesNotContain("s3c");
+        assertThat(ApplicationText.line("no driver for jdbc:x://db?password=s3c"))
+                .doesNotContain("s3c");
         assertThat(ApplicationText.line("x".repeat(280) + " pg://app:s3c" + "y".repeat(50) + "@db"))
                 .endsWith(" pg://REDACTED@db");
     }

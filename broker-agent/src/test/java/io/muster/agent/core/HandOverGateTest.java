@@ -16,6 +16,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,9 @@ class HandOverGateTest {
 
                 @Override
                 public void acts(OwnershipHandle ownership) {}
+
+                @Override
+                public void jobEnded(OwnershipHandle ownership, @Nullable String failure) {}
             });
 
     private boolean agrees() {

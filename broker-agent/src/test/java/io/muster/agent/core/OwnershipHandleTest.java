@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class OwnershipHandleTest {
@@ -33,6 +34,9 @@ class OwnershipHandleTest {
         return new OwnershipHandle(PARTITION, 42, new Tenure(clock::get, under, 0), new OwnershipHandle.Host() {
             @Override
             public void acts(OwnershipHandle acting) {}
+
+            @Override
+            public void jobEnded(OwnershipHandle ownership, @Nullable String failure) {}
 
             @Override
             public int nodeId() {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -264,6 +265,28 @@ class StatusReportsTest {
 
         rig.returnAll();
         assertThat(reported().values()).noneMatch(ReplicaUpdate::getLacksCopy);
+    }
+
+    @Test
+    void aJobIsReportedFromItsThirdFailureInARowUntilItSucceedsOrItsOwnershipEnds() {
+        OwnershipHandle job =
+                (OwnershipHandle) rig.leading(1, ME).core.ownerships().get(0);
+        Stream.of("down", "down", null, "down", "down").forEach(job::jobEnded);
+        assertThat(rig.core.failingJobs()).isZero();
+
+        job.jobEnded("no driver for jdbc:x://db?password=s3c\nforged");
+        assertThat(vitals().getFailingJobs()).isOne();
+        assertThat(vitals().getJobFailure()).isEqualTo("orders/0: no driver for jdbc:x://db?password=REDACTED forged");
+        assertThat(job.isValid()).isTrue();
+        assertThat(rig.heartbeat().getUnhealthyReason()).isEmpty();
+
+        job.jobEnded(null);
+        assertThat(vitals().getFailingJobs()).isZero();
+
+        Stream.of("down", "down", "down", "down").forEach(job::jobEnded);
+        assertThat(rig.core.failingJobs()).isOne();
+        job.close();
+        assertThat(rig.core.failingJobs()).isZero();
     }
 
     @Test

@@ -16,10 +16,12 @@ class PageJsonTest {
                 .setName("tokens")
                 .setPartitions(3)
                 .putAllProperties(Map.of("db.password", "s3 c", "retention", "7d"));
-        String json = PageJson.of(ListResourcesReply.newBuilder().addResources(resource).build());
+        String json = PageJson.of(
+                ListResourcesReply.newBuilder().addResources(resource).build());
 
         assertThat(PageJson.read(json, ListResourcesReply.newBuilder()).getResourcesList())
-                .containsExactly(resource.putProperties("db.password", "REDACTED").build());
+                .containsExactly(
+                        resource.putProperties("db.password", "REDACTED").build());
     }
 
     @Test

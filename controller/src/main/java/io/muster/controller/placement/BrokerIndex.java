@@ -1,6 +1,5 @@
 package io.muster.controller.placement;
 
-import java.util.List;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
 import io.muster.metadata.image.BrokerWork;
@@ -11,6 +10,7 @@ import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;

@@ -1,10 +1,10 @@
 package io.muster.routes;
 
-import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Provides the routes of a cluster and tracks their changes. Lookups are served from memory, without remote calls. Thread-safe. */
 public interface RouteSource {
@@ -33,8 +33,8 @@ public interface RouteSource {
      * @return the result of {@code call}
      * @throws io.muster.error.MusterException UNAVAILABLE if the timeout expired; the request was not executed
      */
-    default <T extends @Nullable Object, E extends Exception> T callLeader(String resource, String key, Duration timeout, LeaderCall<T, E> call)
-            throws E, InterruptedException {
+    default <T extends @Nullable Object, E extends Exception> T callLeader(
+            String resource, String key, Duration timeout, LeaderCall<T, E> call) throws E, InterruptedException {
         return new RoutedRequest(this, resource, key).send(timeout, call);
     }
 

@@ -1,6 +1,5 @@
 package io.muster.routes;
 
-import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import io.muster.error.MusterException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -138,8 +138,8 @@ class CallLeaderTest {
         View[] views = new View[100];
         Arrays.setAll(views, offset -> new View(offset, 12, 1));
 
-        assertThatThrownBy(() ->
-                        source(views).callLeader("orders", "key", Duration.ofMillis(70), this::refuseOnBrokerOne))
+        assertThatThrownBy(
+                        () -> source(views).callLeader("orders", "key", Duration.ofMillis(70), this::refuseOnBrokerOne))
                 .isInstanceOf(MusterException.class);
         assertThat(called).hasSizeBetween(1, 4);
     }

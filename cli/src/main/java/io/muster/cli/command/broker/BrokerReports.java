@@ -45,6 +45,7 @@ public final class BrokerReports {
         boolean isCurrent = status.hasVitals() && status.getUp();
         facts.add("Failing", isCurrent || status.getFailingReplicas() > 0 ? status.getFailingReplicas() : "")
                 .add("Stuck", isCurrent || status.getStuckReplicas() > 0 ? status.getStuckReplicas() : "")
+                .add("FailingJob", isCurrent ? status.getVitals().getJobFailure() : "")
                 .add("Lapses", status.hasVitals() ? status.getVitals().getRecentLapses() + " in 5 minutes" : "")
                 .add("Overlaps", status.hasVitals() ? status.getVitals().getRecentOverlaps() + " in 24 hours" : "")
                 .add("DataFree", dataFree(broker));

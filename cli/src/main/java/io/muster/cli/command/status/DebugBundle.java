@@ -1,6 +1,5 @@
 package io.muster.cli.command.status;
 
-import io.muster.text.Secrets;
 import io.muster.cli.command.HistoryPrinter;
 import io.muster.cli.output.Json;
 import io.muster.client.Answers;
@@ -13,6 +12,7 @@ import io.muster.rpc.v1.NodeDump;
 import io.muster.rpc.v1.NodeStatus;
 import io.muster.rpc.v1.ReadHistoryRequest;
 import io.muster.rpc.v1.StatusReport;
+import io.muster.text.Secrets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,6 +1,5 @@
 package io.muster.controller.decide.balance;
 
-import java.util.List;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.decide.need.Need;
 import io.muster.controller.placement.BrokerIndex;
@@ -9,6 +8,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.stream.IntStream;

@@ -1,6 +1,5 @@
 package io.muster.controller.decide.resource;
 
-import io.muster.text.Secrets;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
@@ -23,6 +22,7 @@ import io.muster.metadata.image.resource.ResourcePolicy;
 import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceReply;
+import io.muster.text.Secrets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.muster.controller.decide.balance;
 
-import io.muster.controller.placement.FinalReplicas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.config.Settings;
@@ -20,6 +19,7 @@ import io.muster.controller.forecast.Forecast;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.FinalReplicas;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.ReplicaId;

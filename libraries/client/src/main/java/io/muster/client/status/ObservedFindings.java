@@ -111,6 +111,7 @@ final class ObservedFindings {
                         "reported less than 10 % free space in the data directory.",
                         "MusterDiskFull"),
                 giveUps(cluster),
+                failingJobs(cluster),
                 refused(cluster.getRefusedBrokersList()));
     }
 
@@ -139,6 +140,24 @@ final class ObservedFindings {
                         "The controller rejected the registration of " + brokers + ". " + first.getReason(),
                         "muster brokers list",
                         "MusterBrokersRefused"));
+    }
+
+    private static Optional<Finding> failingJobs(ClusterStatus cluster) {
+        ToIntFunction<BrokerInfo> count =
+                broker -> broker.getObserved().getVitals().getFailingJobs();
+        List<BrokerInfo> brokers = cluster.getBrokersList().stream()
+                .filter(broker -> broker.getObserved().getUp() && count.applyAsInt(broker) > 0)
+                .toList();
+        int total = brokers.stream().mapToInt(count).sum();
+        return brokers.stream()
+                .findFirst()
+                .map(first -> finding(
+                        WARNING,
+                        (total == 1 ? "A periodic job has" : total + " periodic jobs have")
+                                + " failed at least three times in a row. Broker " + first.getId() + " runs "
+                                + first.getObserved().getVitals().getJobFailure(),
+                        "muster brokers describe " + first.getId(),
+                        "MusterCallbacksFail"));
     }
 
     private static Optional<Finding> giveUps(ClusterStatus cluster) {
