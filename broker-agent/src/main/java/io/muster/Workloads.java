@@ -7,8 +7,12 @@ import io.muster.agent.Preparation;
 import io.muster.agent.ReplicaView;
 import io.muster.agent.Workload;
 import io.muster.agent.work.Forwarding;
+import io.muster.agent.work.Restricted;
+import io.muster.metadata.image.broker.HandledResources;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -25,8 +29,8 @@ public final class Workloads {
     private Workloads() {}
 
     /**
-     * Dispatches to a workload by resource name. A partition of any other resource fails to start here, so another broker is tried; give the
-     * resource required tags that only the right brokers carry. The broker is unhealthy if one of the workloads is.
+     * Dispatches to a workload by resource name. The broker {@linkplain Muster.Builder#handles handles} only these resources, and is unhealthy
+     * if one of the workloads is.
      */
     public static Workload byResource(Map<String, Workload> workloads) {
         return new ByResource(workloads);
@@ -154,6 +158,11 @@ public final class Workloads {
         }
 
         @Override
+        public HandledResources handled() {
+            return Restricted.of(workload);
+        }
+
+        @Override
         public @Nullable Workload targetOf(Partition partition) {
             return workload;
         }
@@ -258,6 +267,11 @@ public final class Workloads {
         }
 
         @Override
+        public HandledResources handled() {
+            return HandledResources.only(workloads.keySet());
+        }
+
+        @Override
         public @Nullable Workload targetOf(Partition partition) {
             return workloads.get(partition.resource());
         }
@@ -279,8 +293,9 @@ public final class Workloads {
 
         @Override
         public String unhealthyReason() {
+            Set<Workload> asked = new HashSet<>();
             for (Map.Entry<String, Workload> each : workloads.entrySet()) {
-                String reason = each.getValue().unhealthyReason();
+                String reason = asked.add(each.getValue()) ? each.getValue().unhealthyReason() : null;
                 if (reason != null && !reason.isEmpty()) {
                     return each.getKey() + ": " + reason;
                 }

@@ -1,8 +1,10 @@
 package io.muster.node;
 
+import io.muster.agent.Workload;
 import io.muster.agent.core.AgentSettings;
 import io.muster.agent.core.LocalData;
 import io.muster.agent.core.UnfinishedLead;
+import io.muster.agent.work.Restricted;
 import io.muster.client.feed.FeedClient;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
@@ -19,7 +21,8 @@ final class NodeSettings {
             StorageDirectory storage,
             String incarnation,
             List<UnfinishedLead> diedLeading,
-            LocalData data) {
+            LocalData data,
+            Workload workload) {
         StorageIdentity identity = storage.identity();
         HostPort advertised = config.advertisedListener();
         List<String> servers =
@@ -33,6 +36,7 @@ final class NodeSettings {
                 .configured(config.settings())
                 .diedLeading(diedLeading)
                 .data(data)
+                .workload(Restricted.of(workload))
                 .logMemory(new StoredLogMemory(storage, FeedClient.othersThan(advertised.toString(), servers), data))
                 .version(NodeVersion.CURRENT)
                 .build();

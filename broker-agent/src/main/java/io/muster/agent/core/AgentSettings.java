@@ -2,6 +2,7 @@ package io.muster.agent.core;
 
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.net.HostPort;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.OptionalLong;
  * @param port port of this broker's gRPC listener, also the port that is probed for proof of death; open before the agent starts
  * @param rack failure domain; empty for none
  * @param applicationVersion the version of the application; empty for none
+ * @param workload the work that this process can run
  * @param tags labels that placement may ask for
  * @param capacity relative capacity in hundredths of a share
  * @param replicaLimit how many replicas this process has memory for; 0 for unknown
@@ -60,6 +62,7 @@ public record AgentSettings(
         int port,
         String rack,
         String applicationVersion,
+        HandledResources workload,
         Map<String, String> tags,
         int capacity,
         int replicaLimit,

@@ -4,6 +4,7 @@ import io.muster.config.BrokerKeys;
 import io.muster.config.NodeKeys;
 import io.muster.config.Settings;
 import io.muster.metadata.image.Generation;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.record.LogCodec;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ public final class AgentSettingsBuilder {
     private LocalData data = LocalData.UNKNOWN;
     private LogMemory logMemory = LogMemory.NONE;
     private int replicaLimit;
+    private HandledResources workload = HandledResources.ALL;
     private String version = "";
     private Settings settings = Settings.DEFAULTS;
 
@@ -84,6 +86,12 @@ public final class AgentSettingsBuilder {
         return this;
     }
 
+    /** The work that this process can run; all resources by default. */
+    public AgentSettingsBuilder workload(HandledResources value) {
+        workload = value;
+        return this;
+    }
+
     /** The version of this software, for people; empty unless called. */
     public AgentSettingsBuilder version(String value) {
         version = value;
@@ -110,6 +118,7 @@ public final class AgentSettingsBuilder {
                 port,
                 settings.find(BrokerKeys.RACK).orElse(""),
                 settings.find(BrokerKeys.VERSION).orElse(""),
+                workload,
                 settings.find(BrokerKeys.TAGS).orElse(Map.of()),
                 settings.get(BrokerKeys.CAPACITY),
                 settings.find(BrokerKeys.REPLICAS_MAX).orElse(replicaLimit),

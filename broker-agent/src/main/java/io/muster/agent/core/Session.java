@@ -1,6 +1,9 @@
 package io.muster.agent.core;
 
+import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.broker.BrokerLimits;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.Farewell;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeadReport;
@@ -8,6 +11,7 @@ import io.muster.rpc.v1.Register;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SessionUp;
 import io.muster.task.PauseDetector;
+import io.muster.text.OneLine;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -20,6 +24,8 @@ import java.util.random.RandomGenerator;
  * streams are ignored. Not thread-safe.
  */
 final class Session {
+    private static final SafeLogger LOG = SafeLogger.of(Session.class);
+
     /** Shortest pause between two heartbeats. Reports that come up meanwhile go into the next one. */
     private static final long GAP_NS = 5_000_000L;
     /** Most unanswered heartbeats that are remembered. A renewal for an older one would come too late anyway. */
@@ -162,7 +168,7 @@ final class Session {
     }
 
     private Registration record() {
-        return Registration.newBuilder()
+        Registration.Builder registration = Registration.newBuilder()
                 .setBrokerId(settings.nodeId())
                 .setIncarnation(settings.incarnation())
                 .setDirectoryId(settings.directoryId())
@@ -179,7 +185,18 @@ final class Session {
                 .setMaxFormatLevel(settings.maxFormatLevel())
                 .setVersion(settings.version())
                 .putAllEndpoints(endpoints)
-                .build();
+                .setWorkload(settings.workload().toRecord());
+        boolean fits = registration.build().getSerializedSize() <= BrokerLimits.REGISTRATION_BYTES_MAX
+                && settings.workload().names().stream().allMatch(OneLine::is);
+        if (!fits && !settings.workload().names().isEmpty()) {
+            LOG.warn(
+                    "Broker {} may be given any resource: the names of those that it handles exceed the {} bytes of a registration, or"
+                            + " have control characters. Use required tags instead.",
+                    settings.nodeId(),
+                    BrokerLimits.REGISTRATION_BYTES_MAX);
+            registration.setWorkload(HandledResources.ALL.toRecord());
+        }
+        return registration.build();
     }
 
     void registered(long heartbeatIntervalMs, long nowNs) {

@@ -1,6 +1,7 @@
 package io.muster.controller.observed;
 
 import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.Handlers;
 import io.muster.controller.placement.Owners;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.metadata.image.MetadataImage;
@@ -41,6 +42,7 @@ public final class Observation implements Evidence {
     private final long nowMs;
     private final Map<Integer, ObservedBroker> brokers = new ConcurrentHashMap<>();
     private @Nullable ServiceSets sets;
+    private @Nullable Handlers handlers;
 
     Observation(MetadataImage image, ObservedStatus source, long nowNs, long nowMs) {
         this.image = image;
@@ -75,7 +77,15 @@ public final class Observation implements Evidence {
         BrokerReport report = broker(id).report();
         return isResponding(id)
                 && (!report.reportsStatus() || partition.resource().id() < report.offset())
-                && !broker(id).deniesCopy(partition);
+                && !broker(id).deniesCopy(partition)
+                && handlers().handles(image.broker(id).orElseThrow(), partition.resource());
+    }
+
+    private synchronized Handlers handlers() {
+        if (handlers == null) {
+            handlers = new Handlers(image);
+        }
+        return handlers;
     }
 
     @Override

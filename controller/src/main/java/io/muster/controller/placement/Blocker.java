@@ -17,7 +17,9 @@ public enum Blocker {
     /** Its last ready replica has lost its disk, or its unflushed writes. */
     NO_READY_REPLICA,
     /** The brokers of its ready replicas are fenced. */
-    HOLDER_FENCED;
+    HOLDER_FENCED,
+    /** The processes that have its ready replicas cannot run it. */
+    HOLDER_CANNOT_RUN;
 
     /** Of a partition of {@code image}, or of its state in a decision against that image. */
     public static Blocker of(MetadataImage image, PartitionState state) {
@@ -30,13 +32,17 @@ public enum Blocker {
         if (state.leaderEpoch() == 0) {
             return NONE; // never led, so never written
         }
+        Blocker blocker = state.readyCount() == 0 ? NO_READY_REPLICA : HOLDER_FENCED;
         for (int i = 0; i < state.replicaCount(); i++) {
             int id = state.replica(i);
             if (state.isReady(id) && runs(image, id)) {
-                return NONE;
+                if (Handlers.handles(image, id, state.resource())) {
+                    return NONE;
+                }
+                blocker = HOLDER_CANNOT_RUN;
             }
         }
-        return state.readyCount() == 0 ? NO_READY_REPLICA : HOLDER_FENCED;
+        return blocker;
     }
 
     /** A partition that is {@link #UNCONFIRMED}, if there is one. Its data may be on any broker. */
@@ -100,6 +106,10 @@ public enum Blocker {
                                 : "");
             case NO_READY_REPLICA ->
                 withoutReadyReplica(state) + "choose the best copy with " + elect + " --to BROKER'";
+            case HOLDER_CANNOT_RUN ->
+                "only the brokers " + Arrays.toString(state.readyBrokers())
+                        + " may have its data, and none of them runs an application that handles it; start that there"
+                        + ", or accept data loss with " + elect + "'";
             case HOLDER_FENCED ->
                 (state.readyCount() == 1
                                 ? "only broker " + state.readyBrokers()[0]

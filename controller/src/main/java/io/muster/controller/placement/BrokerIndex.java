@@ -2,6 +2,7 @@ package io.muster.controller.placement;
 
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.BrokerWork;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -42,6 +43,7 @@ public final class BrokerIndex {
     private final BitSet liveWithRoom = new BitSet();
     private final RuleAnswers answers;
     private final VersionPreference versions;
+    private final Handlers handlers;
     /** By broker id, the broker that a running operation replaces it with. */
     private final Map<Integer, Integer> successors = new HashMap<>();
 
@@ -74,6 +76,7 @@ public final class BrokerIndex {
         }
         answers = new RuleAnswers(rules, this);
         versions = new VersionPreference(image, this);
+        handlers = new Handlers(image);
         int count = image.brokerCount();
         brokers = new Broker[count];
         ids = new int[count];
@@ -185,7 +188,14 @@ public final class BrokerIndex {
         }
         return rules.answer(
                 Question.RECEIVE,
-                new BrokerStanding(brokers[b], BrokerUse.OPEN, live[b], false, false, resource.requiredTags()));
+                new BrokerStanding(
+                        brokers[b],
+                        BrokerUse.OPEN,
+                        live[b],
+                        false,
+                        false,
+                        handles(b, resource),
+                        resource.requiredTags()));
     }
 
     /** True if the broker is live and is to give up all its replicas. */
@@ -227,13 +237,39 @@ public final class BrokerIndex {
         }
     }
 
-    BrokerStanding standing(int index, Map<String, String> requiredTags, boolean hasPlace, boolean isFull) {
-        return new BrokerStanding(brokers[index], uses[index], live[index], hasPlace, isFull, requiredTags);
+    BrokerStanding standing(
+            int index, Map<String, String> requiredTags, boolean hasPlace, boolean isFull, boolean handles) {
+        return new BrokerStanding(brokers[index], uses[index], live[index], hasPlace, isFull, handles, requiredTags);
+    }
+
+    public Handlers handlers() {
+        return handlers;
+    }
+
+    /** True if the broker's process can run the resource. */
+    public boolean handles(int index, Resource resource) {
+        return handlers.handles(brokers[index], resource);
+    }
+
+    /** True if the broker could {@link #mayHost} the resource if it handled it. */
+    public boolean mayHostIfHandled(int index, Resource resource) {
+        return answers.allow(Question.RECEIVE, index, resource.requiredTags(), false, isFull(index), true)
+                && answers.allow(Question.LEAD, index, resource.requiredTags(), false, isFull(index), true);
+    }
+
+    /** True if a durable partition's leader cannot have its data, and another replica may. A move would replace that one with an empty copy. */
+    public boolean hasLeaderWithoutData(PartitionState state) {
+        return handlers.isAnyRestricted()
+                && state.resource().stateKind() == StateKind.STATE_DURABLE
+                && state.leader() != PartitionState.NONE
+                && !handles(indexOf(state.leader()), state.resource())
+                && IntStream.of(state.replicas())
+                        .anyMatch(id -> !state.isAdding(id) && handles(indexOf(id), state.resource()));
     }
 
     /** Whether the rules allow the broker another replica of a resource that asks for these tags. */
     public boolean mayReceive(int index, Resource resource) {
-        return answers.allow(Question.RECEIVE, index, resource.requiredTags(), false);
+        return answers.allow(Question.RECEIVE, index, resource, false);
     }
 
     /** Whether the broker may receive a replica of the resource and lead it; false for -1. */
@@ -261,12 +297,14 @@ public final class BrokerIndex {
 
     /** True if only its replica limit keeps the broker from getting a replica of such a resource. */
     public boolean lacksOnlyRoom(int index, Resource resource) {
-        return isFull(index) && answers.allow(Question.RECEIVE, index, resource.requiredTags(), false, false);
+        return isFull(index)
+                && answers.allow(
+                        Question.RECEIVE, index, resource.requiredTags(), false, false, handles(index, resource));
     }
 
     /** Whether the rules allow that the broker is made the leader of a partition of such a resource. */
     public boolean mayLead(int index, Resource resource) {
-        return answers.allow(Question.LEAD, index, resource.requiredTags(), false);
+        return answers.allow(Question.LEAD, index, resource, false);
     }
 
     /** As {@link #mayLead(int, Resource)} of a partition by the broker's id; false for an unknown one. */
@@ -283,17 +321,17 @@ public final class BrokerIndex {
 
     /** Whether the rules say yes to a question that does not depend on what the broker holds. */
     boolean may(Question question, int index, Resource resource) {
-        return answers.allow(question, index, resource.requiredTags(), false);
+        return answers.allow(question, index, resource, false);
     }
 
     /** Whether the broker may give something away for the sake of evenness. */
     boolean mayGive(int index) {
-        return answers.allow(Question.GIVE, index, Map.of(), false);
+        return answers.allow(Question.GIVE, index);
     }
 
     /** Whether more partitions may prefer the broker as their leader. */
     boolean mayBePreferred(int index) {
-        return answers.allow(Question.BE_PREFERRED, index, Map.of(), false);
+        return answers.allow(Question.BE_PREFERRED, index);
     }
 
     /**
@@ -302,12 +340,13 @@ public final class BrokerIndex {
      * @param hasPlace it holds replicas of it, and has not been away for so long that others get them
      */
     boolean hasShare(int index, Resource resource, boolean hasPlace) {
-        return answers.allow(Question.HAVE_SHARE, index, resource.requiredTags(), hasPlace);
+        return answers.allow(Question.HAVE_SHARE, index, resource, hasPlace);
     }
 
     /** Why the rules say no, one clause; empty if they do not. */
     public String objection(Question question, int index, Resource resource) {
-        return rules.objection(question, standing(index, resource.requiredTags(), false, isFull(index)));
+        return rules.objection(
+                question, standing(index, resource.requiredTags(), false, isFull(index), handles(index, resource)));
     }
 
     int rack(int index) {

@@ -97,6 +97,24 @@ enum BrokerRule implements PlacementRule {
             return standing.requiredTags().isEmpty() || standing.broker().carries(standing.requiredTags());
         }
     },
+    /** A broker neither gets nor leads what its process cannot run. */
+    WORKLOAD {
+        @Override
+        public Answer answer(Question question, BrokerStanding standing) {
+            return standing.handles() ? Answer.YES : Answer.NO;
+        }
+
+        @Override
+        public String sentence(Question question, BrokerStanding standing) {
+            if (standing.handles()) {
+                return "handles this resource";
+            }
+            return standing.broker().workload().names().isEmpty()
+                    ? "runs no application"
+                    : "does not handle this resource";
+        }
+    },
+
     /** A broker at its replica limit gets no further replica. It keeps those that it has, and may lead them. */
     MEMORY {
         @Override

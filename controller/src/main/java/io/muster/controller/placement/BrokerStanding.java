@@ -2,6 +2,7 @@ package io.muster.controller.placement;
 
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.resource.Resource;
 import java.util.Map;
 
 /**
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param hasPlace it holds replicas of the resource, and has not been away for so long that others get them; told for
  *     {@link Question#HAVE_SHARE} only
  * @param isFull it has reached its replica limit, or will by this decision
+ * @param handles its process can run the resource; true for a question that concerns none
  * @param requiredTags tags that the resource asks for
  */
 public record BrokerStanding(
@@ -21,11 +23,19 @@ public record BrokerStanding(
         boolean isLive,
         boolean hasPlace,
         boolean isFull,
+        boolean handles,
         Map<String, String> requiredTags) {
+
     /** A broker as the image has it, asked for a new replica. */
-    public static BrokerStanding of(MetadataImage image, Broker broker, Map<String, String> requiredTags) {
+    public static BrokerStanding of(MetadataImage image, Handlers handlers, Broker broker, Resource resource) {
         boolean isFull = BrokerIndex.room(broker, image.work(broker.id()).replicas()) <= 0;
         return new BrokerStanding(
-                broker, BrokerUse.of(image, broker), broker.isUnfenced(), false, isFull, requiredTags);
+                broker,
+                BrokerUse.of(image, broker),
+                broker.isUnfenced(),
+                false,
+                isFull,
+                handlers.handles(broker, resource),
+                resource.requiredTags());
     }
 }

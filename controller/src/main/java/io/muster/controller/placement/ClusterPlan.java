@@ -73,7 +73,7 @@ public final class ClusterPlan {
                 if (isApart) {
                     table.avoid(p, separation.avoided(state, current, brokers));
                 }
-                if (!group.resource().isComplete() || !budget.admits(state)) {
+                if (!group.resource().isComplete() || !budget.admits(state) || brokers.hasLeaderWithoutData(state)) {
                     table.freeze(p);
                 }
             }

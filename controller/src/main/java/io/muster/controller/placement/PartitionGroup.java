@@ -72,7 +72,7 @@ final class PartitionGroup {
 
     /** All partitions of an image that are placed on their own, in the order of their resources. */
     static List<PartitionGroup> of(MetadataImage image) {
-        ResourcePools pools = new ResourcePools(image.brokerCount());
+        ResourcePools pools = new ResourcePools(image);
         Separation separation = new Separation(image);
         List<PartitionGroup> groups = of(
                 image,

@@ -1,6 +1,7 @@
 package io.muster.controller.placement;
 
 import io.muster.log.v1.FailurePolicy;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,22 +23,30 @@ final class ResourcePools {
     private static final int SMALL_PARTITIONS = 16;
 
     private final int partitionsMax;
+    private final Handlers handlers;
     private final Map<Rules, List<Resource>> alike = new LinkedHashMap<>();
 
     /** Everything of a resource that planning reads; {@code replacementDelayMs} is -1 for the cluster's. */
-    private record Rules(int replicas, int weight, Map<String, String> requiredTags, long replacementDelayMs) {
-        static Rules of(Resource resource) {
+    private record Rules(
+            int replicas,
+            int weight,
+            Map<String, String> requiredTags,
+            List<Integer> namedBy,
+            long replacementDelayMs) {
+        static Rules of(Resource resource, Handlers handlers) {
             FailurePolicy failures = resource.policy().failures();
             return new Rules(
                     resource.replicationFactor(),
                     resource.policy().weight(),
                     resource.requiredTags(),
+                    handlers.naming(resource),
                     failures.hasReplacementDelayMs() ? failures.getReplacementDelayMs() : -1);
         }
     }
 
-    ResourcePools(int brokers) {
-        this.partitionsMax = Math.max(SMALL_PARTITIONS, brokers);
+    ResourcePools(MetadataImage image) {
+        this.partitionsMax = Math.max(SMALL_PARTITIONS, image.brokerCount());
+        this.handlers = new Handlers(image);
     }
 
     /** Takes a resource of normal partitions that no affinity concerns; false if it is too large or incomplete. */
@@ -45,7 +54,8 @@ final class ResourcePools {
         if (resource.partitions() > partitionsMax || !resource.isComplete()) {
             return false;
         }
-        alike.computeIfAbsent(Rules.of(resource), rules -> new ArrayList<>()).add(resource);
+        alike.computeIfAbsent(Rules.of(resource, handlers), rules -> new ArrayList<>())
+                .add(resource);
         return true;
     }
 

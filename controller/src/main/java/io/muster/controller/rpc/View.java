@@ -46,6 +46,9 @@ public final class View {
         BrokerWork work = image.work(broker.id());
         BrokerInfo.Builder info = BrokerInfo.newBuilder();
         image.operations().openOn(broker.id()).ifPresent(operation -> info.setOperation(operation.getOperationId()));
+        if (broker.workload().isKnown()) {
+            info.setWorkload(broker.workload().toRecord());
+        }
         return info.setCordoned(broker.isCordoned())
                 .setOrderedTraits(broker.orderedTraits())
                 .setId(broker.id())

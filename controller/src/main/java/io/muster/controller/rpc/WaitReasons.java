@@ -2,6 +2,7 @@ package io.muster.controller.rpc;
 
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerStanding;
+import io.muster.controller.placement.Handlers;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Question;
 import io.muster.log.v1.StateKind;
@@ -44,9 +45,9 @@ final class WaitReasons {
     }
 
     private static boolean anyBrokerMayHost(MetadataImage image, PartitionState state) {
+        Handlers handlers = new Handlers(image);
         for (Broker broker : image.brokers()) {
-            BrokerStanding standing =
-                    BrokerStanding.of(image, broker, state.resource().requiredTags());
+            BrokerStanding standing = BrokerStanding.of(image, handlers, broker, state.resource());
             if (PlacementRules.STANDARD.allow(Question.RECEIVE, standing)
                     && PlacementRules.STANDARD.allow(Question.LEAD, standing)) {
                 return true;

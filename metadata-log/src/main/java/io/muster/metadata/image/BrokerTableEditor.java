@@ -11,6 +11,7 @@ import io.muster.log.v1.BrokerRemovedRecord;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.BrokerStateRecord;
 import io.muster.log.v1.BrokerTraitsRecord;
+import io.muster.log.v1.BrokerWorkloadRecord;
 import io.muster.log.v1.CordonRecord;
 import io.muster.log.v1.Duty;
 import io.muster.metadata.image.broker.Absence;
@@ -149,6 +150,12 @@ final class BrokerTableEditor {
         Broker broker = current(record.getBrokerId(), record.getBrokerEpoch());
         put(Broker.restored(
                 broker.toRecord().toBuilder().setDataId(record.getDataId()).build()));
+    }
+
+    void workload(BrokerWorkloadRecord record) {
+        Broker broker = current(record.getBrokerId(), record.getBrokerEpoch());
+        put(Broker.restored(
+                broker.toRecord().toBuilder().setWorkload(record.getWorkload()).build()));
     }
 
     void inventory(BrokerInventoryRecord record) {

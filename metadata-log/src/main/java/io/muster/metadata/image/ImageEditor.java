@@ -172,6 +172,7 @@ final class ImageEditor {
             case BROKER_ID_FREED -> brokers.freeId(record.getBrokerIdFreed().getBrokerId());
             case BROKER_ENDPOINTS -> brokers.endpoints(record.getBrokerEndpoints());
             case BROKER_DATA -> brokers.data(record.getBrokerData());
+            case BROKER_WORKLOAD -> brokers.workload(record.getBrokerWorkload());
             case BROKER_INVENTORY -> brokers.inventory(record.getBrokerInventory());
             case UNCLEAN_ELECTION ->
                 record.getUncleanElection().getSlotsList().forEach(partitions::get); // they must exist

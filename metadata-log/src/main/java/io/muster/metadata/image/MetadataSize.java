@@ -33,7 +33,10 @@ public final class MetadataSize {
     public static long of(Broker broker) {
         return ofRegistration(broker.host(), broker.configuredRack(), broker.configuredTags(), broker.endpoints())
                 + of(broker.version().getName())
-                + of(broker.orderedTraits());
+                + of(broker.orderedTraits())
+                + broker.workload().names().stream()
+                        .mapToLong(name -> LABEL_BYTES / 2 + of(name))
+                        .sum();
     }
 
     public static long of(BrokerTraitsRecord traits) {

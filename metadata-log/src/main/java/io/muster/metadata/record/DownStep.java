@@ -117,13 +117,13 @@ enum DownStep {
             }
         }
     },
-    /** Neither the evidence about partition data nor the timeouts of calls affect routes. */
+    /** The evidence about partition data, the timeouts of calls and the brokers' workloads do not affect routes. */
     FROM_7 {
         @Override
         void record(Record.Builder record) {
             switch (record.getFactCase()) {
-                case UNCLEAN_ELECTION, BROKER_INVENTORY, PASSED_OVER -> record.clear();
-                case BROKER -> record.getBrokerBuilder().clearInventory();
+                case UNCLEAN_ELECTION, BROKER_INVENTORY, BROKER_WORKLOAD, PASSED_OVER -> record.clear();
+                case BROKER -> record.getBrokerBuilder().clearInventory().clearWorkload();
                 case PARTITION_CHANGES -> partitions(record.getPartitionChangesBuilder());
                 default -> failures(record).ifPresent(this::policy);
             }
@@ -132,7 +132,7 @@ enum DownStep {
         @Override
         void chunk(SnapshotChunk.Builder chunk) {
             switch (chunk.getContentCase()) {
-                case BROKER -> chunk.getBrokerBuilder().clearInventory();
+                case BROKER -> chunk.getBrokerBuilder().clearInventory().clearWorkload();
                 case PARTITIONS -> partitions(chunk.getPartitionsBuilder());
                 default -> failures(chunk).ifPresent(this::policy);
             }

@@ -31,6 +31,7 @@ public enum Feature {
     MISSING_FILES(7, "a written partition waits for files that are missing, and resumes when they return"),
     FORGOTTEN_COPIES(7, "brokers keep and report the copies that a restore has forgotten"),
     ELECTION_RECORDS(7, "unclean elections appear in the metrics and in 'muster health'"),
+    HANDLED_RESOURCES(7, "a broker gets only the resources that it handles (Muster.Builder.handles)"),
     CALL_TIMEOUTS(
             7, "a resource can have its own timeouts for lead and prepare ('muster resources alter --lead-timeout')");
 

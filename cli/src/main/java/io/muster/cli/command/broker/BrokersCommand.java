@@ -259,6 +259,11 @@ public final class BrokersCommand extends GroupCommand {
                     .add("Voter", b.getVoter())
                     .add("Version", b.getVersion())
                     .add("AppVersion", b.getApplicationVersion())
+                    .add(
+                            "Handles",
+                            b.getWorkload().getNone()
+                                    ? "no application"
+                                    : String.join(", ", b.getWorkload().getResourcesList()))
                     .add("Address", addressProblem(b));
             BrokerReports.addTo(facts, b);
             facts.print(out);

@@ -1,11 +1,17 @@
 package io.muster.cli.command.node;
 
 import io.muster.agent.Ownership;
-import io.muster.agent.Workload;
+import io.muster.agent.work.Restricted;
+import io.muster.metadata.image.broker.HandledResources;
 import java.time.Duration;
 
-/** The workload of a broker without an application: always ready, and does nothing. */
-public final class NoWorkload implements Workload {
+/** The workload of a broker without an application: always ready, and does nothing. It gets work only in a cluster without applications. */
+public final class NoWorkload implements Restricted {
+    @Override
+    public HandledResources handled() {
+        return HandledResources.NONE;
+    }
+
     @Override
     public void lead(Ownership ownership) {}
 

@@ -51,6 +51,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
     private final MoveBudget budget;
     private final MoveReview review;
     private final SurplusReplicas surplus;
+    private final UnhandledReplicas unhandled;
     private final LeaderReturns returns;
     private final boolean movesBusy;
     private final List<Record> cleared = new ArrayList<>();
@@ -78,6 +79,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
         this.budget = new MoveBudget(image, brokers, context.limits());
         this.review = new MoveReview(image, transitions);
         this.surplus = new SurplusReplicas(image, transitions);
+        this.unhandled = new UnhandledReplicas(image, transitions);
         this.returns = new LeaderReturns(image, transitions, throttle);
         for (Suspect suspect : image.suspects()) {
             if (Suspicions.isStale(suspect, balance.parking(), context.clockMs())) {
@@ -121,6 +123,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
     }
 
     private void meetAllNeeds() {
+        unhandled.takeAll();
         followAnchors(this::isLeftBehind, false);
         repair();
         evacuate();
@@ -351,6 +354,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
         add(parts, replaced, "replica", "replaced");
         add(parts, added, "replica", "added");
         add(parts, surplus.dropped(), "replica", "dropped");
+        add(parts, unhandled.taken(), "partition", "taken from brokers that cannot run them");
         add(parts, paused, "partition", "paused");
         add(parts, moved, "replica", "started to move");
         add(parts, transitions.tally().finishedMoves(), "move", "finished");

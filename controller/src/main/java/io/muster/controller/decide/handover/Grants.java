@@ -146,7 +146,9 @@ public final class Grants {
         }
         int next = elections.elect(Election.CLEAN, s, NONE);
         if (next == NONE && (unreadyToo || noReplicaMayLead(s))) {
-            next = elections.elect(Election.STATELESS, s, NONE);
+            // A partition that was never led has no data to lose.
+            boolean isEmpty = s.leaderEpoch() == 0 && s.resource().stateKind() == StateKind.STATE_DURABLE;
+            next = elections.elect(isEmpty ? Election.DATA_LOSS : Election.STATELESS, s, NONE);
         }
         if (next == NONE && blocker != Blocker.NONE && transitions.lostCopies().recover(s)) {
             return true;

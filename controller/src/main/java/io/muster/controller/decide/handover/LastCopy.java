@@ -4,6 +4,7 @@ import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.Handlers;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
@@ -106,7 +107,8 @@ final class LastCopy {
                     .build();
         }
         // Without a leader nobody misses a write, and a silent replica may never return with its data.
-        boolean hasCopy = Arrays.stream(after.readyBrokers()).anyMatch(evidence::isResponding);
+        boolean hasCopy = Arrays.stream(after.readyBrokers())
+                .anyMatch(id -> evidence.isResponding(id) && Handlers.handles(image, id, after.resource()));
         return !hasCopy && before.readyCount() > 0 ? withReady(after, before.readyBrokers()) : after;
     }
 

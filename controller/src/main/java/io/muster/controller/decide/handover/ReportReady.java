@@ -61,7 +61,9 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
         });
         boolean done = allLost
                 && forEach(current(image), transitions, (state, preparedAt) -> {
-                    count[0] += gain(transitions, state, preparedAt) ? 1 : 0;
+                    // A process without the application prepares nothing.
+                    boolean handles = transitions.brokers().handlers().handles(broker, state.resource());
+                    count[0] += handles && gain(transitions, state, preparedAt) ? 1 : 0;
                 });
         if (transitions.isEmpty()) {
             return Decision.nothing(false);

@@ -227,6 +227,9 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         if (losses.count() > 0) {
             registered.setLosses(losses.toRecord());
         }
+        if (broker.hasWorkload() && Feature.HANDLED_RESOURCES.isIn(image.formatLevel())) {
+            registered.setWorkload(broker.getWorkload());
+        }
         StatedVersion.of(image, broker, context.clockMs()).ifPresent(registered::setVersion);
         BrokerRecord record = registered.build();
         List<Record> records = new ArrayList<>();

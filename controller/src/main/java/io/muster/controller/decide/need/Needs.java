@@ -92,7 +92,7 @@ public final class Needs {
     private Need need(Purpose purpose, PartitionState state, int source, int destination, Wait own) {
         boolean isPlanned = purpose == Purpose.PIN || (destination == NONE && purpose != Purpose.SURPLUS);
         Wait wait = own;
-        if (Blocker.blocksMoves(image, state)) {
+        if (Blocker.blocksMoves(image, state) || brokers.hasLeaderWithoutData(state)) {
             wait = Wait.NO_SOURCE;
         } else if (purpose.waitsForHold() && context.hold().isActive()) {
             wait = Wait.FENCING_HOLD;

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.resource;
 
+import io.muster.controller.placement.Handlers;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
@@ -17,11 +18,12 @@ final class MemoryRoom {
     /** What is wrong with more partitions or replicas, a clause that says what to do; empty if the brokers have room for them. */
     static Optional<String> problem(Resource resource, int morePartitions, long moreReplicas, MetadataImage image) {
         List<Broker> brokers = new ArrayList<>();
+        Handlers handlers = new Handlers(image);
         long capacity = 0;
         int largest = 0;
         long replicas = moreReplicas;
         for (Broker broker : image.brokers()) {
-            if (broker.isUnfenced() && broker.carries(resource.requiredTags())) {
+            if (broker.isUnfenced() && broker.carries(resource.requiredTags()) && handlers.handles(broker, resource)) {
                 brokers.add(broker);
                 capacity += broker.capacity();
                 largest = Math.max(largest, broker.capacity());

@@ -11,6 +11,7 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -98,12 +99,19 @@ final class NewPartitions {
                 + objection(resource, brokers, eligible);
     }
 
+    /** A resource may be created before its code is deployed. Brokers that do not handle it then fill the replica lists, but never lead. */
     private static boolean[] eligible(Resource resource, BrokerIndex brokers) {
         boolean[] eligible = new boolean[brokers.size()];
         for (int b = 0; b < eligible.length; b++) {
             // Every first replica leads from the start, and each broker is the first of some.
             eligible[b] = brokers.mayHost(b, resource);
         }
+        IntStream.range(0, eligible.length)
+                .filter(b -> !eligible[b] && brokers.mayHostIfHandled(b, resource))
+                .boxed()
+                .sorted(Comparator.comparingInt(b -> -brokers.room(b)))
+                .limit(Math.max(0, resource.replicationFactor() - count(eligible)))
+                .forEach(b -> eligible[b] = true);
         return eligible;
     }
 

@@ -26,6 +26,7 @@ import java.util.Map;
  * @param configuredCapacity relative capacity in its config
  * @param replicaLimit how many replicas its memory is enough for; 0 if it did not say
  * @param version the version of its application; the default instance if none is recorded
+ * @param workload the work that its process can run
  * @param minFormatLevel lowest log level it reads
  * @param maxFormatLevel highest log level it reads
  * @param endpoints addresses of the application, passed to routers unchanged
@@ -52,6 +53,7 @@ public record Broker(
         int configuredCapacity,
         int replicaLimit,
         BrokerVersion version,
+        HandledResources workload,
         int minFormatLevel,
         int maxFormatLevel,
         Map<String, String> endpoints,
@@ -155,6 +157,7 @@ public record Broker(
                 r.getCapacity(),
                 r.getReplicaLimit(),
                 r.getVersion(),
+                r.hasWorkload() ? HandledResources.of(r.getWorkload()) : HandledResources.UNKNOWN,
                 r.getMinFormatLevel(),
                 r.getMaxFormatLevel(),
                 r.getEndpointsMap(),
@@ -198,10 +201,18 @@ public record Broker(
                 .setStopRequested(absence.isRequested())
                 .setSeenClockMs(absence.seenMs())
                 .setStateSinceClockMs(absence.stateSinceMs());
+        if (workload.isKnown()) {
+            record.setWorkload(workload.toRecord());
+        }
         if (hasInventory()) {
             record.setInventory(inventory);
         }
         return (hasVersion() ? record.setVersion(version) : record).build();
+    }
+
+    /** True if it runs an application, or has the data of one that has run here. */
+    public boolean hasApplication() {
+        return workload.kind() == HandledResources.Kind.APPLICATION || !dataId.isEmpty();
     }
 
     /** False in a cluster that was never restored, unless the broker has copies of another log. */
@@ -245,6 +256,7 @@ public record Broker(
                 configuredCapacity,
                 replicaLimit,
                 version,
+                workload,
                 minFormatLevel,
                 maxFormatLevel,
                 endpoints,

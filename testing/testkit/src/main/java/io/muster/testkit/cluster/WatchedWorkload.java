@@ -7,6 +7,8 @@ import io.muster.agent.Preparation;
 import io.muster.agent.ReplicaView;
 import io.muster.agent.Workload;
 import io.muster.agent.work.Forwarding;
+import io.muster.agent.work.Restricted;
+import io.muster.metadata.image.broker.HandledResources;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -80,6 +82,11 @@ final class WatchedWorkload implements Forwarding {
     @Override
     public @Nullable LogPosition position(Partition partition) throws Exception {
         return workload.position(partition);
+    }
+
+    @Override
+    public HandledResources handled() {
+        return Restricted.of(workload);
     }
 
     @Override

@@ -195,12 +195,17 @@ final class DecisionBugs {
                 s.isLive(),
                 s.hasPlace(),
                 s.isFull(),
+                s.handles(),
                 s.requiredTags()));
     }
 
     /** The placement rules take no broker for full. */
-    static final DecisionMaker IGNORES_REPLICA_LIMITS =
-            seeing(s -> new BrokerStanding(s.broker(), s.use(), s.isLive(), s.hasPlace(), false, s.requiredTags()));
+    static final DecisionMaker IGNORES_REPLICA_LIMITS = seeing(s ->
+            new BrokerStanding(s.broker(), s.use(), s.isLive(), s.hasPlace(), false, s.handles(), s.requiredTags()));
+
+    /** The placement rules assume that every broker can run every resource. */
+    static final DecisionMaker IGNORES_WORKLOADS = seeing(
+            s -> new BrokerStanding(s.broker(), s.use(), s.isLive(), s.hasPlace(), s.isFull(), true, s.requiredTags()));
 
     private static DecisionMaker seeing(UnaryOperator<BrokerStanding> view) {
         return new DecisionMaker() {

@@ -1,0 +1,197 @@
+package io.muster.controller.decide.balance;
+
+import static io.muster.metadata.image.PartitionState.NONE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.handover.LeaseOver;
+import io.muster.controller.decide.membership.RecordWorkload;
+import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.explain.PartitionExplanation;
+import io.muster.controller.placement.ReplicaId;
+import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.StateKind;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.HandledResources;
+import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.Registration;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A broker gets only the work that its process can run. */
+class HandledResourcesTest {
+    private static final HandledResources IDLE = HandledResources.NONE;
+    private static final HandledResources ALL = HandledResources.ALL;
+
+    private final Decider decider = Decider.cluster(0);
+
+    private static HandledResources only(String... names) {
+        return HandledResources.only(Set.of(names));
+    }
+
+    private Registration.Builder registration(int id, HandledResources workload) {
+        return Decider.record(id, "", 100, "i" + decider.image().nextOffset()).toBuilder()
+                .setWorkload(workload.toRecord());
+    }
+
+    private void join(int id, HandledResources workload) {
+        decider.join(registration(id, workload).build());
+    }
+
+    private void kill(int id) {
+        decider.fence(id, CauseKind.PROOF_OF_DEATH);
+        decider.run(new LeaseOver(decider.expiredLease(id), "it ended"));
+    }
+
+    private void create(String name, int partitions, int replicas, StateKind state) {
+        decider.run(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName(name)
+                .setPartitions(partitions)
+                .setReplicas(replicas)
+                .setStateKind(state)
+                .build()));
+    }
+
+    private void settleAfterTheReplacementDelay() {
+        decider.advance(Decider.DELAY_MS + 1);
+        decider.settle();
+    }
+
+    @Test
+    void idleBrokersWorkUntilAnApplicationRegistersAndNotWhileItIsDown() {
+        join(1, IDLE);
+        join(2, IDLE);
+        create("orders", 12, 2, StateKind.STATE_NONE);
+        decider.settle();
+        assertThat(decider.leaders(1)).isEqualTo(6);
+
+        join(3, ALL);
+        decider.settle();
+        assertThat(decider.leaders(3)).isEqualTo(12);
+        assertThat(decider.replicas(1) + decider.replicas(2)).isZero();
+
+        kill(3);
+        settleAfterTheReplacementDelay();
+        assertThat(decider.partitions()).allMatch(state -> state.leader() == NONE && state.hasReplica(3));
+        assertThat(new PartitionExplanation(decider.image(), decider.partition("orders", 0), decider.context())
+                        .reply()
+                        .toString())
+                .contains("broker 1 runs no application");
+    }
+
+    @Test
+    void aCanaryRunsItsNewResourceAloneAndNobodyTakesItAfterTheRollback() {
+        join(1, only("orders"));
+        join(2, only("orders"));
+        create("orders", 12, 2, StateKind.STATE_NONE);
+        join(3, only("orders", "daily"));
+        create("daily", 1, 2, StateKind.STATE_NONE);
+        assertThat(decider.partition("daily", 0).leader()).isEqualTo(3);
+        decider.settle();
+        assertThat(decider.partition("daily", 0).replicas()).containsExactly(3);
+
+        kill(3);
+        join(3, only("orders"));
+        settleAfterTheReplacementDelay();
+        assertThat(decider.partition("daily", 0).leader()).isEqualTo(NONE);
+
+        join(4, only("daily"));
+        join(5, ALL);
+        decider.settle();
+        assertThat(decider.partition("daily", 0).replicas()).containsExactlyInAnyOrder(4, 5);
+        assertThat(decider.replicas(4)).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = StateKind.class,
+            names = {"STATE_NONE", "STATE_DURABLE"})
+    void aResourceCreatedBeforeItsCodeIsDeployedStartsOnTheFirstBrokerThatHandlesIt(StateKind state) {
+        join(1, only("orders"));
+        join(2, only("orders"));
+        create("daily", 4, 1, state);
+        decider.balance();
+        assertThat(decider.partitions()).allMatch(partition -> partition.leader() == NONE);
+
+        kill(2);
+        join(2, only("orders", "daily"));
+
+        assertThat(decider.leaders(2)).isEqualTo(4);
+    }
+
+    @Test
+    void theOnlyCopyStaysOnABrokerThatRestartsWithoutItsApplication() {
+        decider.join(registration(1, ALL).setDataId("disk").build());
+        join(2, IDLE);
+        create("store", 4, 1, StateKind.STATE_DURABLE);
+        decider.settle();
+
+        kill(1);
+        join(1, IDLE);
+        settleAfterTheReplacementDelay();
+        join(3, ALL);
+        settleAfterTheReplacementDelay();
+
+        assertThat(decider.partitions()).allSatisfy(state -> {
+            assertThat(state.replicas()).containsExactly(1);
+            assertThat(state.leader()).isEqualTo(NONE);
+        });
+    }
+
+    /** As after an upgrade: the idle broker has been elected, and the only real copy is on a broker that is down. */
+    @Test
+    void aRealCopyIsNotReplacedFromAnIdleLeader() {
+        decider.join(Decider.record(1));
+        join(2, ALL);
+        create("store", 4, 2, StateKind.STATE_DURABLE);
+        decider.settle();
+        kill(2);
+        decider.run(new RecordWorkload(1, decider.epoch(1), IDLE.toRecord()));
+        join(3, ALL);
+        settleAfterTheReplacementDelay();
+        assertThat(decider.partitions())
+                .allSatisfy(state -> assertThat(state.replicas()).containsExactlyInAnyOrder(1, 2));
+
+        join(2, ALL);
+        decider.settle();
+        assertThat(decider.partitions())
+                .allSatisfy(state -> assertThat(state.replicas()).containsExactlyInAnyOrder(2, 3));
+    }
+
+    @Test
+    void aMoveToABrokerThatRestartsWithoutTheResourceIsCancelled() {
+        join(1, ALL);
+        create("store", 2, 1, StateKind.STATE_DURABLE);
+        decider.settle();
+        join(2, ALL);
+        decider.balance();
+        PartitionState moving = decider.partitions().stream()
+                .filter(PartitionState::isMoving)
+                .findAny()
+                .orElseThrow();
+        kill(2);
+        join(2, IDLE);
+        decider.agentsWork(Set.of(new ReplicaId(moving.slot(), 2)));
+        decider.settle();
+
+        assertThat(decider.replicas(2)).isZero();
+        assertThat(decider.leaders(1)).isEqualTo(2);
+    }
+
+    @Test
+    void smallResourcesShareAPoolOnlyIfTheSameBrokersHandleThem() {
+        join(1, ALL);
+        for (int i = 0; i < 20; i++) {
+            create("job-" + i, 1, 1, StateKind.STATE_NONE);
+        }
+        join(2, only("job-7", "job-8"));
+        decider.settle();
+
+        assertThat(decider.image().partitionsOn(2).map(state -> state.resource().name()))
+                .isNotEmpty()
+                .isSubsetOf("job-7", "job-8");
+        assertThat(decider.reloaded().broker(2).orElseThrow().workload()).isEqualTo(only("job-7", "job-8"));
+    }
+}
