@@ -22,6 +22,7 @@ metadata:
   name: muster-broker
 spec:
   replicas: 2
+  minReadySeconds: 30 # a broken version is ready until it has failed twice; see docs/kubernetes.md
   strategy:
     rollingUpdate: {maxUnavailable: 0} # a new pod is ready before an old one leaves
   selector:

@@ -46,6 +46,7 @@ spec:
   serviceName: muster
   replicas: 3
   ordinals: {start: 1}
+  minReadySeconds: 30 # a broken version is ready until it has failed twice; see docs/kubernetes.md
   podManagementPolicy: Parallel # the first pod cannot become ready alone
   selector:
     matchLabels: {app: muster}

@@ -80,6 +80,8 @@ final class NodeHealth {
         if (agent != null) {
             checks.add(new HealthCheck("broker_caught_up", () -> broker().flatMap(NodeHealth::feedProblem)));
             checks.add(new HealthCheck("broker_unfenced", () -> broker().flatMap(NodeHealth::ownershipProblem)));
+            checks.add(new HealthCheck(
+                    "serving", () -> broker().map(AgentStatus::serviceProblem).filter(why -> !why.isEmpty())));
             checks.add(HealthCheck.warning("advertised_address", () -> broker().flatMap(NodeHealth::addressProblem)));
             checks.add(HealthCheck.warning("quorum", () -> broker().flatMap(this::quorumNotice)));
             checks.add(HealthCheck.warning("callbacks", () -> broker().flatMap(NodeHealth::callbacksProblem)));

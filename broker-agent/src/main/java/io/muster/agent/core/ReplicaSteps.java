@@ -69,7 +69,8 @@ final class ReplicaSteps {
         this.reports = new Reports(
                 deadlines,
                 new HandOverConsent(clock::getAsLong, outputs.canDelayActions()),
-                new StartingLeads(settings, outputs::isQueued));
+                new StartingLeads(settings, outputs::isQueued),
+                new VitalsReport(new NeverServedResources(settings)));
         this.calls = new ReplicaCalls(ownerships, replicated, reports, outputs);
         this.outcomes = new CallOutcomes(me, retries, reports, listener);
     }
@@ -99,6 +100,9 @@ final class ReplicaSteps {
         replica.returned(failure);
         deadlines.returned(replica, call, failure == null);
         outcomes.returned(replica, call, failure, nowNs);
+        if (call.kind() == CallbackKind.LEAD && failure == null) {
+            reports.vitals().neverServed().served(replica.partition().resourceId());
+        }
         boolean othersWaited = call.kind() == CallbackKind.LEAD && leadAdmission.ended(replica);
         converge(replica, nowNs);
         if (othersWaited) {

@@ -32,7 +32,7 @@ final class Reports {
     private final ReplicationReports replication = new ReplicationReports();
     private final ProgressReports progress = new ProgressReports();
     private final StatusReports status = new StatusReports();
-    private final VitalsReport vitals = new VitalsReport();
+    private final VitalsReport vitals;
 
     private final LossReports losses = new LossReports();
     private final CallDeadlines deadlines;
@@ -40,7 +40,8 @@ final class Reports {
     private final HandOverConsent consent;
     private final StartingLeads starting;
 
-    Reports(CallDeadlines deadlines, HandOverConsent consent, StartingLeads starting) {
+    Reports(CallDeadlines deadlines, HandOverConsent consent, StartingLeads starting, VitalsReport vitals) {
+        this.vitals = vitals;
         this.deadlines = deadlines;
         this.consent = consent;
         this.starting = starting;
@@ -77,6 +78,7 @@ final class Reports {
         ready.update(replica, standing.unfenced() && becameReady(replica));
         unready.update(replica, standing.registered() && becameUnready(replica));
         failing.update(replica, standing.mayLead() && !standing.leaving() && failsToLead(replica));
+        noteFailure(replica, nowNs);
         led.update(replica, standing.mayLead() && leadsThoughSuspected(replica));
         // A promise for good: the image has taken the leadership away, so no ownership can begin at this epoch again.
         released.update(replica, standing.registered() && replica.hasReleased());
@@ -85,6 +87,16 @@ final class Reports {
         status.update(replica, standing, nowNs);
         starting.update(replica, nowNs);
         consent.update(replica);
+    }
+
+    private void noteFailure(LocalReplica replica, long nowNs) {
+        ReplicaTarget target = replica.target();
+        if (failsToLead(replica) || (target.leads() && replica.failsToPrepare())) {
+            boolean isTimeout = deadlines.overdue(replica) != null;
+            vitals.neverServed().failed(replica, failedLead(replica).getReason(), isTimeout, nowNs);
+        } else if (target.membership() == ReplicaTarget.Membership.ADDING && replica.failsToPrepare()) {
+            vitals.neverServed().moveFailed(replica.partition().resourceId(), nowNs);
+        }
     }
 
     /** The application can lead it, and the image does not say so yet. */

@@ -9,7 +9,7 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports this broker's lapses, overlaps, give-ups, failing jobs and data directory when they change. Not thread-safe, except for
+ * Reports this broker's lapses, overlaps, give-ups, failing jobs, resources that it has never served, and its data directory when they change. Not thread-safe, except for
  * {@link #dataChecked} and {@link #jobs}.
  */
 final class VitalsReport {
@@ -22,9 +22,18 @@ final class VitalsReport {
     private final Deque<Long> overlapsNs = new ArrayDeque<>();
     private final Deque<Long> giveUpsNs = new ArrayDeque<>();
     private final FailingJobs jobs = new FailingJobs();
+    private final NeverServedResources neverServed;
     private String lastGiveUp = "";
     private volatile BrokerVitals space = BrokerVitals.getDefaultInstance();
     private @Nullable BrokerVitals sent;
+
+    VitalsReport(NeverServedResources neverServed) {
+        this.neverServed = neverServed;
+    }
+
+    NeverServedResources neverServed() {
+        return neverServed;
+    }
 
     void lapsed(long nowNs) {
         add(lapsesNs, nowNs);
@@ -67,6 +76,7 @@ final class VitalsReport {
                 .setRecentLapses(countSince(lapsesNs, nowNs - LAPSE_WINDOW_NS))
                 .setRecentOverlaps(countSince(overlapsNs, nowNs - OVERLAP_WINDOW_NS))
                 .setRecentGiveUps(countSince(giveUpsNs, nowNs - GIVE_UP_WINDOW_NS))
+                .addAllNeverServed(neverServed.report(nowNs))
                 .setLastGiveUp(giveUpsNs.isEmpty() ? "" : lastGiveUp)
                 .build();
         if (!vitals.equals(sent)) {

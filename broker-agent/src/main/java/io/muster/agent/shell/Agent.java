@@ -150,7 +150,8 @@ public final class Agent implements AutoCloseable {
         this.timer = new SessionTimer(core, inbox, CLOCK, voters);
         this.leaseNs = core.leaseNs();
         this.releaseNs = core.releaseTime().toNanos();
-        this.status = new AgentStatus(AgentState.JOINING, "not started", -1, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, "");
+        this.status =
+                new AgentStatus(AgentState.JOINING, "not started", -1, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, "", "");
         this.thread = Threads.daemon("muster-agent-" + settings.nodeId(), this::run);
     }
 
@@ -266,7 +267,8 @@ public final class Agent implements AutoCloseable {
                 core.partitionsNeedingNoQuorum(),
                 replicas.failing(),
                 replicas.waiting(),
-                core.addressProblem());
+                core.addressProblem(),
+                core.serviceProblem());
         if (state == AgentState.ACTIVE) {
             active.complete(null);
         } else if (state == AgentState.FAILED) {

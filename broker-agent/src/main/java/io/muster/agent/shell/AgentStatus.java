@@ -21,6 +21,7 @@ import io.muster.agent.core.AgentState;
  * @param partitionsFailing partitions whose last callback threw and will be tried again
  * @param partitionsWaiting partitions whose application threw {@link io.muster.agent.RetryLater}
  * @param addressProblem why the controller cannot reach this broker at its advertised address, empty when it can
+ * @param serviceProblem why this process is taken for a broken version, empty if it is not
  */
 public record AgentStatus(
         AgentState state,
@@ -38,7 +39,8 @@ public record AgentStatus(
         int partitionsNeedingNoQuorum,
         int partitionsFailing,
         int partitionsWaiting,
-        String addressProblem) {
+        String addressProblem,
+        String serviceProblem) {
     /** Milliseconds of lease left at {@code nowNs}; 0 when there is none. */
     public long leaseLeftMs(long nowNs) {
         return Math.max(0, (leaseUntilNanos - nowNs) / 1_000_000);

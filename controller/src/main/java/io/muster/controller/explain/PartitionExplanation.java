@@ -61,6 +61,10 @@ public final class PartitionExplanation {
         }
         int preferred = FinalReplicas.of(state)[0];
         String head = "Broker " + leader + " leads it, ";
+        int retry = brokers.recentFailures().retry(state);
+        if (retry != PartitionState.NONE) {
+            return head + "and broker " + retry + ", which has never served this resource, is being tried with it.";
+        }
         if (leader == preferred) {
             return head + "because it is the preferred leader (the first replica).";
         }

@@ -4,7 +4,9 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.rpc.v1.BrokerPace;
 import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.Heartbeat;
+import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.StatusUpdate;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,10 @@ public record BrokerReport(
                 update.hasPace() ? update.getPace() : pace,
                 conditions.with(update.getReplicasList(), nowNs),
                 progress.with(heartbeat, nowNs));
+    }
+
+    public List<NeverServed> neverServed() {
+        return vitals == null ? List.of() : vitals.getNeverServedList();
     }
 
     /** False if it lists far more than the cluster has; the session must end, so that the controller's memory stays bounded. */

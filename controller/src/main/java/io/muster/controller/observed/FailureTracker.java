@@ -10,6 +10,7 @@ import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.LeadReport;
+import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.ReplicaStatus.State;
 import java.util.List;
@@ -39,11 +40,13 @@ public final class FailureTracker {
     private final FailedLeads leads = new FailedLeads();
     private final StalledReplicas replicas = new StalledReplicas(avoided);
     private final BusyPartitions busy = new BusyPartitions();
+    private final FirstLeadRetries retries = new FirstLeadRetries();
     private volatile RecentFailures current;
 
     /** @param awaitingOwner see {@link RecentFailures#awaitingOwner} */
     FailureTracker(Set<Integer> awaitingOwner) {
-        this.current = new RecentFailures(0, Map.of(), Map.of(), leads.view(), Map.of(), Set.of(), awaitingOwner);
+        this.current =
+                new RecentFailures(0, Map.of(), Map.of(), leads.view(), Map.of(), Set.of(), awaitingOwner, Map.of());
     }
 
     public RecentFailures current() {
@@ -62,6 +65,11 @@ public final class FailureTracker {
         busy.report(broker, partitions);
     }
 
+    /** Any thread may call this, after the report is published. */
+    void reportNeverServed(int broker, List<NeverServed> resources) {
+        retries.report(broker, resources);
+    }
+
     /** Records the queued reports. Call it before each decision. */
     public void absorb(MetadataImage image, long nowNs) {
         if (inbox.isEmpty()) {
@@ -71,7 +79,7 @@ public final class FailureTracker {
             Report report = next;
             image.broker(report.broker()).ifPresent(broker -> absorb(image, broker, report, nowNs));
         }
-        publish(image, current.stalls(), false, nowNs);
+        publish(image, current.stalls(), current.retries(), false, nowNs);
     }
 
     private void absorb(MetadataImage image, Broker broker, Report report, long nowNs) {
@@ -122,6 +130,8 @@ public final class FailureTracker {
                 && inbox.isEmpty()
                 && replicas.isEmpty()
                 && busy.isEmpty()
+                && retries.isEmpty()
+                && current.retries().isEmpty()
                 && current.busy().isEmpty()
                 && current.stalls().isEmpty()
                 && current.trust().isEmpty()
@@ -147,7 +157,7 @@ public final class FailureTracker {
                 observation, avoided.firstPeriodNs(), TimeUnit.MILLISECONDS.toNanos(longestAvoidanceMs), nowNs);
         Map<ReplicaId, RecentFailures.Stall> stalls = replicas.sample(observation, brokers, delayMs, nowNs);
         avoided.updateTrials(id -> replicas.hasUnprovenCopy(id) || hasUnprovenLeader(observation, id), nowNs);
-        publish(observation.image(), stalls, isPruned, nowNs);
+        publish(observation.image(), stalls, retries.choose(observation, brokers), isPruned, nowNs);
     }
 
     /** True if the broker neither serves a partition that it was granted, nor has reported that it cannot. */
@@ -160,13 +170,18 @@ public final class FailureTracker {
     }
 
     private void publish(
-            MetadataImage image, Map<ReplicaId, RecentFailures.Stall> stalls, boolean isPruned, long nowNs) {
+            MetadataImage image,
+            Map<ReplicaId, RecentFailures.Stall> stalls,
+            Map<Integer, Integer> retried,
+            boolean isPruned,
+            long nowNs) {
         RecentFailures last = current;
         Map<Integer, RecentFailures.Trust> trust = avoided.trust(image, nowNs);
         Set<Integer> busySlots = busy.slots(image);
         if (isPruned
                 || !trust.equals(last.trust())
                 || !stalls.equals(last.stalls())
+                || !retried.equals(last.retries())
                 || !busySlots.equals(last.busy())) {
             current = new RecentFailures(
                     last.version() + 1,
@@ -175,7 +190,8 @@ public final class FailureTracker {
                     last.leads(),
                     replicas.triedTargets(),
                     busySlots,
-                    last.awaitingOwner());
+                    last.awaitingOwner(),
+                    retried);
         }
     }
 }

@@ -10,6 +10,8 @@ import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.rpc.v1.BrokerPace;
 import io.muster.rpc.v1.BrokerStatus;
+import io.muster.rpc.v1.LeaseRenewal;
+import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.PartitionStatus;
 import io.muster.rpc.v1.PartitionStatus.Service;
 import io.muster.rpc.v1.PrepareProgress;
@@ -110,6 +112,29 @@ public final class Observation implements Evidence {
     @Override
     public Owners owners() {
         return source.ownerRequests().at(nowNs);
+    }
+
+    @Override
+    public List<NeverServed> neverServed(int id) {
+        return broker(id).isHeard() ? broker(id).report().neverServed() : List.of();
+    }
+
+    /** The controller's answer to {@link #neverServed}, as fields of a renewal. */
+    public LeaseRenewal judgeNeverServed(int id) {
+        LeaseRenewal.Builder answer = LeaseRenewal.newBuilder();
+        for (NeverServed resource : neverServed(id)) {
+            long resourceId = resource.getResourceId();
+            if (image.resource(resourceId).isEmpty()) {
+                answer.addDeletedResources(resourceId);
+            } else if (resource.getFailedEpochsMap().entrySet().stream()
+                    .anyMatch(failed -> image.partition(resourceId, failed.getKey())
+                            .filter(state -> state.leader() != id && state.leaderEpoch() > failed.getValue())
+                            .filter(state -> service(state) == Service.SERVED)
+                            .isPresent())) {
+                answer.addServedElsewhere(resourceId);
+            }
+        }
+        return answer.build();
     }
 
     public boolean isUp(Broker broker) {

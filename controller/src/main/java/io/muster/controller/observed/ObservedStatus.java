@@ -78,6 +78,7 @@ public final class ObservedStatus {
         if (before == null || !before.pace().equals(report.pace())) {
             ownerRequests.roomChanged();
         }
+        recentFailures.reportNeverServed(broker, report.neverServed());
         report.leaseLostNs().ifPresent(lostNs -> outagesNs.putIfAbsent(broker, Math.max(0, startNs - lostNs)));
     }
 

@@ -3,6 +3,8 @@ package io.muster.controller.placement;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.BrokerPace;
+import io.muster.rpc.v1.NeverServed;
+import java.util.List;
 
 /** What brokers currently confirm, as opposed to what the log lists. Decisions about data rest on it. */
 public interface Evidence {
@@ -51,6 +53,11 @@ public interface Evidence {
     /** True if the former leader has been releasing the partition for over a second. */
     default boolean isSlowToRelease(PartitionState partition) {
         return false;
+    }
+
+    /** The resources that a responding broker has failed to lead, and has not served since it started. */
+    default List<NeverServed> neverServed(int broker) {
+        return List.of();
     }
 
     default Owners owners() {

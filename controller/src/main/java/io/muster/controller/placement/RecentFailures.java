@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param triedTargets by slot, the targets from which its move was redirected, the most recent last
  * @param busy the slots of partitions with a long guarded action
  * @param awaitingOwner the slots of partitions whose owner has not agreed to an optional move within a second; a live view
+ * @param retries by slot, a broker that has never served the resource, and is tried again with this partition
  */
 public record RecentFailures(
         long version,
@@ -26,10 +27,11 @@ public record RecentFailures(
         Map<Integer, LeadFailures> leads,
         Map<Integer, List<Integer>> triedTargets,
         Set<Integer> busy,
-        Set<Integer> awaitingOwner) {
+        Set<Integer> awaitingOwner,
+        Map<Integer, Integer> retries) {
     /** Nothing has failed. */
     public static final RecentFailures NONE =
-            new RecentFailures(0, Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of());
+            new RecentFailures(0, Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of(), Map.of());
 
     /** What to do about a replica. */
     public enum Stall {
@@ -73,7 +75,7 @@ public record RecentFailures(
     public RecentFailures avoidedOnly() {
         Map<Integer, Trust> avoided = new HashMap<>(trust);
         avoided.values().removeIf(each -> each != Trust.AVOIDED);
-        return new RecentFailures(version, Map.of(), avoided, Map.of(), Map.of(), Set.of(), Set.of());
+        return new RecentFailures(version, Map.of(), avoided, Map.of(), Map.of(), Set.of(), Set.of(), Map.of());
     }
 
     public @Nullable Stall stall(PartitionState partition, int broker) {
@@ -82,6 +84,11 @@ public record RecentFailures(
 
     public Trust trust(int broker) {
         return trust.isEmpty() ? Trust.FULL : trust.getOrDefault(broker, Trust.FULL);
+    }
+
+    /** The broker that is tried again with the partition, or {@link PartitionState#NONE}. */
+    public int retry(PartitionState partition) {
+        return retries.isEmpty() ? PartitionState.NONE : retries.getOrDefault(partition.slot(), PartitionState.NONE);
     }
 
     public boolean avoids(int broker) {

@@ -160,12 +160,13 @@ public final class Decider {
                 Map.of(),
                 Map.of(),
                 Set.of(),
-                Set.of()));
+                Set.of(),
+                Map.of()));
     }
 
     /** From now on these slots have a long guarded action. */
     public void busy(Set<Integer> slots) {
-        report(new RecentFailures(1, Map.of(), Map.of(), Map.of(), Map.of(), slots, Set.of()));
+        report(new RecentFailures(1, Map.of(), Map.of(), Map.of(), Map.of(), slots, Set.of(), Map.of()));
     }
 
     private RecentFailures report(RecentFailures recentFailures) {

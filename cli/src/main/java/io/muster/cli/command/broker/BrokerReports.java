@@ -29,6 +29,12 @@ public final class BrokerReports {
         return n == 0 ? "" : Sentences.count(n, noun);
     }
 
+    private static String neverServed(BrokerStatus status) {
+        return status.getVitals().getNeverServedList().stream()
+                .map(resource -> resource.getResource() + " (" + resource.getReason() + ")")
+                .collect(Collectors.joining(", "));
+    }
+
     static String dataFree(BrokerInfo broker) {
         BrokerVitals vitals = broker.getObserved().getVitals();
         return vitals.getDataTotalBytes() == 0
@@ -45,6 +51,7 @@ public final class BrokerReports {
         boolean isCurrent = status.hasVitals() && status.getUp();
         facts.add("Failing", isCurrent || status.getFailingReplicas() > 0 ? status.getFailingReplicas() : "")
                 .add("Stuck", isCurrent || status.getStuckReplicas() > 0 ? status.getStuckReplicas() : "")
+                .add("NeverServed", isCurrent ? neverServed(status) : "")
                 .add("FailingJob", isCurrent ? status.getVitals().getJobFailure() : "")
                 .add("Lapses", status.hasVitals() ? status.getVitals().getRecentLapses() + " in 5 minutes" : "")
                 .add("Overlaps", status.hasVitals() ? status.getVitals().getRecentOverlaps() + " in 24 hours" : "")

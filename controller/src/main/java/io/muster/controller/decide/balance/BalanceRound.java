@@ -14,6 +14,7 @@ import io.muster.controller.decide.suspicion.Suspicions;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.ClusterPlan;
+import io.muster.controller.placement.Elections;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.RecentFailures;
@@ -224,7 +225,24 @@ final class BalanceRound implements ClusterPlan.Proposals {
 
     private void returnToPreferred() {
         if (!needs.isBalancePaused()) {
+            brokers.recentFailures().retries().forEach(this::retry);
             returns.returnFrom(leader -> true, budget);
+        }
+    }
+
+    /** Hands a partition to a broker that has never served its resource. One without standbys is prepared there first. */
+    private void retry(int slot, int broker) {
+        if (!image.isUsed(slot) || transitions.isFull()) {
+            return;
+        }
+        PartitionState state = transitions.now(slot);
+        if (state.hasReplica(broker)) {
+            returns.start(state, budget);
+        } else if (Elections.isExclusive(state)
+                && state.leader() != NONE
+                && !state.isMoving()
+                && brokers.mayHost(brokers.indexOf(broker), state.resource())) {
+            move(slot, state.leader(), broker);
         }
     }
 

@@ -233,13 +233,18 @@ public final class Needs {
         return Arrays.stream(state.replicas()).boxed().toList();
     }
 
-    /** A hand-over to the leader of the anchor, or else to the preferred replica. */
+    /** A hand-over to a broker that is tried again, to the leader of the anchor, or else to the preferred replica. */
     public @Nullable Need leader(PartitionState state) {
         int leader = state.leader();
         int besideAnchor = neighbours.leaderOfAnchor(state);
-        int next = state.hasReplica(besideAnchor) ? besideAnchor : state.replica(0);
+        int retry = brokers.recentFailures().retry(state);
+        boolean isRetry = state.isReady(retry) && brokers.mayLead(state, retry);
+        int next = isRetry ? retry : state.hasReplica(besideAnchor) ? besideAnchor : state.replica(0);
         if (leader == NONE || leader == next || state.isMoving()) {
             return null;
+        }
+        if (isRetry) {
+            return need(Purpose.PREFERRED_LEADER, state, leader, next, Wait.NOTHING);
         }
         Purpose purpose = brokers.isLeaving(leader) ? Purpose.EVACUATE : Purpose.PREFERRED_LEADER;
         if (neighbours.anchor(state) != null) {
@@ -295,6 +300,7 @@ public final class Needs {
                             found.put((anchor == null ? state : anchor).slot(), Wait.GUARDED_ACTION);
                         }
                     });
+            failures.retries().keySet().forEach(slot -> found.put(slot, Wait.FAILURES));
             image.suspects().forEach(suspect -> found.put(suspect.slot(), Wait.FAILURES));
             failures.leads().keySet().forEach(slot -> found.put(slot, Wait.FAILURES));
             immovable = found;

@@ -1,15 +1,19 @@
 package io.muster.controller.decide.operation;
 
+import io.muster.client.status.BrokerHealth;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.Evidence;
 import io.muster.error.MusterException;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Resource;
+import io.muster.rpc.v1.NeverServed;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -19,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The safety check for taking nodes away together. It objects if the quorum would lose its majority, a partition would have nobody to lead
@@ -72,6 +77,37 @@ public final class StopCheck {
                     .filter(state -> stopping.size() == 1 || slots.add(state.slot()))
                     .forEach(this::check);
         }
+        if (waitsForMoves) {
+            checkDeploy(image);
+        }
+    }
+
+    /** A broker with a broken version may stop, and no other that could do its work. A cordon takes it out of the deploy. */
+    private void checkDeploy(MetadataImage image) {
+        for (int b = 0; b < brokers.size(); b++) {
+            int id = brokers.id(b);
+            if (stopping.contains(id) || !brokers.isLive(b) || brokers.use(b) != BrokerUse.OPEN) {
+                continue;
+            }
+            servedOnlyElsewhere(id)
+                    .filter(failed -> image.resource(failed.getResourceId())
+                            .filter(resource -> stopping.stream().anyMatch(other -> couldServe(other, resource)))
+                            .isPresent())
+                    .findFirst()
+                    .ifPresent(failed -> object(BrokerHealth.describe("broker " + id, failed)
+                            + "; correct, restart or cordon that broker first"));
+        }
+    }
+
+    private Stream<NeverServed> servedOnlyElsewhere(int id) {
+        return evidence.neverServed(id).stream().filter(failed -> failed.getStage() != NeverServed.Stage.FAILED);
+    }
+
+    private boolean couldServe(int id, Resource resource) {
+        return brokers.isLiveId(id)
+                && brokers.handles(brokers.indexOf(id), resource)
+                && brokers.broker(brokers.indexOf(id)).carries(resource.requiredTags())
+                && servedOnlyElsewhere(id).findAny().isEmpty();
     }
 
     private void check(PartitionState state) {

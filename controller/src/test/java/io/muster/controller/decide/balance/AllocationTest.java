@@ -285,7 +285,8 @@ class AllocationTest {
                 Map.of(),
                 Map.of(),
                 Set.of(),
-                Set.of());
+                Set.of(),
+                Map.of());
         decider.reports(Evidence.assuming(failures), CopyReports.ASSUMED);
         decider.fence(1, CauseKind.PROOF_OF_DEATH);
         decider.advance(Decider.DELAY_MS);
@@ -302,7 +303,8 @@ class AllocationTest {
         Map<ReplicaId, RecentFailures.Stall> stalls =
                 Map.of(new ReplicaId(state.slot(), follower), RecentFailures.Stall.REPLACE);
         decider.reports(
-                Evidence.assuming(new RecentFailures(1, stalls, Map.of(), Map.of(), Map.of(), Set.of(), Set.of())),
+                Evidence.assuming(
+                        new RecentFailures(1, stalls, Map.of(), Map.of(), Map.of(), Set.of(), Set.of(), Map.of())),
                 CopyReports.ASSUMED);
         BrokerIndex brokers = decider.context().brokers(decider.image());
 
@@ -410,7 +412,7 @@ class AllocationTest {
         create("orders", 12, 1, "");
         join("a");
         RecentFailures avoided = new RecentFailures(
-                1, Map.of(), Map.of(3, RecentFailures.Trust.AVOIDED), Map.of(), Map.of(), Set.of(), Set.of());
+                1, Map.of(), Map.of(3, RecentFailures.Trust.AVOIDED), Map.of(), Map.of(), Set.of(), Set.of(), Map.of());
         decider.reports(Evidence.assuming(avoided), CopyReports.ASSUMED);
 
         assertThat(Forecast.of(

@@ -7,6 +7,7 @@ import io.muster.error.MusterException;
 import io.muster.log.v1.OperationState;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.CanStopReply;
+import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.StartOperationRequest;
 import io.muster.text.Lengths;
@@ -44,6 +45,8 @@ final class BatchRestart {
     /** These partitions do not stop the restart, which may be the operator's attempt to repair them. */
     private final Set<String> troubledBefore = new HashSet<>();
 
+    private final Set<Integer> ledBefore = new HashSet<>();
+
     private @Nullable StartOperationRequest requested;
     private @Nullable OperationInfo maintenance;
     private End endIfFailed = End.NOT_STOPPED;
@@ -71,8 +74,13 @@ final class BatchRestart {
     void run() throws InterruptedException {
         cluster.allow(timeout);
         await(RestartStep.WAIT_TO_STOP, this::whatForbidsStop);
+        troubledBefore.addAll(cluster.unserved());
         for (int id : ids) {
-            troubledBefore.addAll(cluster.replicas(id).troubled());
+            ReplicaCount replicas = cluster.replicas(id);
+            troubledBefore.addAll(replicas.troubled());
+            if (replicas.leadsAny()) {
+                ledBefore.add(id);
+            }
         }
         cluster.allow(timeout);
         Duration repair = timeout.compareTo(REPAIR_MIN) > 0 ? timeout : REPAIR_MIN;
@@ -204,12 +212,37 @@ final class BatchRestart {
             List<String> unserved = cluster.replicas(id).notServed().stream()
                     .filter(name -> !troubledBefore.contains(name))
                     .toList();
+            // Read second: a failed partition leaves the broker only after the broker has reported the failure.
+            String failure = whatHasFailed(id);
             if (!unserved.isEmpty()) {
                 return "broker " + id + " does not serve " + unserved.size()
                         + " of the partitions that it should lead, such as " + unserved.get(0);
             }
+            if (!failure.isEmpty()) {
+                return failure;
+            }
         }
         return "";
+    }
+
+    /** @throws MusterException if waiting is pointless, because the broker has failed a second attempt */
+    private String whatHasFailed(int id) throws InterruptedException {
+        String waitsFor = "";
+        for (BrokerInfo broker : cluster.brokers(List.of(id))) {
+            for (NeverServed resource : broker.getObserved().getVitals().getNeverServedList()) {
+                if (resource.getStage() == NeverServed.Stage.FAILED_AGAIN) {
+                    throw new MusterException(
+                            ErrorCode.FAILED_PRECONDITION,
+                            BrokerHealth.describe("Broker " + id, resource) + ". Correct it or roll it back.");
+                }
+                boolean wasTroubled = resource.getFailedEpochsMap().keySet().stream()
+                        .allMatch(partition -> troubledBefore.contains(resource.getResource() + "/" + partition));
+                if (resource.getStage() != NeverServed.Stage.FAILED || !wasTroubled) {
+                    waitsFor = BrokerHealth.describe("broker " + id, resource);
+                }
+            }
+        }
+        return waitsFor;
     }
 
     private boolean isNew(BrokerInfo broker) {
@@ -241,19 +274,27 @@ final class BatchRestart {
         }
     }
 
-    /** If the next batch began earlier, leaderships that wait there for their return would move twice. */
+    /**
+     * If the next batch began earlier, leaderships that wait there for their return would move twice. A broker without standbys has no
+     * partition that prefers it, and must still lead one to show that its version works.
+     */
     private void awaitLeaderships() throws InterruptedException {
         listener.onProgress(RestartStep.TAKE_BACK, ids, "");
+        long firstMoveEndNs = System.nanoTime() + timeout.toNanos();
         int least = Integer.MAX_VALUE;
         cluster.allow(RETURN_PAUSE_MAX);
         while (true) {
             long beganNs = System.nanoTime();
             int away = 0;
+            boolean isPreparing = false;
             for (int id : ids) {
-                away += cluster.replicas(id).away();
+                ReplicaCount replicas = cluster.replicas(id);
+                boolean isUntested = ledBefore.contains(id) && !replicas.leadsAny();
+                away += whatHasFailed(id).isEmpty() ? Math.max(replicas.away(), isUntested ? 1 : 0) : 0;
+                isPreparing |= replicas.awaitsFirstMove() && beganNs - firstMoveEndNs < 0;
             }
-            if (away < least) {
-                least = away;
+            if (away < least || isPreparing) {
+                least = Math.min(least, away);
                 cluster.allow(RETURN_PAUSE_MAX);
             }
             if (away == 0 || cluster.isLate()) {

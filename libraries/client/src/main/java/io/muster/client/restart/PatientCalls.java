@@ -18,9 +18,11 @@ import io.muster.rpc.v1.StartOperationRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
@@ -75,6 +77,22 @@ final class PatientCalls {
             ReplicaCount count = new ReplicaCount(broker);
             return admin.listPartitions(request, count::add).thenApply(nothing -> count);
         });
+    }
+
+    /** The names of the cluster's unserved partitions; none if the controller's release cannot list them. */
+    Set<String> unserved() throws InterruptedException {
+        ListPartitionsRequest request =
+                ListPartitionsRequest.newBuilder().setUnserved(true).build();
+        Set<String> names = ConcurrentHashMap.newKeySet();
+        try {
+            ask(() -> admin.listPartitions(
+                    request, piece -> piece.getPartitionsList().forEach(each -> names.add(ReplicaCount.name(each)))));
+        } catch (MusterException e) {
+            if (e.code() != ErrorCode.FAILED_PRECONDITION) {
+                throw e;
+            }
+        }
+        return names;
     }
 
     OperationInfo operation(long id) throws InterruptedException {

@@ -13,6 +13,8 @@ final class ReplicaCount {
     private final List<String> troubled = new ArrayList<>();
     private final List<String> notServed = new ArrayList<>();
     private int unready;
+    private int led;
+    private int adding;
     private int away;
     private String example = "";
 
@@ -34,6 +36,8 @@ final class ReplicaCount {
         if (partition.getLeader() == broker ? isUnserved : (isPreferred && isSuspected)) {
             notServed.add(name(partition));
         }
+        led += partition.getLeader() == broker ? 1 : 0;
+        adding += partition.getAddingList().contains(broker) ? 1 : 0;
         boolean isMoving = partition.getAddingList().contains(broker)
                 || partition.getRemovingList().contains(broker);
         if (isMoving || !partition.getReplicasList().contains(broker)) {
@@ -57,7 +61,7 @@ final class ReplicaCount {
                         replica.getBrokerId() == broker && replica.getState() == ReplicaStatus.State.PREPARING);
     }
 
-    private static String name(PartitionInfo partition) {
+    static String name(PartitionInfo partition) {
         return partition.getResource() + "/" + partition.getPartition();
     }
 
@@ -69,6 +73,15 @@ final class ReplicaCount {
     /** The unserved partitions that the broker leads, and those that prefer it but stay elsewhere after a failed lead. */
     List<String> notServed() {
         return notServed;
+    }
+
+    boolean leadsAny() {
+        return led > 0;
+    }
+
+    /** True if it leads nothing yet, and prepares a replica that is moving to it. */
+    boolean awaitsFirstMove() {
+        return led == 0 && adding > 0;
     }
 
     int unready() {

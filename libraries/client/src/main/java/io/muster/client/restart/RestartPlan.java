@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
  * The order in which brokers are restarted, in batches of brokers that are stopped together.
  *
  * <p>A batch never spans two racks, because replicas are spread over racks; a broker without a rack gets its own batch. A batch has at most one
- * voter, so that the quorum loses only one. The broker that leads the quorum comes last, so that the controller changes only once. Immutable.
+ * voter, so that the quorum loses only one. The broker that leads the quorum comes last, so that the controller changes only once. Brokers
+ * that run a broken version come first, because no other may stop before them. Immutable.
  *
  * @param batches the brokers as they were when the plan was made, never an empty batch; empty if there is nothing to restart
  * @param problems why the restart cannot start, one sentence each; empty if it can
@@ -43,10 +44,14 @@ public record RestartPlan(List<List<BrokerInfo>> batches, List<String> problems,
     public static RestartPlan of(ListBrokersReply cluster, DescribeQuorumReply quorum, RestartScope scope) {
         checkKnown(cluster, scope);
         int controller = quorum.getLeaderId();
-        Map<String, List<BrokerInfo>> racks = cluster.getBrokersList().stream()
+        Map<Boolean, List<BrokerInfo>> byFailure = cluster.getBrokersList().stream()
                 .filter(broker -> scope.includes(broker.getId()))
+                .collect(Collectors.partitioningBy(
+                        broker -> BrokerHealth.servedOnlyElsewhere(broker).isPresent()));
+        Map<String, List<BrokerInfo>> racks = byFailure.getOrDefault(false, List.of()).stream()
                 .collect(Collectors.groupingBy(BrokerInfo::getRack, TreeMap::new, Collectors.toList()));
         List<List<BrokerInfo>> batches = new ArrayList<>();
+        byFailure.getOrDefault(true, List.of()).forEach(broker -> batches.add(List.of(broker)));
         List<List<BrokerInfo>> last = new ArrayList<>();
         racks.forEach((name, rack) -> {
             int atOnce = name.isEmpty() ? 1 : scope.atOnce();

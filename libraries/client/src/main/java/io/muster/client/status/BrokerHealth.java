@@ -2,6 +2,10 @@ package io.muster.client.status;
 
 import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.NeverServed;
+import io.muster.text.OneLine;
+import java.util.Comparator;
+import java.util.Optional;
 
 /** Reads a broker's observed status. A controller of an earlier release sends none; the state in the log then applies. Stateless. */
 public final class BrokerHealth {
@@ -9,6 +13,20 @@ public final class BrokerHealth {
 
     public static boolean isUp(BrokerInfo broker) {
         return broker.hasObserved() ? broker.getObserved().getUp() : broker.getState() == BrokerState.UNFENCED;
+    }
+
+    /** A resource that the running broker has never served, although another one has since it failed. That stops a deploy. */
+    public static Optional<NeverServed> servedOnlyElsewhere(BrokerInfo broker) {
+        return broker.getObserved().getVitals().getNeverServedList().stream()
+                .filter(resource -> isUp(broker) && resource.getStage() != NeverServed.Stage.FAILED)
+                .max(Comparator.comparing(NeverServed::getStage));
+    }
+
+    /** A clause about {@code subject}, such as "broker 3". */
+    public static String describe(String subject, NeverServed resource) {
+        return subject + " has not served " + OneLine.of(resource.getResource()) + " since it started"
+                + (resource.getStage() == NeverServed.Stage.FAILED ? "" : ", although another broker has")
+                + " (" + OneLine.of(resource.getReason()) + ")";
     }
 
     /** For example "FENCED" or "UNFENCED, silent". It is "UNFENCED" only if the broker is up. */

@@ -110,6 +110,7 @@ final class ObservedFindings {
                                 broker.getVitals().getDataTotalBytes()),
                         "reported less than 10 % free space in the data directory.",
                         "MusterDiskFull"),
+                neverServed(cluster),
                 giveUps(cluster),
                 failingJobs(cluster),
                 refused(cluster.getRefusedBrokersList()));
@@ -140,6 +141,24 @@ final class ObservedFindings {
                         "The controller rejected the registration of " + brokers + ". " + first.getReason(),
                         "muster brokers list",
                         "MusterBrokersRefused"));
+    }
+
+    private static Optional<Finding> neverServed(ClusterStatus cluster) {
+        List<BrokerInfo> brokers = cluster.getBrokersList().stream()
+                .filter(broker -> BrokerHealth.servedOnlyElsewhere(broker).isPresent())
+                .toList();
+        String all =
+                Findings.named("broker", brokers.stream().map(BrokerInfo::getId).toList());
+        return brokers.stream()
+                .findFirst()
+                .map(first -> finding(
+                        WARNING,
+                        BrokerHealth.describe(
+                                        "Broker " + first.getId(),
+                                        BrokerHealth.servedOnlyElsewhere(first).orElseThrow())
+                                + ". Check the version and configuration of " + all + " before you restart any other.",
+                        "muster brokers describe " + first.getId(),
+                        "MusterCallbacksFail"));
     }
 
     private static Optional<Finding> failingJobs(ClusterStatus cluster) {

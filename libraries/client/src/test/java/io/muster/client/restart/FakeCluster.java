@@ -12,6 +12,7 @@ import io.muster.log.v1.OperationState;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.BrokerStatus;
+import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.CanStopReply;
 import io.muster.rpc.v1.CanStopRequest;
 import io.muster.rpc.v1.ChangeOperationRequest;
@@ -24,6 +25,7 @@ import io.muster.rpc.v1.ListOperationsReply;
 import io.muster.rpc.v1.ListOperationsRequest;
 import io.muster.rpc.v1.ListPartitionsReply;
 import io.muster.rpc.v1.ListPartitionsRequest;
+import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.OperationReply;
@@ -92,6 +94,20 @@ final class FakeCluster implements AutoCloseable {
                 id,
                 (unused, broker) -> broker.toBuilder()
                         .setObserved(BrokerStatus.newBuilder().setSilent(true))
+                        .build());
+    }
+
+    void neverServes(int id, NeverServed.Stage stage) {
+        BrokerVitals.Builder vitals = BrokerVitals.newBuilder()
+                .addNeverServed(NeverServed.newBuilder()
+                        .setResource("orders")
+                        .putFailedEpochs(7, 1)
+                        .setReason("wrong password")
+                        .setStage(stage));
+        brokers.computeIfPresent(
+                id,
+                (unused, broker) -> broker.toBuilder()
+                        .setObserved(BrokerStatus.newBuilder().setUp(true).setVitals(vitals))
                         .build());
     }
 

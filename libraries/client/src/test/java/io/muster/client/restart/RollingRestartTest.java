@@ -8,6 +8,7 @@ import io.muster.client.MusterAdmin;
 import io.muster.client.restart.RestartReport.End;
 import io.muster.log.v1.BrokerState;
 import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.OperationInfo;
 import io.muster.rpc.v1.PartitionStatus;
 import io.muster.rpc.v1.ReplicaStatus;
@@ -19,6 +20,8 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RollingRestartTest {
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -110,6 +113,20 @@ class RollingRestartTest {
     @Test
     void stopsAtABrokerWhoseFailedLeadMovedToAnother() {
         assertStopsAtTheFirstBroker(() -> cluster.failedToLead.add(1), "broker 1 does not serve 1");
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = NeverServed.Stage.class, mode = EnumSource.Mode.EXCLUDE, names = "UNRECOGNIZED")
+    void stopsAtABrokerWhoseFailedPartitionsHaveLeftIt(NeverServed.Stage stage) {
+        assertStopsAtTheFirstBroker(
+                () -> cluster.neverServes(1, stage), "roker 1 has not served orders since it started");
+    }
+
+    @Test
+    void aRollbackBeginsWithTheBrokenBroker() {
+        cluster.neverServes(3, NeverServed.Stage.FAILED_AGAIN);
+
+        assertThat(run(LONG, (broker, limit) -> restart(broker)).restarted()).containsExactly(3, 1, 2);
     }
 
     @Test

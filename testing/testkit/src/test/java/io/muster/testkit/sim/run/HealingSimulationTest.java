@@ -232,7 +232,8 @@ class HealingSimulationTest {
                     real.leads(),
                     real.triedTargets(),
                     real.busy(),
-                    real.awaitingOwner());
+                    real.awaitingOwner(),
+                    Map.of());
         });
     }
 

@@ -1,0 +1,90 @@
+package io.muster.controller.observed;
+
+import static io.muster.metadata.image.PartitionState.NONE;
+
+import io.muster.controller.placement.BrokerIndex;
+import io.muster.controller.placement.Elections;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.resource.Affinity;
+import io.muster.rpc.v1.NeverServed;
+import io.muster.rpc.v1.NeverServed.Stage;
+import io.muster.rpc.v1.PartitionStatus.Service;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+
+/**
+ * Chooses one partition with which a broker is tried again, if it has never served a resource that others serve. That tells a broken
+ * version from an outage that ended between two leaders. The first retry does not wait while the broker is avoided. Only {@link #report} is
+ * thread-safe.
+ */
+final class FirstLeadRetries {
+    private final Set<Integer> suspected = new ConcurrentSkipListSet<>();
+
+    void report(int broker, List<NeverServed> resources) {
+        if (!resources.isEmpty()) {
+            suspected.add(broker);
+        }
+    }
+
+    boolean isEmpty() {
+        return suspected.isEmpty();
+    }
+
+    /** By slot, the broker that is to lead the partition until the outcome is known. */
+    Map<Integer, Integer> choose(Observation observation, BrokerIndex brokers) {
+        suspected.removeIf(id -> observation.neverServed(id).isEmpty());
+        Map<Integer, Integer> retries = new TreeMap<>();
+        for (int id : suspected) {
+            observation.neverServed(id).stream()
+                    .filter(NeverServed::getWantsRetry)
+                    .flatMap(resource -> choose(observation, brokers, id, resource).stream())
+                    .findFirst()
+                    .ifPresent(state -> retries.putIfAbsent(state.slot(), id));
+        }
+        return retries;
+    }
+
+    private static Optional<PartitionState> choose(
+            Observation observation, BrokerIndex brokers, int id, NeverServed resource) {
+        MetadataImage image = observation.image();
+        List<PartitionState> own = image.partitionsOn(id)
+                .filter(state -> state.resource().id() == resource.getResourceId())
+                .toList();
+        Optional<PartitionState> inProgress = own.stream()
+                .filter(state -> state.leader() == id
+                        || (state.isHandingOver() && state.target() == id)
+                        || (state.isAdding(id) && Elections.isExclusive(state)))
+                .findFirst();
+        boolean isDue = resource.getStage() == Stage.SERVED_ELSEWHERE
+                || brokers.recentFailures().admitsOptionalWork(id);
+        if (inProgress.isPresent() || !isDue) {
+            return inProgress;
+        }
+        return own.stream()
+                .filter(state -> state.isReady(id) && isFree(observation, state))
+                .findFirst()
+                .or(() -> resource.getFailedEpochsMap().keySet().stream()
+                        .flatMap(number -> image.partition(resource.getResourceId(), number).stream())
+                        .filter(state -> isFree(observation, state) && mayMove(image, state))
+                        .findFirst());
+    }
+
+    private static boolean isFree(Observation observation, PartitionState state) {
+        return state.leader() != NONE
+                && !state.isMoving()
+                && observation.service(state) == Service.SERVED
+                && observation.image().suspect(state.slot()).isEmpty();
+    }
+
+    /** Any other move could break a rule that depends on further replicas, so it is left to balance. */
+    private static boolean mayMove(MetadataImage image, PartitionState state) {
+        return Elections.isExclusive(state)
+                && state.resource().affinity().equals(Affinity.NONE)
+                && !image.sets().isPinned(state.slot());
+    }
+}
