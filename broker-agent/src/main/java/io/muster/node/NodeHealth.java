@@ -76,6 +76,7 @@ final class NodeHealth {
             checks.add(new HealthCheck("log", voter::startProblem));
             checks.add(new HealthCheck("leader", () -> voter.leaderProblem().filter(problem -> !isServing())));
             checks.add(new HealthCheck("caught_up", () -> voter.lagProblem(LAG_MAX)));
+            checks.add(new HealthCheck("renews_leases", () -> renewalProblem(voter)));
         }
         if (agent != null) {
             checks.add(new HealthCheck("broker_caught_up", () -> broker().flatMap(NodeHealth::feedProblem)));
@@ -136,6 +137,13 @@ final class NodeHealth {
         return Optional.ofNullable(agent)
                 .filter(running -> removalNotice().isEmpty())
                 .map(Agent::status);
+    }
+
+    /** The gate stays passed, so it is not asked before this node's broker has registered and its voter has caught up. */
+    private Optional<String> renewalProblem(VoterRole role) {
+        long registeredAt = broker().map(AgentStatus::brokerEpoch).orElse(0L);
+        boolean isBehind = registeredAt < 0 || role.lagProblem(LAG_MAX).isPresent();
+        return role.renewalProblem(isBehind ? Long.MAX_VALUE : registeredAt);
     }
 
     /** A node that still serves must keep its clients, so a missing leader does not make it unready. */

@@ -61,6 +61,13 @@ public interface VoterRole extends AutoCloseable {
     /** Set while this voter is more than {@code max} entries behind the committed log. */
     Optional<String> lagProblem(long max);
 
+    /**
+     * Set after a restart, until this voter counts for the renewal of every lease.
+     *
+     * @param knownOffset the voter has caught up once it has applied the batch at this offset
+     */
+    Optional<String> renewalProblem(long knownOffset);
+
     /** Set when the controller's decision loop hangs: it decides nothing and fences nobody until the process is restarted. */
     Optional<String> loopProblem();
 

@@ -9,8 +9,10 @@ import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.PromiseReport;
 import io.muster.rpc.v1.VoterSet;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -165,6 +167,23 @@ public final class Promises {
             answers.keySet().forEach(refused::remove);
         }
         return answers;
+    }
+
+    /** The brokers that may hold a lease and have no promise from this voter. They would lose it if another voter stopped. */
+    public synchronized List<Integer> uncovered(MetadataImage image) {
+        long nowNs = nanoClock.getAsLong();
+        List<Integer> uncovered = new ArrayList<>();
+        for (Broker broker : image.brokers()) {
+            Holder holder = holders.get(broker.id());
+            boolean isCovered = holder != null && holder.epoch == broker.epoch() && holder.promiseEndNs - nowNs > 0;
+            if (!isCovered
+                    && !broker.isFenced()
+                    && image.leases().areRenewedByMajority()
+                    && image.leases().withdrawal(broker).isEmpty()) {
+                uncovered.add(broker.id());
+            }
+        }
+        return uncovered;
     }
 
     /** Which brokers this voter hears, and when its promises end. */

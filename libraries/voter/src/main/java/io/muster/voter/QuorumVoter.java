@@ -11,6 +11,7 @@ import io.muster.client.transport.Channels;
 import io.muster.config.BrokerKeys;
 import io.muster.config.Role;
 import io.muster.config.Voter;
+import io.muster.controller.lease.RenewalGate;
 import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.controller.liveness.DeathSigns;
 import io.muster.controller.metrics.ControllerMetrics;
@@ -133,6 +134,9 @@ final class QuorumVoter implements VoterRole {
     private final int nodeId;
     private final String quorumEndpoint;
     private volatile boolean started;
+    /** Null before the log is loaded, and if it was blank. */
+    private volatile @Nullable RenewalGate renewalGate;
+
     private volatile MicrometerMetricRegistries.@Nullable Publication raftMeters;
     private volatile @Nullable DescribeNodeReply settledFacts;
     private final ScheduledExecutorService showing =
@@ -345,6 +349,7 @@ final class QuorumVoter implements VoterRole {
 
     private void runStart() {
         try {
+            boolean isRestart = !diskFacts().getRaftLogBlank();
             admission.await(ADMISSION_ROUND_MS);
             log.useRaftId(admission.raftId());
             VoterSeat self = new VoterSeat(log.raftId(), nodeId, quorumEndpoint);
@@ -359,6 +364,7 @@ final class QuorumVoter implements VoterRole {
             admission.follow(log::voters);
             quota.start(showing);
             QuorumMeters.bind(log, registry);
+            renewalGate = isRestart ? new RenewalGate(controller.runtime().promises(), System.nanoTime()) : null;
             started = true;
             var unusedFacts = diskFacts();
             ownFeeds.forEach(OwnFeed::loaded);
@@ -469,6 +475,16 @@ final class QuorumVoter implements VoterRole {
         return lag <= max
                 ? Optional.empty()
                 : Optional.of("this voter is " + lag + " entries behind the committed log");
+    }
+
+    @Override
+    public Optional<String> renewalProblem(long knownOffset) {
+        RenewalGate gate = renewalGate;
+        if (gate == null) {
+            return Optional.empty();
+        }
+        MetadataImage image = image();
+        return gate.problem(image, leaderId() >= 0 && image.nextOffset() > knownOffset, System.nanoTime());
     }
 
     @Override
