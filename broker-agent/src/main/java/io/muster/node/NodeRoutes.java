@@ -11,6 +11,7 @@ import io.muster.routes.RoutesWatch;
 import io.muster.task.Periodic;
 import io.muster.task.Waits;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
     private final Supplier<MetadataImage> node;
     private final Function<FeedListener, Feed> log;
     private final RouteBoard board = new RouteBoard();
+    private final AtomicReference<MetadataImage> shown = new AtomicReference<>(MetadataImage.EMPTY);
     private @Nullable Feed feed;
     private @Nullable Periodic checking;
     private boolean closed;
@@ -50,14 +52,21 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
 
     @Override
     public Routes routes() {
-        MetadataImage own = voter.get();
-        if (own != null && own.nextOffset() >= node.get().nextOffset()) {
-            return board.newest(own);
-        }
-        if (board.routes().offset() == 0) {
+        MetadataImage own = newestOfVoter();
+        if ((own == null || own.nextOffset() < node.get().nextOffset())
+                && board.routes().offset() == 0) {
             awaitFirst(start());
         }
-        return board.routes();
+        return own == null ? board.routes() : board.newest(own);
+    }
+
+    /** A voter that has closed has an empty image, and routes never go back. */
+    private @Nullable MetadataImage newestOfVoter() {
+        MetadataImage own = voter.get();
+        if (own == null || own == shown.get()) {
+            return own;
+        }
+        return shown.accumulateAndGet(own, (last, next) -> next.nextOffset() > last.nextOffset() ? next : last);
     }
 
     private void awaitFirst(long untilNs) {
@@ -104,6 +113,7 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        var unused = newestOfVoter(); // the last routes stay available
         board.close();
         if (checking != null) {
             checking.close();

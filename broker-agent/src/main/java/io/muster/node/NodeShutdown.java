@@ -35,6 +35,8 @@ final class NodeShutdown {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final CountDownLatch told = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
+    private final Object handOverLock = new Object();
+    private boolean hasHandedOver;
     private volatile @Nullable NodeExit exit;
 
     /**
@@ -125,6 +127,16 @@ final class NodeShutdown {
                 closed.countDown();
             }
         });
+    }
+
+    /** Runs the first half of an orderly stop once. A later caller waits for the first. */
+    void handOver(Runnable firstHalf) {
+        synchronized (handOverLock) {
+            if (!hasHandedOver) {
+                hasHandedOver = true;
+                firstHalf.run();
+            }
+        }
     }
 
     /** True once a close or a failure has begun. */

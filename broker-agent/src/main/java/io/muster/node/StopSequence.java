@@ -24,7 +24,8 @@ record StopSequence(
     /** How long the components may take to close once the node owns nothing. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    void graceful() {
+    /** The first half of an orderly stop. Afterwards the node owns nothing, and still follows the log. */
+    void handOver() {
         LOG.info("Node {} is stopping", config.nodeId());
         long deadlineNs = Waits.deadlineNs(shutdownTimeout());
         Duration handOverMin = shutdownTimeout().dividedBy(4);
@@ -42,6 +43,10 @@ record StopSequence(
         if (leave != null) {
             leave.finish(); // before the voter stops: the quorum may need it
         }
+    }
+
+    /** The second half. */
+    void disconnect() {
         closeWithTimeout(() -> {
             if (voter != null) {
                 voter.awaitOwnBrokerFenced(config.nodeId());

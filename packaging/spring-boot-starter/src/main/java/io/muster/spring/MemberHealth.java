@@ -12,15 +12,14 @@ import java.util.Map;
  * @param details why not, and what should be looked at
  */
 record MemberHealth(boolean isUp, Map<String, Object> details) {
+    static final MemberHealth ABSENT =
+            new MemberHealth(false, Map.of("problems", List.of("the application has not joined yet, or has left")));
+
     static MemberHealth of(MemberLifecycle lifecycle) {
-        return lifecycle
-                .member()
-                .map(member -> of(member.health()))
-                .orElseGet(() -> new MemberHealth(
-                        false, Map.of("problems", List.of("the application has not joined yet, or has left"))));
+        return lifecycle.member().map(member -> of(member.health())).orElse(ABSENT);
     }
 
-    private static MemberHealth of(Health health) {
+    static MemberHealth of(Health health) {
         Map<String, Object> details = new LinkedHashMap<>();
         if (!health.isReady()) {
             details.put("problems", health.problems());

@@ -7,15 +7,17 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Joins when the application context is ready, and leaves first when it closes: the default phase starts after the web server and stops
- * before it, and the beans that the work needs close later still. Thread-safe.
+ * Joins when the application context is ready, and hands the work over first when it closes: the default phase starts after the web server and
+ * stops before it. {@link MemberCloser} ends the member after the server, and the beans that the work needs close later still. Thread-safe.
  */
 final class MemberLifecycle implements SmartLifecycle {
     private final ObjectProvider<Muster> members;
+    private final MemberCloser closer;
     private volatile @Nullable Muster member;
     private volatile boolean stopped;
 
-    MemberLifecycle(ObjectProvider<Muster> members) {
+    MemberLifecycle(ObjectProvider<Muster> members, MemberCloser closer) {
+        this.closer = closer;
         this.members = members;
     }
 
@@ -27,6 +29,7 @@ final class MemberLifecycle implements SmartLifecycle {
         }
         Muster joined = members.getObject();
         member = joined;
+        closer.closeLater(joined);
         // Muster's own threads are daemons, and not every application has a web server that keeps the process alive.
         new Thread(() -> awaitExit(joined), "muster-keep-alive").start();
     }
@@ -45,7 +48,7 @@ final class MemberLifecycle implements SmartLifecycle {
         Muster leaving = member;
         if (leaving != null) {
             stopped = true;
-            leaving.close();
+            leaving.handOver();
             member = null;
         }
     }

@@ -8,23 +8,30 @@ import io.muster.agent.Workload;
 import io.muster.client.MusterAdmin;
 import io.muster.exit.ExitHandler;
 import java.util.Map;
+import java.util.Set;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * Makes an application that has a {@link Workload} bean a member of a cluster. Several such beans share the work: each has the resource of
  * its bean's name.
  *
- * <p>The application joins when its context is ready, the web server included, and leaves before any of that closes. A bean that takes
+ * <p>The application joins when its context is ready, the web server included, and hands its work over before any of that closes. A bean that takes
  * {@link Muster} or {@link MusterAdmin} makes it join while that bean is made; one that takes an {@code ObjectProvider} of them does not.
  *
  * <p>A {@link MusterCustomizer} bean declares resources.
@@ -32,7 +39,8 @@ import org.springframework.core.env.Environment;
  * <p>A {@link DataDirectory} bean names the data of durable and replicated resources.
  *
  * <p>Properties: see {@link MemberProperties}. {@code muster.enabled=false} turns everything off, for tests.
- * {@code management.health.muster.enabled=false} omits the indicator.
+ * {@code management.health.muster.enabled=false} omits the indicator. Listing {@code musterReadiness} in
+ * {@code management.endpoint.health.group.readiness.include} makes a rollout wait for the member; see {@link RolloutReadiness}.
  */
 @AutoConfiguration
 @ConditionalOnClass(Muster.class)
@@ -76,8 +84,24 @@ public class MusterAutoConfiguration {
     }
 
     @Bean
-    MemberLifecycle musterLifecycle(ObjectProvider<Muster> muster) {
-        return new MemberLifecycle(muster);
+    MemberLifecycle musterLifecycle(ObjectProvider<Muster> muster, MemberCloser closer) {
+        return new MemberLifecycle(muster, closer);
+    }
+
+    @Bean
+    MemberCloser musterCloser() {
+        return new MemberCloser();
+    }
+
+    /** True if the application lists {@code musterReadiness} in its readiness group. */
+    static final class OnReadinessGroup implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return Binder.get(context.getEnvironment())
+                    .bind("management.endpoint.health.group.readiness.include", Bindable.setOf(String.class))
+                    .orElse(Set.of())
+                    .contains("musterReadiness");
+        }
     }
 
     /** Only for applications that have the actuator of Spring Boot 3. */
@@ -88,7 +112,13 @@ public class MusterAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "musterHealthIndicator")
         MusterHealthIndicator musterHealthIndicator(MemberLifecycle lifecycle) {
-            return new MusterHealthIndicator(lifecycle);
+            return new MusterHealthIndicator(() -> MemberHealth.of(lifecycle));
+        }
+
+        @Bean
+        @Conditional(OnReadinessGroup.class)
+        MusterHealthIndicator musterReadinessHealthIndicator(MemberLifecycle lifecycle) {
+            return new MusterHealthIndicator(new RolloutReadiness(lifecycle));
         }
     }
 
@@ -100,7 +130,13 @@ public class MusterAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = "musterHealthIndicator")
         Boot4HealthIndicator musterHealthIndicator(MemberLifecycle lifecycle) {
-            return new Boot4HealthIndicator(lifecycle);
+            return new Boot4HealthIndicator(() -> MemberHealth.of(lifecycle));
+        }
+
+        @Bean
+        @Conditional(OnReadinessGroup.class)
+        Boot4HealthIndicator musterReadinessHealthIndicator(MemberLifecycle lifecycle) {
+            return new Boot4HealthIndicator(new RolloutReadiness(lifecycle));
         }
     }
 }

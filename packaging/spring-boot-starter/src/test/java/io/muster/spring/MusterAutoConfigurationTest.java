@@ -8,6 +8,7 @@ import io.muster.DataDirectory;
 import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
+import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.client.ResourceSpec;
 import io.muster.config.ports.FreePorts;
@@ -87,6 +88,7 @@ class MusterAutoConfigurationTest {
     /** Begins to stop when a web server does. */
     private final class Server implements SmartLifecycle {
         private volatile boolean running;
+        private volatile Runnable whileDraining = () -> {};
 
         @Override
         public void start() {
@@ -96,6 +98,7 @@ class MusterAutoConfigurationTest {
 
         @Override
         public void stop() {
+            whileDraining.run();
             running = false;
             events.add("server stops");
         }
@@ -159,6 +162,41 @@ class MusterAutoConfigurationTest {
                         "work releases orders/0",
                         "server stops",
                         "store closes");
+    }
+
+    @Test
+    void theRoutesAreCurrentWhileTheServerDrains() {
+        Server server = new Server();
+        applications
+                .withBean("server", Server.class, () -> server)
+                .withBean("work", Workload.class, () -> new Work("work"))
+                .run(application -> {
+                    create(application, "orders");
+                    awaitEvent("work leads orders/0");
+                    Muster muster = application.getBean(Muster.class);
+                    server.whileDraining = () -> {
+                        Answers.await(muster.admin().ensureResource("orders", ResourceSpec.of(1, 1)));
+                        events.add("routes: " + muster.routes().partitionOf("orders", "key") + " "
+                                + muster.leaderOf("orders", 0));
+                    };
+                });
+        assertThat(events).endsWith("work releases orders/0", "routes: 0 Optional.empty", "server stops");
+    }
+
+    @Test
+    void theReadinessGateIsOptIn() {
+        ApplicationContextRunner member = applications.withBean("work", Workload.class, () -> new Work("work"));
+        member.run(application -> assertThat(application).doesNotHaveBean("musterReadinessHealthIndicator"));
+        member.withPropertyValues("management.endpoint.health.group.readiness.include=readinessState, musterReadiness")
+                .run(application -> {
+                    HealthIndicator gate = application.getBean("musterReadinessHealthIndicator", HealthIndicator.class);
+                    await().atMost(SOON).until(() -> gate.health().getStatus().equals(Status.UP));
+
+                    application.getBean(Muster.class).cutOff(true);
+                    HealthIndicator health = application.getBean("musterHealthIndicator", HealthIndicator.class);
+                    await().atMost(SOON).until(() -> health.health().getStatus().equals(Status.DOWN));
+                    assertThat(gate.health().getStatus()).as("once passed").isEqualTo(Status.UP);
+                });
     }
 
     @Test
