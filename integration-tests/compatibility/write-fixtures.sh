@@ -53,6 +53,8 @@ format() { # ID [KEY=VALUE...]
 start() {
     if ((level >= 4 && $1 > 1)); then
         java -XX:TieredStopAtLevel=1 -cp "$home/lib/*" "$here/programs/DataBroker.java" "$1.properties" "data-$1" >>"$1.log" 2>&1 &
+    elif ((level >= 7)); then # a plain node would get no work beside the others
+        "$muster" node -c "$1.properties" --workload witness >>"$1.log" 2>&1 &
     else
         "$muster" node -c "$1.properties" >>"$1.log" 2>&1 &
     fi

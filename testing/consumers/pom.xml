@@ -18,6 +18,7 @@
     <!-- The suites of .ci/full with these names set them to "integration-test". -->
     <consumers.phase>none</consumers.phase>
     <examples.phase>none</examples.phase>
+    <service.phase>none</service.phase>
     <!-- no class path is made of these dependencies -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
@@ -113,6 +114,31 @@
                 <MUSTER>${project.basedir}/../../cli/target/muster-${project.version}/bin/muster</MUSTER>
               </environmentVariables>
               <timeoutInSeconds>300</timeoutInSeconds>
+            </configuration>
+          </execution>
+          <!-- The Spring Boot example on PostgreSQL, through deploys and faults. -->
+          <execution>
+            <id>service</id>
+            <phase>${service.phase}</phase>
+            <goals>
+              <goal>install</goal>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <projectsDirectory>../../examples</projectsDirectory>
+              <pomIncludes combine.self="override">
+                <pomInclude>spring-boot/pom.xml</pomInclude>
+              </pomIncludes>
+              <cloneProjectsTo>${project.build.directory}/service</cloneProjectsTo>
+              <reportsDirectory>${project.build.directory}/service-reports</reportsDirectory>
+              <goals>
+                <goal>verify</goal>
+              </goals>
+              <profiles>
+                <profile>postgres</profile>
+              </profiles>
+              <streamLogs>true</streamLogs>
+              <timeoutInSeconds>1200</timeoutInSeconds>
             </configuration>
           </execution>
         </executions>

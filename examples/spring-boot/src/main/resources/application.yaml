@@ -1,15 +1,36 @@
-# The same for every node. Each is started with its number: --muster.node.id=1, 2 or 3.
+# One node on an embedded H2 database. For a cluster, give each node its id, its port, the list of voters and two replicas; see run.sh.
+shop:
+  dir: target/run
+  replicas: 1
+
 muster:
-  cluster-id: 0b6f3c7e-7f0f-4c55-9d0c-3f1d6c1f5a03
-  process.roles: controller,broker
-  listener: 127.0.0.1:${PORTS:70}0${muster.node.id}
-  quorum.listener: 127.0.0.1:${PORTS:70}1${muster.node.id}
-  controller.quorum.voters: 1@127.0.0.1:${PORTS:70}11,2@127.0.0.1:${PORTS:70}12,3@127.0.0.1:${PORTS:70}13
-  controller.quorum.bootstrap.servers: 127.0.0.1:${PORTS:70}01,127.0.0.1:${PORTS:70}02,127.0.0.1:${PORTS:70}03
-  log.dir: target/run/${muster.node.id}
+  cluster.name: shop
+  node.id: 1
+  controller.quorum.voters: 1@127.0.0.1:7011
+  log.dir: ${shop.dir}/${muster.node.id}
+  broker.endpoints.http: ${server.address}:${server.port}
 
-logging:
-  file.name: target/run/node${muster.node.id}.log
-  threshold.console: off
+server:
+  address: 127.0.0.1
+  port: 8080
 
-spring.main.banner-mode: off
+# A rollout waits for /actuator/health/readiness.
+management.endpoint.health:
+  probes.enabled: true
+  group.readiness.include: readinessState, musterReadiness
+
+spring:
+  main.banner-mode: off
+  mvc.servlet.load-on-startup: 1
+  datasource.url: jdbc:h2:./${shop.dir}/shop;MODE=PostgreSQL;DB_CLOSE_ON_EXIT=FALSE
+  sql.init.mode: always
+
+---
+# With --spring.profiles.active=postgres and your own spring.datasource.url. Load schema.sql first.
+spring:
+  config.activate.on-profile: postgres
+  datasource:
+    url: jdbc:postgresql://127.0.0.1/shop
+    # A paused owner must not keep the lock on its token row.
+    hikari.connection-init-sql: SET idle_in_transaction_session_timeout = '2s'
+  sql.init.mode: never

@@ -13,7 +13,9 @@ public final class Main {
     public static void main(String[] args) throws Exception {
         JobStore store = new JobStore(args[1]);
         ScheduledExecutorService threads = Executors.newScheduledThreadPool(4);
-        try (Muster muster = Muster.join(Path.of(args[0]), new JobRunner(store, threads, Duration.ofMillis(100)))) {
+        JobRunner runner = new JobRunner(store, threads, Duration.ofMillis(100));
+        // The token rows are for this resource only.
+        try (Muster muster = Muster.builder(Path.of(args[0])).handles("jobs").join(runner)) {
             while (store.open() > 0) {
                 Thread.sleep(200);
             }

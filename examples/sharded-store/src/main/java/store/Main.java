@@ -23,6 +23,7 @@ public final class Main {
                 .set("node.id", args[0])
                 .set("broker.endpoints", "http=127.0.0.1:" + args[1]) // where others send requests for this node
                 .formatIfBlank(CLUSTER_ID)
+                .handles(ShardedStore.RESOURCE) // the token rows are for this resource only
                 .join(store);
         server.createContext("/", request -> store.answer(request, muster));
         server.setExecutor(Executors.newCachedThreadPool());
