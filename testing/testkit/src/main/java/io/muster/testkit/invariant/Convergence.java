@@ -54,9 +54,14 @@ final class Convergence {
             return Optional.of("resource " + resource.name() + " has " + resource.partitions() + " of "
                     + resource.planned() + " planned partitions");
         }
-        if (image.sets().isAnyOfWrongSize()) {
-            PartitionState state = image.partitionAt(image.sets().wrongSize().nextInt());
-            return Optional.of(state + " needs " + state.resource().replicationFactor() + " replicas");
+        for (PrimitiveIterator.OfInt slots = image.sets().wrongSize(); slots.hasNext(); ) {
+            PartitionState state = image.partitionAt(slots.nextInt());
+            boolean lacksHandlers = state.replicaCount() < state.resource().replicationFactor()
+                    && live.stream().anyMatch(id -> !HandledWork.handles(image, id, state))
+                    && live.stream().noneMatch(id -> !state.hasReplica(id) && mayHost(image, id, state));
+            if (!lacksHandlers) {
+                return Optional.of(state + " needs " + state.resource().replicationFactor() + " replicas");
+            }
         }
         PrimitiveIterator.OfInt unsettled = image.sets().unsettled();
         while (unsettled.hasNext()) {
@@ -116,6 +121,7 @@ final class Convergence {
     static boolean mayHost(MetadataImage image, int id, PartitionState state) {
         return image.broker(id)
                 .filter(broker -> BrokerUse.of(image, broker) == BrokerUse.OPEN)
+                .filter(broker -> HandledWork.handles(image, broker.id(), state))
                 .map(broker -> broker.tags()
                         .entrySet()
                         .containsAll(state.resource().requiredTags().entrySet()))

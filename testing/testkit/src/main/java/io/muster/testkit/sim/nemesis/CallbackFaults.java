@@ -91,6 +91,7 @@ final class CallbackFaults {
                     random.nextBoolean() ? one::equals : partition -> partition.resourceId() == one.resourceId();
             round.after(OUTAGE_NS, cluster.calls().failLead((broker, partition) -> depends.test(partition), onHit));
             for (int id : cluster.liveBrokers()) {
+                Objects.requireNonNull(cluster.node(id).broker()).failJobs();
                 Objects.requireNonNull(cluster.node(id).broker()).core().ownerships().stream()
                         .filter(ownership -> depends.test(ownership.partition()))
                         .forEach(ownership -> ownership.giveUp("planted: the database is down"));

@@ -5,24 +5,31 @@ import io.muster.metadata.storage.NodeId;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimNode;
+import io.muster.testkit.sim.node.SimSettings;
+import io.muster.testkit.sim.work.SimFeature;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Deploys new versions of the application, one at a time. Not thread-safe. */
+/** Deploys new versions of the application, one at a time. Half of the deploys wait for the {@link DeployGates}. Not thread-safe. */
 final class Deploys {
     private static final long MS = 1_000_000;
 
     /** The first surge adds this broker and the next one. The controller assigns ids from the other end of the range. */
     private static final int FIRST_ADDED = NodeId.MAX - 1;
 
+    private static final long POLL_NS = 500 * MS;
     private static final int STALLS_ONE_IN = 4;
 
     private final SimCluster cluster;
     private final SplittableRandom random;
     private final FaultRound round;
 
+    /** Separate, so that the kinds of deploy do not change the rest of a known seed. */
+    private final SplittableRandom kinds;
+
     private int deploys;
+    private boolean isGated;
     private boolean isRunning;
     private String wanted = "";
 
@@ -30,6 +37,7 @@ final class Deploys {
         this.cluster = cluster;
         this.random = random;
         this.round = round;
+        this.kinds = new SplittableRandom(cluster.shape().seed());
     }
 
     boolean start() {
@@ -40,7 +48,8 @@ final class Deploys {
         }
         isRunning = true;
         String previous = wanted;
-        wanted = "v" + ++deploys;
+        wanted = nextVersion();
+        isGated = kinds.nextBoolean();
         if (!cluster.nodeIds().contains(FIRST_ADDED) && random.nextBoolean()) {
             surge(previous);
         } else {
@@ -54,6 +63,27 @@ final class Deploys {
             });
         }
         return true;
+    }
+
+    /** Some versions cannot lead until the faults end, and some lack a resource. */
+    private String nextVersion() {
+        String version = "v" + ++deploys;
+        int kind = kinds.nextInt(3);
+        if (kind == 0) {
+            cluster.trace(() -> version + " is broken");
+            cluster.calls().failLead((id, partition) -> runs(id, version), () -> {});
+        }
+        return kind == 1 && cluster.features().has(SimFeature.HANDLED_RESOURCES)
+                ? version + SimSettings.WITHOUT_SINGLE
+                : version;
+    }
+
+    private boolean runs(int id, String version) {
+        return cluster.invariants()
+                .image()
+                .broker(id)
+                .filter(broker -> broker.version().getName().equals(version))
+                .isPresent();
     }
 
     /** A broker with an automatic id joins, and stops once a broker of the new version has joined. That one may stay a canary. */
@@ -79,13 +109,25 @@ final class Deploys {
             return;
         }
         SimNode node = outdated.get(0);
+        if (isGated && !DeployGates.canStop(cluster, node.id())) {
+            round.after(POLL_NS, () -> restartNext(left));
+            return;
+        }
         node.setVersion(wanted);
         stop(node);
         round.after(1500 * MS + random.nextLong(3000 * MS), () -> {
             cluster.kill(node.id());
             cluster.start(node.id());
-            round.within(4000, () -> restartNext(left - 1));
+            round.within(4000, () -> whenReady(node, () -> restartNext(left - 1)));
         });
+    }
+
+    private void whenReady(SimNode node, Runnable next) {
+        if (!isGated || DeployGates.isReady(node)) {
+            next.run();
+        } else {
+            round.after(POLL_NS, () -> whenReady(node, next));
+        }
     }
 
     private static void stop(SimNode node) {
@@ -109,13 +151,16 @@ final class Deploys {
         if (isRunning && random.nextInt(STALLS_ONE_IN) != 0) {
             outdated().forEach(node -> node.setVersion(wanted));
         }
+        wanted = wanted.replace(SimSettings.WITHOUT_SINGLE, "");
         for (SimNode node : cluster.nodes()) {
+            boolean lacksSingle = node.version().endsWith(SimSettings.WITHOUT_SINGLE);
+            node.setVersion(node.version().replace(SimSettings.WITHOUT_SINGLE, ""));
             boolean isStale = cluster.invariants()
                     .image()
                     .broker(node.id())
                     .filter(broker -> !broker.version().getName().equals(node.version()))
                     .isPresent();
-            if (isRunning && isStale) {
+            if (isRunning && (isStale || lacksSingle)) {
                 cluster.kill(node.id());
             }
         }

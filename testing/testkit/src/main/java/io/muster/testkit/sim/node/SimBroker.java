@@ -35,6 +35,7 @@ import io.muster.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,6 +74,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
     private final Map<Long, SimSessionClient> streams = new TreeMap<>();
     private final Map<Long, Long> callsBeganNs = new HashMap<>();
     private final Map<CallbackKind, Long> longestCallsNs = new EnumMap<>(CallbackKind.class);
+    private final Set<Long> servedResources = new HashSet<>();
     private final Alarm tick;
     private final BrokerWork work;
 
@@ -81,6 +83,7 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
 
     private boolean leaving;
     private boolean unhealthy;
+    private boolean hasFailedJobs;
     private long suspensions;
     private long lapses;
     /** When an expired lease made this process release partitions, by its own clock. */
@@ -240,6 +243,25 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
         input(() -> core.health(reason, nowNs()));
     }
 
+    /** True if a {@code lead} of the resource has returned in this process. */
+    public boolean hasServed(long resourceId) {
+        return servedResources.contains(resourceId);
+    }
+
+    /** The periodic job of each partition that it leads fails, until the ownership ends. */
+    public void failJobs() {
+        hasFailedJobs = true;
+        for (Ownership ownership : core.ownerships()) {
+            for (int run = 0; run < 3; run++) {
+                ((OwnershipHandle) ownership).jobEnded("planted: the job's database is down");
+            }
+        }
+    }
+
+    public boolean hasFailedJobs() {
+        return hasFailedJobs;
+    }
+
     public boolean isUnhealthy() {
         return unhealthy;
     }
@@ -347,6 +369,9 @@ public final class SimBroker implements AgentOutputs, AgentListener, FeedReader 
             long tookNs = world.queue().nowNs() - Objects.requireNonNull(callsBeganNs.remove(callback.id()));
             if (failure == null) {
                 longestCallsNs.merge(callback.kind(), tookNs, Math::max);
+                if (callback.kind() == CallbackKind.LEAD) {
+                    servedResources.add(callback.partition().resourceId());
+                }
             }
             SimBroker.this.input(() -> core.callbackReturned(callback.id(), failure, nowNs()));
         }

@@ -473,6 +473,7 @@ public final class SimCluster {
                 .bootstrapServers(
                         nodes.ids().stream().map(SimCluster::endpointOf).toList())
                 .replicaLimit(node.replicaLimit())
+                .workload(settings.workload(node.brokerId, node.version(), features()))
                 .logMemory(
                         bugs.remembersLog()
                                 ? new SimLogMemory(machine.disk(), features().has(SimFeature.DATA_IDS))

@@ -4,16 +4,23 @@ import io.muster.config.BrokerKeys;
 import io.muster.config.ControllerKeys;
 import io.muster.config.Settings;
 import io.muster.controller.runtime.ControllerSettings;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.record.Feature;
 import io.muster.metadata.record.LogCodec;
 import io.muster.testkit.sim.work.SimFeature;
 import io.muster.testkit.sim.work.SimFeatures;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The configuration of the nodes of one cluster. */
 public final class SimSettings {
     /** If tags are enabled, three of four brokers have these. */
     public static final Map<String, String> TAGS = Map.of("disk", "ssd");
+
+    /** The end of the name of a version that does not handle the resource "single". */
+    public static final String WITHOUT_SINGLE = "-without-single";
 
     private static final int OLDEST_RELEASED_LEVEL = 2;
 
@@ -60,6 +67,23 @@ public final class SimSettings {
     /** True if the broker has the {@link #TAGS}. */
     public static boolean hasTags(int id, SimFeatures features) {
         return features.has(SimFeature.TAGS) && id % 4 != 3;
+    }
+
+    /** The brokers without the tags run no application, or one that handles only some resources. */
+    public HandledResources workload(int id, String version, SimFeatures features) {
+        if (features.has(SimFeature.HANDLED_RESOURCES) && id % 4 == 3) {
+            return shape.seed() % 2 == 0 ? HandledResources.NONE : resources(Stream.of("base", "data"), 1);
+        }
+        return version.endsWith(WITHOUT_SINGLE)
+                ? resources(Stream.of("base", "data", "log", "over-quota", "mistake"), 2)
+                : HandledResources.ALL;
+    }
+
+    /** With so many halves of the resources that the operator creates. */
+    private static HandledResources resources(Stream<String> fixed, int halves) {
+        Stream<String> created =
+                IntStream.range(0, 6 * halves).boxed().flatMap(i -> Stream.of("res-" + i, "beside-" + i / 2));
+        return HandledResources.only(Stream.concat(fixed, created).collect(Collectors.toSet()));
     }
 
     /** There are two or three racks, whether or not the brokers declare them. */

@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.node;
 
+import io.muster.controller.lease.RenewalGate;
 import io.muster.controller.liveness.DeathSigns;
 import io.muster.controller.liveness.Liveness;
 import io.muster.controller.liveness.SecondVoter;
@@ -52,6 +53,7 @@ public final class SimVoter implements LogListener {
     private final LongSupplier nanoClock;
     private final InMemoryMetadataLog log;
     private final ControllerRuntime unit;
+    private final RenewalGate renewalGate;
     private final Deque<Runnable> loopTasks = new ArrayDeque<>();
     private final Deque<Applied> history = new ArrayDeque<>();
     private final List<FeedWatcher> watchers = new ArrayList<>();
@@ -110,6 +112,7 @@ public final class SimVoter implements LogListener {
                 (reason, cause) -> {
                     throw new InvariantBroken(2, "voter " + id() + " ends itself, " + reason);
                 });
+        this.renewalGate = new RenewalGate(unit.promises(), nanoClock.getAsLong());
         this.leaseRequests = new Arrivals(world.queue());
         this.reports = new Arrivals(world.queue());
         unit.collectReportsFrom(new SimReportSource(shared, voters, process, reports));
@@ -143,6 +146,11 @@ public final class SimVoter implements LogListener {
     }
 
     /** The reply to {@code DescribeStatus}. */
+    /** False until this process counts for the renewal of every lease. */
+    public boolean renewsLeases() {
+        return renewalGate.problem(image(), true, nanoClock.getAsLong()).isEmpty();
+    }
+
     public ClusterStatus status() {
         return summary.describe(image());
     }

@@ -221,7 +221,7 @@ final class GroundTruth {
                 allHealthy.sample(partitions().stream().allMatch(PartitionFacts::isHealthy) ? true : null, nowNs);
     }
 
-    private BrokerFacts broker(int id) {
+    BrokerFacts broker(int id) {
         return Objects.requireNonNull(brokers.get(id));
     }
 

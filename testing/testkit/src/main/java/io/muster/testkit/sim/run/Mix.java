@@ -83,7 +83,10 @@ record Mix(
     static Mix draw(long seed) {
         SplittableRandom random = new SplittableRandom(seed).split();
         Set<SimFeature> features = subset(
-                EnumSet.complementOf(EnumSet.of(SimFeature.SKIPPED_PREPARE, SimFeature.SLOW_CALLS)), 0.55, random);
+                EnumSet.complementOf(
+                        EnumSet.of(SimFeature.SKIPPED_PREPARE, SimFeature.SLOW_CALLS, SimFeature.HANDLED_RESOURCES)),
+                0.55,
+                random);
         features.removeAll(INCIDENTAL);
         Set<FaultKind> faults = subset(EnumSet.allOf(FaultKind.class), random.nextDouble(0.1, 0.9), random);
         Set<OperatorCommand> commands = subset(EnumSet.allOf(OperatorCommand.class), random.nextDouble(0.2, 1), random);
@@ -115,6 +118,10 @@ record Mix(
         }
         if (random.nextBoolean()) {
             features.add(SimFeature.SLOW_CALLS);
+        }
+        // Below level 7 such a broker would get durable data, which then needs an operator.
+        if (random.nextInt(3) == 0 && !features.contains(SimFeature.EARLIER_LEVEL)) {
+            features.add(SimFeature.HANDLED_RESOURCES);
         }
         return of(features, faults, commands).endingWith(incidents);
     }

@@ -9,6 +9,7 @@ import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.invariant.ReplicaLimits;
 import io.muster.testkit.sim.nemesis.FaultKind;
 import io.muster.testkit.sim.nemesis.Nemesis;
@@ -87,6 +88,7 @@ public final class Simulation {
         this.random = new SplittableRandom(seed() ^ 0x5eed);
         this.cluster = new SimCluster(plan.shape(), plan.mix().features(), bugs, application, trace);
         cluster.invariants().observe(applied -> ReplicaLimits.check(applied, cluster.invariants()));
+        cluster.invariants().observe(applied -> HandledWork.check(applied, cluster.invariants()));
         this.nemesis = new Nemesis(cluster, plan.mix().faults(), plan.faultEveryMs(), random.split());
         this.operator = new Operator(
                 cluster, random.split(), plan.requestEveryMs(), plan.mix().commands());

@@ -8,6 +8,7 @@ import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.record.Feature;
+import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimSettings;
@@ -170,6 +171,7 @@ final class Survivors {
     private Stream<Integer> suitable(PartitionState state) {
         return cluster.liveBrokers().stream()
                 .filter(id -> isHealthy(state, id)
+                        && HandledWork.handles(image(), id, state)
                         && (state.resource().requiredTags().isEmpty() || SimSettings.hasTags(id, cluster.features())));
     }
 

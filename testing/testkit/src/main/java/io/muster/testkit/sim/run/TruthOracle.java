@@ -16,8 +16,11 @@ import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.log.ReplicationStatus;
+import io.muster.rpc.v1.BrokerInfo;
+import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.Finding;
+import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.PartitionStatus.Service;
 import io.muster.rpc.v1.ServiceCounts;
 import io.muster.rpc.v1.StatusReport;
@@ -112,6 +115,7 @@ final class TruthOracle {
         if (Generation.of(controller.image().nextOffset()) != Generation.FIRST) {
             unexplained.clearForgottenCopies();
         }
+        unexplained.getBrokersBuilderList().forEach(broker -> clearIfTrue(broker, world));
         StatusReport others = judge(unexplained.build());
         for (Finding finding : others.getFindingsList()) {
             require(
@@ -126,6 +130,24 @@ final class TruthOracle {
                             .get(samples++ % world.brokers().size())
                             .registered()
                             .id());
+        }
+    }
+
+    /** Removes the failing jobs and the resources that a process has never served, unless its calls contradict them. */
+    private void clearIfTrue(BrokerInfo.Builder broker, GroundTruth world) {
+        BrokerFacts facts = world.broker(broker.getId());
+        SimBroker process = facts.process();
+        if (broker.getObserved().hasVitals()) {
+            BrokerVitals.Builder vitals = broker.getObservedBuilder().getVitalsBuilder();
+            if (process == null || process.hasFailedJobs()) {
+                vitals.clearFailingJobs();
+            }
+            if (process == null
+                    || !facts.isSteady()
+                    || vitals.getNeverServedList().stream()
+                            .noneMatch(each -> process.hasServed(each.getResourceId()))) {
+                vitals.clearNeverServed();
+            }
         }
     }
 
@@ -304,6 +326,11 @@ final class TruthOracle {
                         && facts.count(replica -> replica.isGood, id) >= Math.max(1, needed);
             }
         }
+        isSafe &= world.brokers().stream()
+                .map(broker -> broker.registered().id())
+                .filter(other -> other != id)
+                .flatMap(other -> observation.neverServed(other).stream())
+                .allMatch(resource -> resource.getStage() == NeverServed.Stage.FAILED);
         require(
                 !isSafe || check.count() == 0,
                 () -> "can-stop objects to broker " + id + " without a cause: " + check.reasons());

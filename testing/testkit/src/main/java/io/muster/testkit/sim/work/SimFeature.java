@@ -55,5 +55,7 @@ public enum SimFeature {
     /** A new stateless replica became ready without a call of {@code prepare}. */
     SKIPPED_PREPARE,
     /** A healthy call or guarded action has taken over a second; see {@link SlowCalls}. */
-    SLOW_CALLS
+    SLOW_CALLS,
+    /** A broker has registered without an application, or with one that handles only some resources. */
+    HANDLED_RESOURCES
 }

@@ -6,6 +6,7 @@ import io.muster.metadata.image.ImageDelta;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.metadata.image.resource.Affinity;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.LogCodec;
@@ -53,6 +54,9 @@ public final class SimFeatures {
             Broker broker = change.after();
             if (broker != null) {
                 useIf(!broker.dataId().isEmpty(), SimFeature.DATA_IDS);
+                useIf(
+                        broker.workload().isKnown() && !broker.workload().equals(HandledResources.ALL),
+                        SimFeature.HANDLED_RESOURCES);
                 useIf(broker.inventory().getForgottenCount() > 0, SimFeature.FORGOTTEN_COPIES);
                 useIf(broker.id() >= NodeId.FIRST_ASSIGNED, SimFeature.AUTOMATIC_IDS);
             }

@@ -1,0 +1,44 @@
+package io.muster.testkit.invariant;
+
+import io.muster.metadata.image.Applied;
+import io.muster.metadata.image.ImageDelta.PartitionChange;
+import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
+import io.muster.metadata.image.broker.HandledResources;
+import java.util.Arrays;
+import java.util.stream.StreamSupport;
+
+/** The part of invariant 13 that concerns workloads: a broker is granted, and is sent, only what its process can run. Stateless. */
+public final class HandledWork {
+    private HandledWork() {}
+
+    public static void check(Applied applied, Invariants invariants) {
+        for (PartitionChange change : applied.delta().partitions()) {
+            PartitionState before = change.before();
+            PartitionState after = change.after();
+            if (after == null) {
+                continue;
+            }
+            boolean isGrant =
+                    after.leader() != PartitionState.NONE && (before == null || before.leader() != after.leader());
+            invariants.judge(
+                    13,
+                    (!isGrant || handles(applied.after(), after.leader(), after))
+                            && Arrays.stream(after.brokersIn(after.addingMask()))
+                                    .allMatch(id -> (before != null && before.hasReplica(id))
+                                            || handles(applied.after(), id, after)),
+                    () -> "a broker gets work that it cannot run: " + before + " became " + after + " at offset "
+                            + applied.offset());
+        }
+    }
+
+    /** Uses none of the controller's rules. */
+    public static boolean handles(MetadataImage image, int id, PartitionState state) {
+        HandledResources workload = image.broker(id).map(Broker::workload).orElse(HandledResources.UNKNOWN);
+        return !workload.excludes(state.resource().name())
+                && !(workload.equals(HandledResources.NONE)
+                        && StreamSupport.stream(image.brokers().spliterator(), false)
+                                .anyMatch(Broker::hasApplication));
+    }
+}

@@ -1,0 +1,42 @@
+package io.muster.testkit.sim.nemesis;
+
+import io.muster.agent.core.AgentState;
+import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Voters;
+import io.muster.controller.decide.operation.StopCheck;
+import io.muster.controller.observed.Observation;
+import io.muster.controller.placement.CopyReports;
+import io.muster.testkit.sim.node.SimBroker;
+import io.muster.testkit.sim.node.SimCluster;
+import io.muster.testkit.sim.node.SimNode;
+import io.muster.testkit.sim.node.SimVoter;
+import java.util.List;
+
+/** What a deploy asks the product before it stops the next node. Stateless. */
+public final class DeployGates {
+    private DeployGates() {}
+
+    /** The checks of {@code /readyz} that need no disk. */
+    public static boolean isReady(SimNode node) {
+        SimBroker broker = node.broker();
+        SimVoter voter = node.voter();
+        return broker != null
+                && broker.core().state() == AgentState.ACTIVE
+                && broker.core().serviceProblem().isEmpty()
+                && (voter == null || voter.renewsLeases());
+    }
+
+    /** The part of {@code can-stop} that concerns the broker. */
+    public static boolean canStop(SimCluster cluster, int id) {
+        SimVoter controller = cluster.controller();
+        if (controller == null || controller.image().broker(id).isEmpty()) {
+            return false;
+        }
+        Observation observation = controller.unit().observe(controller.image());
+        DecisionContext context = controller
+                .unit()
+                .context(observation)
+                .withReports(cluster.bugs().evidence(observation), CopyReports.ASSUMED);
+        return new StopCheck(observation.image(), Voters.NONE, List.of(id), context).count() == 0;
+    }
+}
