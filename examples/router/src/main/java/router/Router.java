@@ -50,7 +50,7 @@ public final class Router {
                         RESOURCE, key, PATIENCE, (leader, partition) -> forward(leader, exchange, body));
                 exchange.sendResponseHeaders(response.statusCode(), response.body().length);
                 exchange.getResponseBody().write(response.body());
-            } catch (MusterException e) {
+            } catch (MusterException timeout) {
                 exchange.sendResponseHeaders(503, -1);
             }
         } catch (InterruptedException e) {

@@ -39,7 +39,8 @@ class OrdersController {
     ResponseEntity<Void> add(@PathVariable String customer, @PathVariable long id) throws Exception {
         Muster muster = members.getObject();
         int status = muster.callLeader("orders", customer, TIMEOUT, (leader, partition) -> {
-            int reply = leader.nodeId() == muster.nodeId()
+            boolean isHere = leader.nodeId() == muster.nodeId();
+            int reply = isHere
                     ? addHere(partition, customer, id).getStatusCode().value()
                     : forward(leader.endpoints().get("http"), partition, customer, id);
             if (reply == NOT_OWNER) {
@@ -74,7 +75,7 @@ class OrdersController {
     }
 
     @ExceptionHandler
-    ResponseEntity<String> unavailable(MusterException e) {
-        return ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE).body(e.getMessage());
+    ResponseEntity<String> unavailable(MusterException timeout) {
+        return ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE).body(timeout.getMessage());
     }
 }

@@ -1,6 +1,5 @@
 package io.muster.controller.lease;
 
-import io.muster.controller.decide.Sentences;
 import io.muster.metadata.image.MetadataImage;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +35,6 @@ public final class RenewalGate {
             hasPassed = true;
             return Optional.empty();
         }
-        return Optional.of("this voter does not renew " + Sentences.count(uncovered.size(), "lease")
-                + " yet, such as that of broker " + uncovered.get(0));
+        return Optional.of("this voter does not renew the lease of broker " + uncovered.get(0) + " yet");
     }
 }

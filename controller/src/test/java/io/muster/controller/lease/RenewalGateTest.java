@@ -49,7 +49,7 @@ class RenewalGateTest {
     void passesOnceEveryUnfencedBrokerIsRenewedAndStaysPassed() {
         renew(1);
         decider.fence(2, CauseKind.PROOF_OF_DEATH);
-        assertThat(problem()).get().asString().contains("1 lease", "broker 3");
+        assertThat(problem()).get().asString().contains("broker 3");
 
         renew(3);
         assertThat(gate.problem(decider.image(), false, nowNs)).get().asString().contains("not caught up");

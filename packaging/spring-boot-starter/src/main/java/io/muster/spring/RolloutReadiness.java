@@ -1,6 +1,7 @@
 package io.muster.spring;
 
 import io.muster.Health;
+import io.muster.Muster;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -9,9 +10,6 @@ import java.util.function.Supplier;
  * balancer, so afterwards it is down only for a broken version, and when the member has left. Thread-safe.
  */
 final class RolloutReadiness implements Supplier<MemberHealth> {
-    /** The check of {@code /readyz} that fails for a broken version. */
-    private static final String BROKEN = "serving: ";
-
     private final MemberLifecycle lifecycle;
     private volatile boolean wasReady;
 
@@ -21,16 +19,18 @@ final class RolloutReadiness implements Supplier<MemberHealth> {
 
     @Override
     public MemberHealth get() {
-        return lifecycle.member().map(member -> judge(member.health())).orElse(MemberHealth.ABSENT);
+        return lifecycle.member().map(this::judge).orElse(MemberHealth.ABSENT);
     }
 
-    MemberHealth judge(Health health) {
+    private MemberHealth judge(Muster member) {
+        if (wasReady) {
+            List<String> problems = member.serviceProblem().stream().toList();
+            return MemberHealth.of(new Health(problems.isEmpty(), problems, List.of()));
+        }
+        Health health = member.health();
         if (health.isReady()) {
             wasReady = true;
         }
-        List<String> problems = health.problems().stream()
-                .filter(problem -> !wasReady || problem.startsWith(BROKEN))
-                .toList();
-        return MemberHealth.of(new Health(problems.isEmpty(), problems, List.of()));
+        return MemberHealth.of(health);
     }
 }

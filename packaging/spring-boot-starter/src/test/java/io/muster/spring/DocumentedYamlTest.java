@@ -52,21 +52,31 @@ class DocumentedYamlTest {
             PropertySource<?> yaml =
                     load(documented().replaceAll("voters: .*", "voters: 1@127.0.0.1:" + ports.port(11)));
             Work work = new Work(new CompletableFuture<>());
+            PropertySource<?> readiness = load(documented("```yaml readiness\n"));
             new ApplicationContextRunner()
                     .withConfiguration(AutoConfigurations.of(MusterAutoConfiguration.class))
-                    .withInitializer(context ->
-                            context.getEnvironment().getPropertySources().addLast(yaml))
+                    .withInitializer(context -> {
+                        context.getEnvironment().getPropertySources().addLast(yaml);
+                        context.getEnvironment().getPropertySources().addLast(readiness);
+                    })
                     .withPropertyValues("muster.log.dir=" + dir)
                     .withBean(Workload.class, () -> work)
                     .withBean(MusterCustomizer.class, () -> member -> member.resource("orders", ResourceSpec.of(1, 1)))
-                    .run(application -> assertThat(work.leader())
-                            .succeedsWithin(Duration.ofSeconds(30))
-                            .isEqualTo(1));
+                    .run(application -> {
+                        assertThat(work.leader())
+                                .succeedsWithin(Duration.ofSeconds(30))
+                                .isEqualTo(1);
+                        assertThat(application).hasBean("musterReadinessHealthIndicator");
+                    });
         }
     }
 
     private static String documented() throws IOException {
-        Matcher block = Pattern.compile("(?s)```yaml spring\n(.*?)```")
+        return documented("```yaml spring\n");
+    }
+
+    private static String documented(String fence) throws IOException {
+        Matcher block = Pattern.compile("(?s)" + fence + "(.*?)```")
                 .matcher(Files.readString(Path.of("../../docs/embedding.md")));
         assertThat(block.find()).as("docs/embedding.md has the block").isTrue();
         return block.group(1);
@@ -74,7 +84,7 @@ class DocumentedYamlTest {
 
     private static PropertySource<?> load(String yaml) throws IOException {
         return new YamlPropertySourceLoader()
-                .load("application.yaml", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)))
+                .load(yaml, new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)))
                 .get(0);
     }
 
