@@ -39,8 +39,7 @@ class OrdersController {
     ResponseEntity<Void> add(@PathVariable String customer, @PathVariable long id) throws Exception {
         Muster muster = members.getObject();
         int status = muster.callLeader("orders", customer, TIMEOUT, (leader, partition) -> {
-            boolean isHere = leader.nodeId() == muster.nodeId();
-            int reply = isHere
+            int reply = leader.nodeId() == muster.nodeId()
                     ? addHere(partition, customer, id).getStatusCode().value()
                     : forward(leader.endpoints().get("http"), partition, customer, id);
             if (reply == NOT_OWNER) {

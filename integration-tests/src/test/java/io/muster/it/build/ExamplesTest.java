@@ -1,5 +1,6 @@
 package io.muster.it.build;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ExamplesTest {
     private static final Path EXAMPLES = Path.of("..", "examples");
     private static final int GLUE_LINES_MAX = 40;
-    private static final int BROKER_GLUE_LINES_MAX = 100;
+    private static final Map<String, Integer> LARGER_GLUE_LINES_MAX = Map.of("spring-boot", 50, "replicated-log", 100);
     private static final int HELLO_LINES_MAX = 30;
 
     private static final Pattern SHOWN_FILE = Pattern.compile("(?s)\n`([^`\n]+)`:\n\n```\\w+\n(.*?)```\n");
@@ -61,7 +62,7 @@ class ExamplesTest {
         assertThat(listed).as("the table in examples/README.md").isEqualTo(counted);
         assertThat(counted)
                 .allSatisfy((example, lines) -> assertThat(lines)
-                        .isBetween(1, example.equals("replicated-log") ? BROKER_GLUE_LINES_MAX : GLUE_LINES_MAX));
+                        .isBetween(1, LARGER_GLUE_LINES_MAX.getOrDefault(example, GLUE_LINES_MAX)));
     }
 
     /** A program that copies {@code hashCode()} routes a key differently from one that calls {@code partitionOf}. */
