@@ -159,6 +159,7 @@ final class MoveInvariants {
             }
             for (int candidate : after.readyBrokers()) {
                 if (image.broker(candidate).map(Broker::isUnfenced).orElse(false)
+                        && HandledWork.handles(image, candidate, after)
                         && !wasSilent.test(applied, candidate)) {
                     throw tally.broken(
                             8,

@@ -185,6 +185,7 @@ final class OperationInvariants {
                     && after.isReady(ready)
                     && !wasPassedOver.test(applied, ready)
                     && !mayHaveFailed(before, ready)
+                    && HandledWork.handles(applied.after(), ready, after)
                     && use(applied.before(), ready) == BrokerUse.OPEN
                     && applied.after().broker(ready).map(Broker::isUnfenced).orElse(false)) {
                 throw tally.broken(

@@ -89,6 +89,12 @@ public final class Simulation {
         this.cluster = new SimCluster(plan.shape(), plan.mix().features(), bugs, application, trace);
         cluster.invariants().observe(applied -> ReplicaLimits.check(applied, cluster.invariants()));
         cluster.invariants().observe(applied -> HandledWork.check(applied, cluster.invariants()));
+        cluster.calls()
+                .unhandled((id, partition) -> cluster.invariants()
+                        .image()
+                        .broker(id)
+                        .filter(broker -> broker.workload().excludes(partition.resource()))
+                        .isPresent());
         this.nemesis = new Nemesis(cluster, plan.mix().faults(), plan.faultEveryMs(), random.split());
         this.operator = new Operator(
                 cluster, random.split(), plan.requestEveryMs(), plan.mix().commands());

@@ -51,6 +51,7 @@ public final class CallFaults {
     }
 
     private Function<Partition, Poison> poison = partition -> Poison.NONE;
+    private BiPredicate<Integer, Partition> unhandled = (broker, partition) -> false;
     // Each fault has an action that runs whenever it hits a call.
     private final Map<BiPredicate<Integer, Partition>, Runnable> failingPrepare = new LinkedHashMap<>();
     private final Map<Partition, IntConsumer> deadly = new HashMap<>();
@@ -63,6 +64,11 @@ public final class CallFaults {
     private boolean slowRelease;
     private long thrown;
     private long hung;
+
+    /** {@code prepare} throws for these brokers and partitions, as that of a workload keyed by resource does. Nothing repairs it. */
+    public void unhandled(BiPredicate<Integer, Partition> where) {
+        unhandled = where;
+    }
 
     /** From now on, partitions may be poisonous. */
     public void poison(Function<Partition, Poison> what) {
@@ -159,7 +165,7 @@ public final class CallFaults {
     }
 
     boolean failsPrepare(int broker, Partition partition) {
-        return hit(find(failingPrepare, broker, partition));
+        return unhandled.test(broker, partition) || hit(find(failingPrepare, broker, partition));
     }
 
     boolean blocks(int broker, Blocked call) {
