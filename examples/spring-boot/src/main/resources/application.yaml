@@ -23,6 +23,8 @@ spring:
   main.banner-mode: off
   mvc.servlet.load-on-startup: 1
   datasource.url: jdbc:h2:./${shop.dir}/shop;MODE=PostgreSQL;DB_CLOSE_ON_EXIT=FALSE
+  # With the default of 30 s, a database outage would take all request threads, and the probes would time out.
+  datasource.hikari.connection-timeout: 1000
   sql.init.mode: always
 
 ---

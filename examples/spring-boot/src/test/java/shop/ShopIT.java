@@ -185,10 +185,13 @@ class ShopIT {
         pauseBalance(Duration.ofMinutes(5));
         deploy(3, "before-outage", database.url());
         database.control("stop");
-        pauseBalance(Duration.ZERO);
-        await().during(Duration.ofSeconds(40)).atMost(Nodes.TIMEOUT).until(ShopIT::areAllReady);
+        try {
+            pauseBalance(Duration.ZERO);
+            await().during(Duration.ofSeconds(15)).atMost(Nodes.TIMEOUT).failFast(() -> !areAllReady()).until(() -> true);
+        } finally {
+            database.control("start");
+        }
 
-        database.control("start");
         await("every node serves")
                 .atMost(Nodes.TIMEOUT)
                 .failFast(() -> !areAllReady())
