@@ -42,8 +42,9 @@ public final class NodeCommand implements Callable<Integer> {
             names = "--workload",
             paramLabel = "witness|none",
             defaultValue = "none",
-            description = "none: an idle broker. witness: a test workload that sends a message at intervals for each "
-                    + "partition it owns. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "none: an idle broker, which gets no work beside an application. witness: a test workload that sends a message at intervals for each "
+                            + "partition it owns. Default: ${DEFAULT-VALUE}.")
     private Work work = Work.none;
 
     @Option(
