@@ -49,7 +49,7 @@ public final class Handlers {
                 && (isIdle(broker) ? excludesIdle : !broker.workload().names().isEmpty());
     }
 
-    boolean isAnyRestricted() {
+    public boolean isAnyRestricted() {
         return excludesIdle || !naming.isEmpty();
     }
 

@@ -64,6 +64,9 @@ final class UnhandledReplicas {
                 && !(isDurable && broker.hasApplication())) {
             transitions.moves().drop(state, id);
         }
+        if (isDurable && transitions.now(state.slot()).isReady(id)) {
+            transitions.put(transitions.now(state.slot())); // takes it out of the ready set
+        }
         taken += transitions.now(state.slot()).equals(state) ? 0 : 1;
     }
 

@@ -15,8 +15,10 @@ import io.muster.controller.placement.Neighbours;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.PassedOverRecord;
 import io.muster.log.v1.Record;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionChanges;
+import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.record.Feature;
 import java.util.ArrayList;
@@ -154,7 +156,28 @@ public final class PartitionTransitions {
         PartitionState before = changes.get(next.slot());
         boolean isForbiddenGrant = next.leader() != NONE && next.leader() != before.leader() && grants.isParked(next);
         PartitionState allowed = isForbiddenGrant ? next.edit().leader(NONE).build() : next;
-        return EligibleReplicas.remember(image, before, LastCopy.protect(image, evidence(), before, allowed));
+        PartitionState kept = LastCopy.protect(image, evidence(), before, allowed);
+        return EligibleReplicas.remember(image, before, withoutUnhandledCopies(before, kept));
+    }
+
+    /** A process that cannot run a durable partition misses the writes of a leader that can, so its replica is not ready. */
+    private PartitionState withoutUnhandledCopies(PartitionState before, PartitionState after) {
+        int writer = after.leader() == NONE ? before.leader() : after.leader();
+        if (!brokers.handlers().isAnyRestricted()
+                || after.resource().stateKind() != StateKind.STATE_DURABLE
+                || writer == NONE
+                || !handles(writer, after)) {
+            return after;
+        }
+        PartitionEdit edit = after.edit();
+        for (int id : after.readyBrokers()) {
+            edit.ready(id, handles(id, after));
+        }
+        return edit.build();
+    }
+
+    private boolean handles(int id, PartitionState state) {
+        return brokers.handles(brokers.indexOf(id), state.resource());
     }
 
     /** True if {@code after} keeps enough confirmed copies to drop the replicas that only {@code before} has. */
