@@ -74,6 +74,7 @@ public final class StopCheck {
                 KnownBrokers.named(image, id);
             }
             image.partitionsOn(id)
+                    .filter(state -> brokers.handles(brokers.indexOf(id), state.resource()))
                     .filter(state -> stopping.size() == 1 || slots.add(state.slot()))
                     .forEach(this::check);
         }
@@ -105,6 +106,7 @@ public final class StopCheck {
 
     private boolean couldServe(int id, Resource resource) {
         return brokers.isLiveId(id)
+                && !resource.isPaused()
                 && brokers.handles(brokers.indexOf(id), resource)
                 && brokers.broker(brokers.indexOf(id)).carries(resource.requiredTags())
                 && servedOnlyElsewhere(id).findAny().isEmpty();

@@ -4,8 +4,10 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.decide.membership.RecordWorkload;
+import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.explain.PartitionExplanation;
 import io.muster.controller.placement.ReplicaId;
@@ -19,6 +21,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker gets only the work that its process can run. */
 class HandledResourcesTest {
@@ -158,6 +161,38 @@ class HandledResourcesTest {
         decider.settle();
         assertThat(decider.partitions())
                 .allSatisfy(state -> assertThat(state.replicas()).containsExactlyInAnyOrder(2, 3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaThatMissesTheWritesIsNotElectedWhenItsBrokerGetsTheApplication(boolean balances) {
+        join(1, ALL);
+        decider.join(registration(2, ALL).setDataId("disk").build());
+        kill(2);
+        join(2, IDLE);
+        create("store", 1, 2, StateKind.STATE_DURABLE);
+        if (balances) {
+            decider.balance();
+            assertThat(decider.partition("store", 0).readyBrokers()).containsExactly(1);
+        }
+
+        kill(1);
+        kill(2);
+        decider.join(registration(2, ALL).setDataId("disk").build());
+        decider.settle();
+
+        assertThat(decider.partition("store", 0).leader()).isEqualTo(NONE);
+    }
+
+    @Test
+    void aBrokerMayStopToGetTheCodeOfAResourceThatNobodyHandlesYet() {
+        join(1, only("orders"));
+        join(2, only("orders"));
+        create("daily", 4, 1, StateKind.STATE_NONE);
+        decider.settle();
+
+        assertThat(new StopCheck(decider.image(), Voters.NONE, Set.of(1), decider.context()).reasons())
+                .isEmpty();
     }
 
     @Test

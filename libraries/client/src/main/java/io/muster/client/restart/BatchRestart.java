@@ -198,7 +198,7 @@ final class BatchRestart {
             if (!BrokerHealth.isUp(broker)) {
                 return "broker " + id + " is " + RestartPlan.stateOf(broker);
             }
-            ReplicaCount replicas = cluster.replicas(id);
+            ReplicaCount replicas = cluster.replicas(id, broker.getWorkload());
             if (replicas.unready() > 0) {
                 return "broker " + id + " is not ready for " + replicas.unready() + " of its partitions, such as "
                         + replicas.example();

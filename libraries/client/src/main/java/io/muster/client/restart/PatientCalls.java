@@ -3,6 +3,7 @@ package io.muster.client.restart;
 import io.muster.client.MusterAdmin;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.log.v1.BrokerWorkload;
 import io.muster.log.v1.OperationKind;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.CanStopReply;
@@ -69,12 +70,16 @@ final class PatientCalls {
     }
 
     ReplicaCount replicas(int broker) throws InterruptedException {
+        return replicas(broker, BrokerWorkload.getDefaultInstance());
+    }
+
+    ReplicaCount replicas(int broker, BrokerWorkload workload) throws InterruptedException {
         ListPartitionsRequest request = ListPartitionsRequest.newBuilder()
                 .setBroker(broker)
                 .setStrict(true)
                 .build();
         return ask(() -> {
-            ReplicaCount count = new ReplicaCount(broker);
+            ReplicaCount count = new ReplicaCount(broker, workload);
             return admin.listPartitions(request, count::add).thenApply(nothing -> count);
         });
     }

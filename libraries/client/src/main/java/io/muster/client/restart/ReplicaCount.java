@@ -1,5 +1,7 @@
 package io.muster.client.restart;
 
+import io.muster.log.v1.BrokerWorkload;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.ListPartitionsReply;
 import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.PartitionStatus;
@@ -10,6 +12,7 @@ import java.util.List;
 /** Counts a broker's replicas that are not ready yet, its unserved partitions, and its leaderships that are still with others. Not thread-safe. */
 final class ReplicaCount {
     private final int broker;
+    private final HandledResources workload;
     private final List<String> troubled = new ArrayList<>();
     private final List<String> notServed = new ArrayList<>();
     private int unready;
@@ -18,8 +21,9 @@ final class ReplicaCount {
     private int away;
     private String example = "";
 
-    ReplicaCount(int broker) {
+    ReplicaCount(int broker, BrokerWorkload workload) {
         this.broker = broker;
+        this.workload = HandledResources.of(workload);
     }
 
     void add(ListPartitionsReply piece) {
@@ -40,7 +44,7 @@ final class ReplicaCount {
         adding += partition.getAddingList().contains(broker) ? 1 : 0;
         boolean isMoving = partition.getAddingList().contains(broker)
                 || partition.getRemovingList().contains(broker);
-        if (isMoving || !partition.getReplicasList().contains(broker)) {
+        if (isMoving || !partition.getReplicasList().contains(broker) || isUnhandled(partition)) {
             return;
         }
         if (!partition.getReadyList().contains(broker) || isPreparing(partition)) {
@@ -52,6 +56,12 @@ final class ReplicaCount {
                 && partition.getReason().isEmpty()) {
             away++;
         }
+    }
+
+    /** Such a replica never becomes ready. An idle broker keeps one only while nobody leads the partition. */
+    private boolean isUnhandled(PartitionInfo partition) {
+        return workload.excludes(partition.getResource())
+                || (workload.equals(HandledResources.NONE) && partition.getLeader() < 0);
     }
 
     /** The log can still list a replica as ready that the new process has not prepared. */
