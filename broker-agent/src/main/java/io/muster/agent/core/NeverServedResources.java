@@ -23,6 +23,7 @@ final class NeverServedResources {
     private static final int PARTITIONS_MAX = 3;
     private static final int PRUNED_FROM = 1_000;
     private static final long RETRY_NS = 60_000_000_000L;
+    private static final long RETRY_MAX_NS = 32 * RETRY_NS;
 
     private static final class Entry {
         private final String resource;
@@ -36,6 +37,8 @@ final class NeverServedResources {
         private long retriedFrom = Long.MAX_VALUE;
 
         private long retryAtNs = Nanos.NEVER;
+        /** Doubles, because each failed retry interrupts a partition that another broker serves. */
+        private long backoffNs = RETRY_NS;
 
         Entry(String resource) {
             this.resource = resource;
@@ -78,7 +81,10 @@ final class NeverServedResources {
         entry.reason = reason;
         entry.isTimeout = isTimeout;
         if (replica.leadEpoch() >= entry.retriedFrom) {
-            entry.retryAtNs = nowNs + RETRY_NS;
+            if (nowNs >= entry.retryAtNs && entry.stage == Stage.FAILED_AGAIN) {
+                entry.backoffNs = Math.min(2 * entry.backoffNs, RETRY_MAX_NS);
+            }
+            entry.retryAtNs = nowNs + entry.backoffNs;
             if (entry.stage != Stage.FAILED_AGAIN) {
                 entry.stage = Stage.FAILED_AGAIN;
                 LOG.error("Broker {} has never served {}, although other brokers do: {}", me, name, reason);

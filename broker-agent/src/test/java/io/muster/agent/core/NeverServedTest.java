@@ -103,6 +103,21 @@ class NeverServedTest {
     }
 
     @Test
+    void eachFailedRetryDoublesTheBackoff() {
+        failLead(3);
+        anotherBrokerServes();
+        for (int minutes : new int[] {1, 2, 4}) {
+            grantAgain();
+            failLead(3);
+            rig.apply(rig.log.change("orders", edit -> edit.leader(PartitionState.NONE)));
+            rig.passWithLease(minutes * 60_000 - 10_000);
+            assertThat(reported()).singleElement().matches(resource -> !resource.getWantsRetry());
+            rig.passWithLease(10_000);
+            assertThat(reported()).singleElement().matches(NeverServed::getWantsRetry);
+        }
+    }
+
+    @Test
     void aProcessThatHasServedTheResourceIsNeverReported() {
         rig.returnAll();
         OwnershipHandle ownership = (OwnershipHandle) rig.owned();

@@ -3,7 +3,7 @@ package io.muster.controller.observed;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.controller.placement.Elections;
+import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Affinity;
@@ -58,7 +58,7 @@ final class FirstLeadRetries {
         Optional<PartitionState> inProgress = own.stream()
                 .filter(state -> state.leader() == id
                         || (state.isHandingOver() && state.target() == id)
-                        || (state.isAdding(id) && Elections.isExclusive(state)))
+                        || (state.isAdding(id) && mayMove(image, state)))
                 .findFirst();
         boolean isDue = resource.getStage() == Stage.SERVED_ELSEWHERE
                 || brokers.recentFailures().admitsOptionalWork(id);
@@ -70,7 +70,7 @@ final class FirstLeadRetries {
                 .findFirst()
                 .or(() -> resource.getFailedEpochsMap().keySet().stream()
                         .flatMap(number -> image.partition(resource.getResourceId(), number).stream())
-                        .filter(state -> isFree(observation, state) && mayMove(image, state))
+                        .filter(state -> !state.hasReplica(id) && isFree(observation, state) && mayMove(image, state))
                         .findFirst());
     }
 
@@ -81,10 +81,10 @@ final class FirstLeadRetries {
                 && observation.image().suspect(state.slot()).isEmpty();
     }
 
-    /** Any other move could break a rule that depends on further replicas, so it is left to balance. */
+    /** Any other move would copy data, or break an affinity or a pin, so it is left to balance. */
     private static boolean mayMove(MetadataImage image, PartitionState state) {
-        return Elections.isExclusive(state)
-                && state.resource().affinity().equals(Affinity.NONE)
+        return state.resource().stateKind() != StateKind.STATE_DURABLE
+                && state.resource().affinity().equals(Affinity.FREE)
                 && !image.sets().isPinned(state.slot());
     }
 }

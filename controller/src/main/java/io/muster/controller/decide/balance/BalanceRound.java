@@ -14,7 +14,6 @@ import io.muster.controller.decide.suspicion.Suspicions;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.ClusterPlan;
-import io.muster.controller.placement.Elections;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.RecentFailures;
@@ -30,7 +29,9 @@ import io.muster.metadata.image.Suspect;
 import io.muster.metadata.image.resource.Resource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -230,7 +231,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
         }
     }
 
-    /** Hands a partition to a broker that has never served its resource. One without standbys is prepared there first. */
+    /** Hands a partition to a broker that has never served its resource. If it has no replica, one moves there first. */
     private void retry(int slot, int broker) {
         if (!image.isUsed(slot) || transitions.isFull()) {
             return;
@@ -238,12 +239,27 @@ final class BalanceRound implements ClusterPlan.Proposals {
         PartitionState state = transitions.now(slot);
         if (state.hasReplica(broker)) {
             returns.start(state, budget);
-        } else if (Elections.isExclusive(state)
-                && state.leader() != NONE
+        } else if (state.leader() != NONE
                 && !state.isMoving()
+                && budget.hasRoom()
                 && brokers.mayHost(brokers.indexOf(broker), state.resource())) {
-            move(slot, state.leader(), broker);
+            // The budget would refuse the broker, which is avoided.
+            retrySource(state, broker).ifPresent(source -> {
+                transitions.moves().startUnlimited(state, source, broker);
+                budget.take();
+                moved++;
+            });
         }
+    }
+
+    /** The replica that makes room for {@code broker} without crowding a rack; a standby if possible. */
+    private Optional<Integer> retrySource(PartitionState state, int broker) {
+        List<Integer> held = IntStream.of(state.replicas()).boxed().toList();
+        return held.stream()
+                .filter(source -> !brokers.crowdsRack(
+                        state,
+                        held.stream().map(id -> id.equals(source) ? broker : id).toList()))
+                .min(Comparator.comparing(source -> source == state.leader()));
     }
 
     private void rebalance() {

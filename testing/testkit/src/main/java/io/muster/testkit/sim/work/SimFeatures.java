@@ -75,7 +75,7 @@ public final class SimFeatures {
         useIf(resource.ownership() == OwnershipMode.TOKEN_FENCED, SimFeature.TOKEN_FENCED);
         useIf(resource.servesWithoutQuorum(), SimFeature.SERVED_WITHOUT_QUORUM);
         useIf(resource.policy().failures().getUncleanElection(), SimFeature.UNCLEAN_POLICY);
-        useIf(!resource.policy().affinity().equals(Affinity.NONE), SimFeature.AFFINITY);
+        useIf(!resource.policy().affinity().equals(Affinity.FREE), SimFeature.AFFINITY);
         useIf(!resource.requiredTags().isEmpty(), SimFeature.TAGS);
         useIf(
                 image.broker(state.leader())

@@ -148,6 +148,23 @@ class DeployGatesSimulationTest {
         assertThat(within(10, cluster, () -> DeployGates.canStop(cluster, 2))).isTrue();
     }
 
+    /** Balance has no reason to move the only partition, so the retry must. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void oneFailedLeadOfASingletonBlocksNoDeployForLong(int replicas) {
+        SimCluster cluster = cluster(PlantedBugs.NONE, 1, replicas);
+        int first = new Survivors(cluster).partitions().get(0).leader();
+        broken.addAll(BROKERS);
+        restart(cluster, first, () -> {});
+        cluster.runFor(12 * SECOND);
+        broken.clear();
+        cluster.runFor(90 * SECOND);
+
+        assertThat(within(10, cluster, () -> BROKERS.stream().allMatch(id -> DeployGates.canStop(cluster, id))))
+                .isTrue();
+        assertThat(isServed(cluster)).isTrue();
+    }
+
     @Test
     void aPoisonPartitionMakesNoNodeUnready() {
         SimCluster cluster = cluster(PlantedBugs.NONE, 3, 2);
