@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 record StopSequence(
         NodeConfig config,
         NodeResources resources,
+        NodeShutdown shutdown,
         @Nullable VoterRole voter,
         @Nullable Agent agent,
         @Nullable BrokerLeave leave,
@@ -62,16 +63,19 @@ record StopSequence(
         if (agent != null) {
             agent.reopenFeed("it was removed from the quorum");
         }
-        stopAgent(true, shutdownTimeout());
-        if (dataFlush != null) {
-            dataFlush.run(flushTimeout());
-        }
+        shutdown.handOver(() -> {
+            stopAgent(true, shutdownTimeout());
+            if (dataFlush != null) {
+                dataFlush.run(flushTimeout());
+            }
+        });
         abortComponents();
     }
 
     /** Stops without handing over, like a crash, but closes every guard before the port. */
     void abort() {
         stopAgent(false, Duration.ZERO);
+        shutdown.handOver(() -> {}); // the flush of a hand-over in progress must end while the directory is locked
         abortComponents();
     }
 

@@ -23,8 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,6 +61,32 @@ class MusterTest {
         @Override
         public void release(Ownership ownership, Duration timeLeft) {
             led.remove(ownership.partition().toString());
+        }
+    }
+
+    @Test
+    void aKillDuringTheHandOverKeepsTheDirectoryLockedUntilTheFlushEnds() throws Exception {
+        CountDownLatch flushing = new CountDownLatch(1);
+        CountDownLatch killed = new CountDownLatch(1);
+        CompletableFuture<Boolean> outlivedTheMember = new CompletableFuture<>();
+        DataDirectory data = DataDirectory.buffered(Files.createDirectory(dir.resolve("app")), () -> {
+            flushing.countDown();
+            outlivedTheMember.complete(killed.await(3, TimeUnit.SECONDS));
+        });
+        try (LocalCluster cluster = new LocalCluster(dir, 1, 0);
+                Muster muster = Muster.builder(cluster.config(1))
+                        .data(data)
+                        .onFailure(exit -> {})
+                        .join(new Names())) {
+            assertThat(muster.awaitUnfenced(SOON)).isTrue();
+            CompletableFuture<Void> handOver = CompletableFuture.runAsync(muster::handOver);
+            flushing.await();
+
+            muster.kill();
+            killed.countDown();
+
+            handOver.get();
+            assertThat(outlivedTheMember.get()).isFalse();
         }
     }
 
