@@ -8,20 +8,24 @@ import java.util.regex.Pattern;
 public final class Secrets {
     private static final String REDACTED = "REDACTED";
     private static final String WORD =
-            "(?:passw(?:or)?d?|passphrase|pwd|secret|token|credential|authorization|(?:api|access|private).?key)";
+            "(?:passw(?:or)?d?|passphrase|pwd|secret|token|credential|authorization|(?:api|access|private|secret).?key)";
     private static final Pattern KEY = Pattern.compile("(?i)" + WORD);
 
     /** Before a colon the key must end with the word, or "BadCredentialsException: the user is locked" would match. */
     private static final Pattern VALUE = Pattern.compile("(?i)(" + WORD
-            + "(?:[\\w.-]{0,40} ?= ?|s?[\"']?: ?)|\\bbearer |--(?:password|secret|token) )"
-            + "(?:bearer |basic )?(?:" + REDACTED + "|\"[^\"]*\"?|'[^']*'?|\\{[^}]*}?|[^\\s&;]+)");
+            + "(?:[\\w.-]{0,40} ?= ?|s?(?:\\\\?[\"'] ?)?: ?)|\\bbearer |--(?:password|secret|token) )"
+            + "(?:bearer |basic )?(?:" + REDACTED
+            + "|\"(?:[^\"\\\\]++|\\\\.)*+\"?|\\\\\"[^\"]*\"?|'[^']*'?|\\{[^}]*}?|[^\\s&;]+)");
 
     /** The end of a JSON string stays. */
     private static final Pattern REST_OF_LINE = Pattern.compile("(?im)(\\bbearer |--(?:password|secret|token) |" + WORD
             + "[\\w.-]{0,40} ?(?:=|\\\\u003d|: )).*?(?=\",?$|$)");
 
-    private static final Pattern USER_OF_URL = Pattern.compile("(://)[^\\s/\"]+(?=@)");
-    private static final Pattern USER_OF_ORACLE_URL = Pattern.compile("(jdbc:oracle:\\w+:)[^\\s@]+(?=@)");
+    /** A password may contain a slash, unless it reads like a port and a path. */
+    private static final Pattern USER_OF_URL =
+            Pattern.compile("(://)(?:[^\\s/\":]{0,256}+:(?!\\d+/)[^\\s\"]{1,256}|[^\\s/\"]+)(?=@)");
+
+    private static final Pattern USER_OF_ORACLE_URL = Pattern.compile("(jdbc:oracle:\\w+:)[^\\s@]{1,256}+(?=@)");
 
     private Secrets() {}
 

@@ -20,6 +20,10 @@ class SecretsTest {
         Authorization: Bearer s3c was rejected                  | Authorization: REDACTED was rejected
         AWS_SECRET_ACCESS_KEY = s3c was rejected                | AWS_SECRET_ACCESS_KEY = REDACTED was rejected
         tool --token s3c failed                                 | tool --token REDACTED failed
+        {"password" : "s3\\"c","id":7}                          | {"password" : REDACTED,"id":7}
+        {\\"secretKey\\":\\"s3 c\\",7}                            | {\\"secretKey\\":REDACTED,7}
+        secret_key: s3c was rejected                            | secret_key: REDACTED was rejected
+        postgres://app:s3/c@db/x is down                        | postgres://REDACTED@db/x is down
         password='s3 c                                          | password=REDACTED
         """)
     void onlyTheSecretIsReplaced(String text, String redacted) {
@@ -33,6 +37,7 @@ class SecretsTest {
                 "FATAL: password authentication failed for user \"app\"",
                 "BadCredentialsException: the user is locked",
                 "http://db:5432/x refused ops@example.org",
+                "http://db:5432/users/ops@example.org",
                 "a later owner has the fencing token 41",
                 "costs $1 \\ 日本語"
             })
