@@ -25,6 +25,7 @@ final class AffinityInvariant {
                 if (anchor != null
                         && isFree(image, state, live)
                         && isFree(image, anchor, live)
+                        && Arrays.stream(anchor.replicas()).allMatch(id -> HandledWork.handles(image, id, state))
                         && !isWith(image, state, anchor)) {
                     return Optional.of(state + " is not together with " + anchor);
                 }

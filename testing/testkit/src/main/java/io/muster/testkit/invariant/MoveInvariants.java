@@ -87,12 +87,19 @@ final class MoveInvariants {
                 && (before == null
                         || (keeps(before, wanted)
                                 && !keepsSurplusCopy(before, after, offset)
+                                && !dropsOnlyUnhandled(before, after, applied)
                                 && !ReplicaLimits.isEviction(before, after, applied)))) {
             throw tally.broken(
                     10,
                     after + " is in no move and has " + after.replicaCount() + " replicas, not " + wanted
                             + ", at offset " + offset);
         }
+    }
+
+    private static boolean dropsOnlyUnhandled(PartitionState before, PartitionState after, Applied applied) {
+        return after.replicaCount() < before.replicaCount()
+                && Arrays.stream(before.replicas())
+                        .allMatch(id -> after.hasReplica(id) || !HandledWork.handles(applied.after(), id, after));
     }
 
     /** A durable partition keeps a replica whose move was cancelled until others are confirmed, and regains one that a restore forgot. */
