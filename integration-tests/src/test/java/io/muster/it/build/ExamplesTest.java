@@ -1,6 +1,5 @@
 package io.muster.it.build;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -61,8 +61,8 @@ class ExamplesTest {
                 .forEach(row -> listed.put(row.group(1), Integer.valueOf(row.group(2))));
         assertThat(listed).as("the table in examples/README.md").isEqualTo(counted);
         assertThat(counted)
-                .allSatisfy((example, lines) -> assertThat(lines)
-                        .isBetween(1, LARGER_GLUE_LINES_MAX.getOrDefault(example, GLUE_LINES_MAX)));
+                .allSatisfy((example, lines) ->
+                        assertThat(lines).isBetween(1, LARGER_GLUE_LINES_MAX.getOrDefault(example, GLUE_LINES_MAX)));
     }
 
     /** A program that copies {@code hashCode()} routes a key differently from one that calls {@code partitionOf}. */
