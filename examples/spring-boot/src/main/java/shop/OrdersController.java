@@ -10,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ExceptionHandler;
@@ -28,11 +29,13 @@ class OrdersController {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final ObjectProvider<Muster> members;
-    private final Orders orders;
+    private final OwnedPartitions orders;
+    private final OrderStore store;
 
-    OrdersController(ObjectProvider<Muster> members, Orders orders) {
+    OrdersController(ObjectProvider<Muster> members, @Qualifier("orders") OwnedPartitions orders, OrderStore store) {
         this.members = members;
         this.orders = orders;
+        this.store = store;
     }
 
     @PutMapping("/customers/{customer}/orders/{id}")
@@ -54,7 +57,8 @@ class OrdersController {
     @PutMapping(AT_OWNER)
     ResponseEntity<Void> addHere(@PathVariable int partition, @PathVariable String customer, @PathVariable long id)
             throws Exception {
-        return ResponseEntity.status(orders.add(partition, customer, id) ? HttpStatus.NO_CONTENT.value() : NOT_OWNER)
+        boolean isStored = orders.write(partition, token -> store.add(token, customer, id));
+        return ResponseEntity.status(isStored ? HttpStatus.NO_CONTENT.value() : NOT_OWNER)
                 .build();
     }
 

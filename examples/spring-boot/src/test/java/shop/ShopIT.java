@@ -157,7 +157,7 @@ class ShopIT {
         await("the others serve everything").atMost(MIN_READY).until(() -> serving().equals(Set.of(1, 2)));
         assertThat(nodes.passes(1, "readiness") && nodes.passes(2, "readiness")).isTrue();
         assertThat(Answers.await(admin.canStop(2)).getReasonsList())
-                .anyMatch(reason -> reason.contains("broker 3 has not served orders"));
+                .anyMatch(reason -> reason.contains("broker 3 has not served"));
         assertThat(Answers.await(admin.canStop(3)).getReasonsList()).isEmpty();
 
         deploy(3, "rolled-back", database.url());

@@ -8,56 +8,46 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.stereotype.Component;
+import java.util.function.Consumer;
 import shop.OrderStore.StaleOwnerException;
 import shop.OrderStore.Token;
 
-/** The partitions of "orders" that this node leads. It stores their orders, and publishes their outbox. */
-@Component("orders")
-class Orders implements Workload {
-    private static final Logger LOG = LoggerFactory.getLogger(Orders.class);
-
+/** The partitions of one resource that this node leads. It claims each in the database, and runs a periodic job for it. */
+class OwnedPartitions implements Workload {
     private final Map<Integer, Ownership> owned = new ConcurrentHashMap<>();
     private final OrderStore store;
-    private final Workload outbox;
+    private final Workload periodic;
 
-    Orders(OrderStore store, ScheduledExecutorService threads) {
+    OwnedPartitions(OrderStore store, ScheduledExecutorService threads, Duration pause, Consumer<Token> job) {
         this.store = store;
-        this.outbox = Workloads.periodic(
-                threads, Duration.ofMillis(300), ownership -> store.publish(token(ownership), Orders::send));
-    }
-
-    /** Stands for a message broker. */
-    private static void send(long id) {
-        LOG.info("Published order {}", id);
+        this.periodic = Workloads.periodic(threads, pause, ownership -> job.accept(token(ownership)));
     }
 
     private static Token token(Ownership ownership) {
         return new Token(ownership.partition().resource(), ownership.partition().number(), ownership.epoch());
     }
 
+    /** The claim also exposes a broken version. A node that leads anything stays ready, so every resource needs such a check. */
     @Override
     public void lead(Ownership ownership) throws Exception {
         store.claim(token(ownership));
-        outbox.lead(ownership);
+        periodic.lead(ownership);
         owned.put(ownership.partition().number(), ownership);
     }
 
     @Override
     public void release(Ownership ownership, Duration timeLeft) throws Exception {
         owned.remove(ownership.partition().number());
-        outbox.release(ownership, timeLeft);
+        periodic.release(ownership, timeLeft);
     }
 
-    /** Returns false if this node does not own the partition, and has stored nothing. */
-    boolean add(int partition, String customer, long id) throws Exception {
+    /** Returns false if this node does not own the partition, and has written nothing. */
+    boolean write(int partition, Consumer<Token> write) throws Exception {
         Ownership ownership = owned.get(partition);
         try {
             return ownership != null
                     && ownership.guard(() -> {
-                        store.add(token(ownership), customer, id);
+                        write.accept(token(ownership));
                         return true;
                     });
         } catch (NotOwnerException | StaleOwnerException e) {
