@@ -145,12 +145,12 @@ public final class SimVoter implements LogListener {
         return unit;
     }
 
-    /** The reply to {@code DescribeStatus}. */
     /** False until this process counts for the renewal of every lease. */
     public boolean renewsLeases() {
         return renewalGate.problem(image(), true, nanoClock.getAsLong()).isEmpty();
     }
 
+    /** The reply to {@code DescribeStatus}. */
     public ClusterStatus status() {
         return summary.describe(image());
     }
