@@ -77,6 +77,10 @@ final class Nodes {
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> passes(id, "readiness"));
+        addToBalancer(id);
+    }
+
+    void addToBalancer(int id) {
         balanced.add(id);
     }
 

@@ -151,13 +151,21 @@ class ShopIT {
 
     @Test
     void aBrokenVersionStopsAtTheFirstNodeAndIsRolledBack() throws Exception {
-        deploy(3, "broken", database.url() + "&currentSchema=renamed");
+        nodes.stop(3);
+        nodes.start(3, "broken", database.url() + "&currentSchema=renamed");
+        // It may fail twice before its voter has started, and is then never ready.
+        await("node 3 has failed")
+                .atMost(Nodes.TIMEOUT)
+                .until(() -> Answers.await(admin.canStop(2)).getReasonsList().stream()
+                        .anyMatch(reason -> reason.contains("broker 3 has not served")));
+        nodes.addToBalancer(3);
 
-        await("node 3 is unready").atMost(MIN_READY).until(() -> !nodes.passes(3, "readiness"));
+        await("node 3 stays unready")
+                .during(MIN_READY.dividedBy(2))
+                .atMost(MIN_READY)
+                .until(() -> !nodes.passes(3, "readiness"));
         await("the others serve everything").atMost(MIN_READY).until(() -> serving().equals(Set.of(1, 2)));
         assertThat(nodes.passes(1, "readiness") && nodes.passes(2, "readiness")).isTrue();
-        assertThat(Answers.await(admin.canStop(2)).getReasonsList())
-                .anyMatch(reason -> reason.contains("broker 3 has not served"));
         assertThat(Answers.await(admin.canStop(3)).getReasonsList()).isEmpty();
 
         deploy(3, "rolled-back", database.url());
