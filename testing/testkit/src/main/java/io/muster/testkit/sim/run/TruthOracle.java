@@ -1,5 +1,6 @@
 package io.muster.testkit.sim.run;
 
+import io.muster.testkit.invariant.HandledWork;
 import static io.muster.testkit.sim.run.GroundTruth.REPORTED_NS;
 import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
@@ -315,7 +316,8 @@ final class TruthOracle {
         boolean isSafe = true;
         for (PartitionFacts facts : world.partitions()) {
             PartitionState state = facts.state;
-            if (state.hasReplica(id) || state.releasing() == id) {
+            if ((state.hasReplica(id) || state.releasing() == id)
+                    && HandledWork.handles(observation.image(), id, state)) {
                 int needed = state.resource().minReady();
                 require(
                         check.count() > 0 || facts.count(replica -> !replica.isLost, id) >= needed,
