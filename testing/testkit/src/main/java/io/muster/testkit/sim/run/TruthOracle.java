@@ -1,6 +1,5 @@
 package io.muster.testkit.sim.run;
 
-import io.muster.testkit.invariant.HandledWork;
 import static io.muster.testkit.sim.run.GroundTruth.REPORTED_NS;
 import static io.muster.testkit.sim.run.GroundTruth.SECOND;
 
@@ -25,6 +24,7 @@ import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.PartitionStatus.Service;
 import io.muster.rpc.v1.ServiceCounts;
 import io.muster.rpc.v1.StatusReport;
+import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.sim.node.Heartbeats;
 import io.muster.testkit.sim.node.SimBroker;
 import io.muster.testkit.sim.node.SimCluster;
