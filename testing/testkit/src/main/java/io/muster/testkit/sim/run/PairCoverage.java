@@ -20,7 +20,9 @@ public final class PairCoverage {
             .toList();
     private static final Map<Pair, String> IMPOSSIBLE = Map.of(
             new Pair(label(SimFeature.COMBINED_VOTERS), label(SimFeature.DEDICATED_VOTERS)),
-            "all voters of a simulated cluster have the same roles");
+            "all voters of a simulated cluster have the same roles",
+            new Pair(label(SimFeature.EARLIER_LEVEL), label(SimFeature.HANDLED_RESOURCES)),
+            "below format level 7 a broker gets durable data that it cannot run, which then needs an operator");
     private static final int PRINTED_MAX = 20;
 
     static final PairCoverage NONE = new PairCoverage(new BitSet());
