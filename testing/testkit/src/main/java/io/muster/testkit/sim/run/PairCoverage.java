@@ -6,10 +6,12 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Which features, faults and commands have occurred in the same run. Immutable. */
@@ -61,7 +63,9 @@ public final class PairCoverage {
 
     /** The pairs that cannot, each with the reason. */
     public Map<Pair, String> impossible() {
-        return IMPOSSIBLE;
+        Map<Pair, String> sorted = new TreeMap<>(Comparator.comparing(Pair::toString));
+        sorted.putAll(IMPOSSIBLE);
+        return sorted;
     }
 
     /** The possible pairs that no run has had. */
@@ -87,7 +91,7 @@ public final class PairCoverage {
             out.println("  and " + (neverMet.size() - PRINTED_MAX) + " more; -o json lists all");
         }
         SimulationSummary.row(out, "pairs that cannot meet", IMPOSSIBLE.size());
-        IMPOSSIBLE.forEach((pair, reason) -> out.println("  " + pair + ": " + reason));
+        impossible().forEach((pair, reason) -> out.println("  " + pair + ": " + reason));
     }
 
     private static String label(Enum<?> value) {
