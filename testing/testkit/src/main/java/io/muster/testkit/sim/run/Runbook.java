@@ -21,6 +21,7 @@ import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.ElectLeaderRequest;
 import io.muster.rpc.v1.FreeBrokerIdRequest;
 import io.muster.rpc.v1.ReleasePartitionRequest;
+import io.muster.testkit.invariant.HandledWork;
 import io.muster.testkit.sim.node.SimCluster;
 import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.work.SimData;
@@ -249,7 +250,9 @@ final class Runbook {
 
     /** A broker with a complete copy, a live one if possible; any replica if the data is lost. */
     private int bestCopy(MetadataImage image, PartitionState state) {
-        List<Integer> complete = cluster.data().completeCopies(state);
+        List<Integer> complete = cluster.data().completeCopies(state).stream()
+                .filter(id -> HandledWork.handles(image, id, state))
+                .toList();
         List<Integer> live = complete.stream()
                 .filter(id -> image.broker(id).filter(Broker::isUnfenced).isPresent())
                 .toList();
