@@ -24,7 +24,11 @@ public final class PairCoverage {
             new Pair(label(SimFeature.COMBINED_VOTERS), label(SimFeature.DEDICATED_VOTERS)),
             "all voters of a simulated cluster have the same roles",
             new Pair(label(SimFeature.EARLIER_LEVEL), label(SimFeature.HANDLED_RESOURCES)),
-            "below format level 7 a broker gets durable data that it cannot run, which then needs an operator");
+            "below format level 7 a broker gets durable data that it cannot run, which then needs an operator",
+            new Pair(label(SimFeature.CONTROLLER_LEASES), label(SimFeature.HANDLED_RESOURCES)),
+            "the controller renews leases only at an earlier level",
+            new Pair(label(SimFeature.HANDLED_RESOURCES), label(OperatorCommand.FINALIZE_LEVEL)),
+            "only an earlier level can be finalized");
     private static final int PRINTED_MAX = 20;
 
     static final PairCoverage NONE = new PairCoverage(new BitSet());
