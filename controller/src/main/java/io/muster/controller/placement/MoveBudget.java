@@ -170,9 +170,13 @@ public final class MoveBudget {
 
     /** False if the broker, by its index, gets no further replica: too many are stalled on it, or it is avoided and the move is optional. */
     public boolean accepts(int broker) {
+        return accepts(broker, false);
+    }
+
+    private boolean accepts(int broker, boolean isRetry) {
         return stalled[broker] < Math.min(all, perBroker)
                 && (priority != REPAIR || hasRoomForRepair(broker))
-                && (priority != BALANCE || brokers.recentFailures().admitsOptionalWork(brokers.id(broker)));
+                && (priority != BALANCE || isRetry || brokers.recentFailures().admitsOptionalWork(brokers.id(broker)));
     }
 
     /**
@@ -212,9 +216,10 @@ public final class MoveBudget {
         use(priority);
     }
 
-    /** True if these brokers, by id, may take part in one more move. */
-    public boolean allows(int[] sources, int[] destinations) {
-        return Arrays.stream(destinations).map(brokers::indexOf).allMatch(this::accepts)
+    /** True if these brokers, by id, may take part in a move of the partition. An avoided one may receive the partition of its retry. */
+    public boolean allows(PartitionState state, int[] sources, int[] destinations) {
+        int retried = brokers.recentFailures().retry(state);
+        return Arrays.stream(destinations).allMatch(id -> accepts(brokers.indexOf(id), id == retried))
                 && areBelow(sources, id -> perBroker)
                 && areBelow(destinations, id -> perBroker);
     }
@@ -227,7 +232,7 @@ public final class MoveBudget {
             refused++;
             return false;
         }
-        if (!hasRoom() || !admits(state) || !allows(sources, destinations)) {
+        if (!hasRoom() || !admits(state) || !allows(state, sources, destinations)) {
             return false;
         }
         Arrays.stream(destinations).forEach(id -> repairs[brokers.indexOf(id)] += priority == REPAIR ? 1 : 0);

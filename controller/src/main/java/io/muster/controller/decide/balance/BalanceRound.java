@@ -241,14 +241,8 @@ final class BalanceRound implements ClusterPlan.Proposals {
             returns.start(state, budget);
         } else if (state.leader() != NONE
                 && !state.isMoving()
-                && budget.hasRoom()
                 && brokers.mayHost(brokers.indexOf(broker), state.resource())) {
-            // The budget would refuse the broker, which is avoided.
-            retrySource(state, broker).ifPresent(source -> {
-                transitions.moves().startUnlimited(state, source, broker);
-                budget.take();
-                moved++;
-            });
+            retrySource(state, broker).ifPresent(source -> move(slot, source, broker));
         }
     }
 

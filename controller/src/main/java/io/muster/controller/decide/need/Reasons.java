@@ -92,7 +92,8 @@ public final class Reasons {
         boolean isLastResort = isRequired && destinations.stream().allMatch(brokers.recentFailures()::avoids);
         destinations.removeIf(id -> !isLastResort && brokers.recentFailures().avoids(id));
         int[] ids = destinations.stream().mapToInt(id -> id).toArray();
-        boolean isAllowed = budget.hasRoom() && budget.admits(state) && budget.allows(new int[] {need.source()}, ids);
+        boolean isAllowed =
+                budget.hasRoom() && budget.admits(state) && budget.allows(state, new int[] {need.source()}, ids);
         boolean hasBacklog = isRequired && image.work(need.source()).replicas() > budget.limit();
         return reason(need, isAllowed && !hasBacklog ? Wait.NOTHING : Wait.MOVE_LIMIT);
     }

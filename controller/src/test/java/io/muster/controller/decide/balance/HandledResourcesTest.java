@@ -8,16 +8,26 @@ import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.decide.membership.RecordWorkload;
 import io.muster.controller.decide.operation.StopCheck;
+import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.explain.PartitionExplanation;
+import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.ReplicaId;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.HandledResources;
+import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
+import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.Registration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -193,6 +203,71 @@ class HandledResourcesTest {
 
         assertThat(new StopCheck(decider.image(), Voters.NONE, Set.of(1), decider.context()).reasons())
                 .isEmpty();
+    }
+
+    @Test
+    void aBrokenBrokerBlocksOnlyTheStopOfBrokersThatCouldServeItsResource() {
+        join(1, ALL);
+        join(2, ALL);
+        join(3, only("other"));
+        create("orders", 2, 2, StateKind.STATE_NONE);
+        decider.settle();
+        NeverServed orders = NeverServed.newBuilder()
+                .setResourceId(decider.partition("orders", 0).resource().id())
+                .setResource("orders")
+                .setStage(NeverServed.Stage.FAILED_AGAIN)
+                .build();
+        Evidence evidence = new Evidence() {
+            @Override
+            public boolean isResponding(int broker) {
+                return true;
+            }
+
+            @Override
+            public boolean confirmsCopy(PartitionState partition, int broker) {
+                return true;
+            }
+
+            @Override
+            public List<NeverServed> neverServed(int broker) {
+                return broker == 1 ? List.of(orders) : List.of();
+            }
+        };
+        decider.reports(evidence, CopyReports.ASSUMED);
+        IntPredicate mayStop =
+                id -> new StopCheck(decider.image(), Voters.NONE, Set.of(id), decider.context()).count() == 0;
+        assertThat(IntStream.of(1, 2, 3).filter(mayStop)).containsExactly(1, 3);
+
+        decider.run(AlterResource.of(AlterResourceRequest.newBuilder()
+                .setName("orders")
+                .setPaused(true)
+                .build()));
+        decider.settle();
+        assertThat(IntStream.of(1, 2, 3).filter(mayStop)).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void theRetryOfAnAvoidedBrokerWaitsForItsMoveLimit() {
+        join(1, ALL);
+        create("orders", 1, 1, StateKind.STATE_NONE);
+        create("store", 2, 1, StateKind.STATE_DURABLE);
+        decider.settle();
+        join(2, ALL);
+        decider.limits(100, 1);
+        decider.balance();
+        assertThat(decider.partitions()).filteredOn(PartitionState::isMoving).hasSize(1);
+        Map<Integer, Integer> retry = Map.of(decider.partition("orders", 0).slot(), 2);
+        Map<Integer, RecentFailures.Trust> avoided = Map.of(2, RecentFailures.Trust.AVOIDED);
+        decider.reports(
+                Evidence.assuming(
+                        new RecentFailures(1, Map.of(), avoided, Map.of(), Map.of(), Set.of(), Set.of(), retry)),
+                CopyReports.ASSUMED);
+
+        decider.balance();
+        assertThat(decider.partition("orders", 0).hasReplica(2)).isFalse();
+
+        decider.settle();
+        assertThat(decider.partition("orders", 0).leader()).isEqualTo(2);
     }
 
     @Test
