@@ -1,6 +1,7 @@
 package io.muster.testkit.sim.nemesis;
 
 import io.muster.agent.core.AgentState;
+import io.muster.client.status.BrokerHealth;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.operation.StopCheck;
@@ -24,6 +25,19 @@ public final class DeployGates {
                 && broker.core().state() == AgentState.ACTIVE
                 && broker.core().serviceProblem().isEmpty()
                 && (voter == null || voter.renewsLeases());
+    }
+
+    /** True if the controller knows of a broker that has never served a resource that others serve. */
+    static boolean isAnyBroken(SimCluster cluster) {
+        SimVoter controller = cluster.controller();
+        if (controller == null) {
+            return false;
+        }
+        Observation observation = controller.unit().observe(controller.image());
+        return cluster.nodeIds().stream()
+                .filter(id -> observation.image().broker(id).isPresent())
+                .flatMap(id -> observation.neverServed(id).stream())
+                .anyMatch(BrokerHealth::isServedElsewhere);
     }
 
     /** The part of {@code can-stop} that concerns the broker. */

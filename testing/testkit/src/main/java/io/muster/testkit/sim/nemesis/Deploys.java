@@ -19,6 +19,9 @@ final class Deploys {
     private static final int FIRST_ADDED = NodeId.MAX - 1;
 
     private static final long POLL_NS = 500 * MS;
+    /** Then the operator accepts the outage, as for the only copy of a partition, unless a broker reports a broken version. */
+    private static final int OBJECTIONS_MAX = 4;
+
     private static final int STALLS_ONE_IN = 4;
 
     private final SimCluster cluster;
@@ -29,6 +32,7 @@ final class Deploys {
     private final SplittableRandom kinds;
 
     private int deploys;
+    private int objections;
     private boolean isGated;
     private boolean isRunning;
     private String wanted = "";
@@ -109,10 +113,13 @@ final class Deploys {
             return;
         }
         SimNode node = outdated.get(0);
-        if (isGated && !DeployGates.canStop(cluster, node.id())) {
+        boolean isOverridden = objections >= OBJECTIONS_MAX && !DeployGates.isAnyBroken(cluster);
+        if (isGated && !isOverridden && !DeployGates.canStop(cluster, node.id())) {
+            objections++;
             round.after(POLL_NS, () -> restartNext(left));
             return;
         }
+        objections = 0;
         node.setVersion(wanted);
         stop(node);
         round.after(1500 * MS + random.nextLong(3000 * MS), () -> {

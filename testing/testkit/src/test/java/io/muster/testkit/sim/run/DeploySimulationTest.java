@@ -16,9 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A deploy in every round, beside crashes and drains. The full mix has one in few runs. */
 @Tag("gate")
 class DeploySimulationTest {
-    /** Each seed must deploy. A gated deploy cannot start on a broker that has the only copy of a partition. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 12, 13, 14, 15, 16, 17})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
     void deploysKeepEveryInvariant(long seed) {
         Mix mix = Mix.of(
                 Set.of(SimFeature.DURABLE, SimFeature.REPLICATED, SimFeature.RACKS),
