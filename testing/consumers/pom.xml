@@ -19,6 +19,7 @@
     <consumers.phase>none</consumers.phase>
     <examples.phase>none</examples.phase>
     <service.phase>none</service.phase>
+    <service.tags>deploy</service.tags>
     <!-- no class path is made of these dependencies -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
@@ -137,6 +138,9 @@
               <profiles>
                 <profile>postgres</profile>
               </profiles>
+              <properties>
+                <groups>${service.tags}</groups>
+              </properties>
               <streamLogs>true</streamLogs>
               <timeoutInSeconds>1200</timeoutInSeconds>
             </configuration>

@@ -1,5 +1,6 @@
 package shop;
 
+import java.time.LocalTime;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Sends 50 orders a second, whether or not earlier ones have returned, and never retries. */
 final class Customers {
     private static final AtomicLong IDS = new AtomicLong();
+    private static final long SLOW_MS = 500;
 
     final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
     final List<String> failures = new CopyOnWriteArrayList<>();
@@ -28,7 +30,10 @@ final class Customers {
         long id = IDS.incrementAndGet();
         long startNs = System.nanoTime();
         String outcome = nodes.order(id);
-        slowestMs.accumulateAndGet((System.nanoTime() - startNs) / 1_000_000, Math::max);
+        long tookMs = (System.nanoTime() - startNs) / 1_000_000;
+        if (tookMs > slowestMs.getAndAccumulate(tookMs, Math::max) && tookMs > SLOW_MS) {
+            System.out.println(LocalTime.now() + " order " + id + " has taken " + tookMs + " ms");
+        }
         if (outcome.equals("204")) {
             acknowledged.add(id);
         } else {

@@ -1,5 +1,6 @@
 package shop;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -137,6 +138,7 @@ class ShopIT {
     }
 
     @RepeatedTest(3)
+    @Tag("deploy")
     void aRollingDeployFailsNoRequest(RepetitionInfo repetition) throws Exception {
         List<String> lapses = nodes.logLines("the lease has expired");
 
@@ -150,6 +152,7 @@ class ShopIT {
     }
 
     @Test
+    @Tag("deploy")
     void aBrokenVersionStopsAtTheFirstNodeAndIsRolledBack() throws Exception {
         nodes.stop(3);
         nodes.start(3, "broken", database.url() + "&currentSchema=renamed");
@@ -174,6 +177,7 @@ class ShopIT {
     }
 
     @Test
+    @Tag("fault")
     void aKilledNodeAndAPausedOneLoseNoOrder() throws Exception {
         nodes.signal(2, "KILL");
         await().atMost(Nodes.TIMEOUT).ignoreExceptions().until(() -> serving().equals(Set.of(1, 3)));
@@ -189,6 +193,7 @@ class ShopIT {
 
     /** The node has never served when the outage begins, and others serve its partitions when it ends. */
     @Test
+    @Tag("fault")
     void aDatabaseOutageDuringADeployMakesNoNodeUnready() throws Exception {
         pauseBalance(Duration.ofMinutes(5));
         deploy(3, "before-outage", database.url());
@@ -216,8 +221,9 @@ class ShopIT {
     }
 
     @Test
+    @Tag("fault")
     void allNodesBecomeReadyAfterARestartOfTheWholeCluster() throws Exception {
-        Thread.sleep(1_000);
+        await().atMost(Nodes.TIMEOUT).until(() -> !customers.acknowledged.isEmpty());
         for (int id : Nodes.IDS) {
             nodes.signal(id, "TERM");
         }
