@@ -8,6 +8,7 @@ import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
+import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeaseRenewal;
 import io.muster.rpc.v1.LeaseRequest;
@@ -17,6 +18,7 @@ import io.muster.rpc.v1.Registered;
 import io.muster.rpc.v1.SessionDown;
 import io.muster.rpc.v1.SessionRefused;
 import io.muster.rpc.v1.SessionUp;
+import io.muster.rpc.v1.StatusUpdate;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -411,5 +413,16 @@ final class AgentRig implements AgentOutputs, AgentListener {
                 FailurePolicy.newBuilder().setReplicated(true).setMinReady(1).build();
         apply(log.create("log", StateKind.STATE_DURABLE, 1, leader, ME, 2));
         return this;
+    }
+
+    /** The vitals of the next heartbeat that has any. */
+    BrokerVitals vitals() {
+        passWithLease(600);
+        return heartbeats().stream()
+                .map(Heartbeat::getStatus)
+                .filter(StatusUpdate::hasVitals)
+                .reduce((first, last) -> last)
+                .orElseThrow()
+                .getVitals();
     }
 }

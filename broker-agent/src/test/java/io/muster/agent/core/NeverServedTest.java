@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
-import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.NeverServed.Stage;
-import io.muster.rpc.v1.StatusUpdate;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,14 +34,7 @@ class NeverServedTest {
     }
 
     private List<NeverServed> reported() {
-        rig.passWithLease(600);
-        return rig.heartbeats().stream()
-                .map(Heartbeat::getStatus)
-                .filter(StatusUpdate::hasVitals)
-                .reduce((first, last) -> last)
-                .orElseThrow()
-                .getVitals()
-                .getNeverServedList();
+        return rig.vitals().getNeverServedList();
     }
 
     private void anotherBrokerServes() {

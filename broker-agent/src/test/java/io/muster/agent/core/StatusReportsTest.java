@@ -56,16 +56,6 @@ class StatusReportsTest {
                 .containsExactly(state, error);
     }
 
-    private BrokerVitals vitals() {
-        rig.passWithLease(600);
-        return rig.heartbeats().stream()
-                .map(Heartbeat::getStatus)
-                .filter(StatusUpdate::hasVitals)
-                .reduce((first, last) -> last)
-                .orElseThrow()
-                .getVitals();
-    }
-
     private void create(int partitions) {
         rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, partitions, ME, ME));
     }
@@ -197,17 +187,17 @@ class StatusReportsTest {
         rig.pass(2_500);
         rig.renewAfterReconnect();
         assertThat(rig.heartbeat().getStatus().getWithoutLeaseMs()).isPositive();
-        assertThat(vitals().getRecentLapses()).isEqualTo(1);
+        assertThat(rig.vitals().getRecentLapses()).isEqualTo(1);
         assertThat(rig.heartbeat().getStatus().hasWithoutLeaseMs()).isFalse();
         rig.passWithLease(300_000);
-        assertThat(vitals().getRecentLapses()).isZero();
+        assertThat(rig.vitals().getRecentLapses()).isZero();
     }
 
     @Test
     void overlapsAndFreeSpaceAreReported() {
         rig.leading(3, ME, 2).apply(rig.log.change("orders", edit -> edit.leader(2)));
         rig.core.dataChecked(5, 100, "");
-        assertThat(vitals())
+        assertThat(rig.vitals())
                 .isEqualTo(BrokerVitals.newBuilder()
                         .setRecentOverlaps(3)
                         .setDataFreeBytes(5)
@@ -239,7 +229,7 @@ class StatusReportsTest {
     void aProblemOfTheDataDirectoryMakesTheBrokerUnhealthy() {
         rig.leading(1, ME).core.dataChecked(0, 0, "gone");
         rig.core.health("", rig.nowNs);
-        assertThat(vitals().getDataProblem()).isEqualTo("gone");
+        assertThat(rig.vitals().getDataProblem()).isEqualTo("gone");
         assertThat(rig.heartbeat().getUnhealthyReason()).isEqualTo("gone");
     }
 
@@ -247,8 +237,8 @@ class StatusReportsTest {
     void givingUpSeveralPartitionsAtOnceCountsOnce() {
         rig.leading(3, ME).core.ownerships().forEach(ownership -> ownership.giveUp("consumer died"));
         List.copyOf(rig.changed).forEach(ownership -> rig.core.ownershipChanged(ownership, rig.nowNs));
-        assertThat(vitals().getRecentGiveUps()).isEqualTo(1);
-        assertThat(vitals().getLastGiveUp()).contains("orders/0", "consumer died");
+        assertThat(rig.vitals().getRecentGiveUps()).isEqualTo(1);
+        assertThat(rig.vitals().getLastGiveUp()).contains("orders/0", "consumer died");
     }
 
     @ParameterizedTest
@@ -275,13 +265,14 @@ class StatusReportsTest {
         assertThat(rig.core.failingJobs()).isZero();
 
         job.jobEnded("no driver for jdbc:x://db?password=s3c\nforged");
-        assertThat(vitals().getFailingJobs()).isOne();
-        assertThat(vitals().getJobFailure()).isEqualTo("orders/0: no driver for jdbc:x://db?password=REDACTED forged");
+        assertThat(rig.vitals().getFailingJobs()).isOne();
+        assertThat(rig.vitals().getJobFailure())
+                .isEqualTo("orders/0: no driver for jdbc:x://db?password=REDACTED forged");
         assertThat(job.isValid()).isTrue();
         assertThat(rig.heartbeat().getUnhealthyReason()).isEmpty();
 
         job.jobEnded(null);
-        assertThat(vitals().getFailingJobs()).isZero();
+        assertThat(rig.vitals().getFailingJobs()).isZero();
 
         Stream.of("down", "down", "down", "down").forEach(job::jobEnded);
         assertThat(rig.core.failingJobs()).isOne();

@@ -251,6 +251,11 @@ public final class BrokerIndex {
         return handlers.handles(brokers[index], resource);
     }
 
+    /** As {@link #handles(int, Resource)}, by the broker's id. */
+    public boolean handlesById(int id, Resource resource) {
+        return handles(indexOf(id), resource);
+    }
+
     /** True if the broker could {@link #mayHost} the resource if it handled it. */
     public boolean mayHostIfHandled(int index, Resource resource) {
         return answers.allow(Question.RECEIVE, index, resource.requiredTags(), false, isFull(index), true)
@@ -262,9 +267,9 @@ public final class BrokerIndex {
         return handlers.isAnyRestricted()
                 && state.resource().stateKind() == StateKind.STATE_DURABLE
                 && state.leader() != PartitionState.NONE
-                && !handles(indexOf(state.leader()), state.resource())
+                && !handlesById(state.leader(), state.resource())
                 && IntStream.of(state.replicas())
-                        .anyMatch(id -> !state.isAdding(id) && handles(indexOf(id), state.resource()));
+                        .anyMatch(id -> !state.isAdding(id) && handlesById(id, state.resource()));
     }
 
     /** Whether the rules allow the broker another replica of a resource that asks for these tags. */

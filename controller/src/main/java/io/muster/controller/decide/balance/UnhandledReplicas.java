@@ -60,7 +60,7 @@ final class UnhandledReplicas {
         } else if (state.isAdding(id)) {
             transitions.moves().cancelTarget(state, id);
         } else if (!state.isMoving()
-                && brokers.handles(brokers.indexOf(state.leader()), state.resource())
+                && brokers.handlesById(state.leader(), state.resource())
                 && !(isDurable && broker.hasApplication())) {
             transitions.moves().drop(state, id);
         }

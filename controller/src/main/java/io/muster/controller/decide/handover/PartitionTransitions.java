@@ -166,18 +166,14 @@ public final class PartitionTransitions {
         if (!brokers.handlers().isAnyRestricted()
                 || after.resource().stateKind() != StateKind.STATE_DURABLE
                 || writer == NONE
-                || !handles(writer, after)) {
+                || !brokers.handlesById(writer, after.resource())) {
             return after;
         }
         PartitionEdit edit = after.edit();
         for (int id : after.readyBrokers()) {
-            edit.ready(id, handles(id, after));
+            edit.ready(id, brokers.handlesById(id, after.resource()));
         }
         return edit.build();
-    }
-
-    private boolean handles(int id, PartitionState state) {
-        return brokers.handles(brokers.indexOf(id), state.resource());
     }
 
     /** True if {@code after} keeps enough confirmed copies to drop the replicas that only {@code before} has. */

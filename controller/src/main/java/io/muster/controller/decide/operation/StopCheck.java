@@ -74,7 +74,7 @@ public final class StopCheck {
                 KnownBrokers.named(image, id);
             }
             image.partitionsOn(id)
-                    .filter(state -> brokers.handles(brokers.indexOf(id), state.resource()))
+                    .filter(state -> brokers.handlesById(id, state.resource()))
                     .filter(state -> stopping.size() == 1 || slots.add(state.slot()))
                     .forEach(this::check);
         }
@@ -101,13 +101,13 @@ public final class StopCheck {
     }
 
     private Stream<NeverServed> servedOnlyElsewhere(int id) {
-        return evidence.neverServed(id).stream().filter(failed -> failed.getStage() != NeverServed.Stage.FAILED);
+        return evidence.neverServed(id).stream().filter(BrokerHealth::isServedElsewhere);
     }
 
     private boolean couldServe(int id, Resource resource) {
         return brokers.isLiveId(id)
                 && !resource.isPaused()
-                && brokers.handles(brokers.indexOf(id), resource)
+                && brokers.handlesById(id, resource)
                 && brokers.broker(brokers.indexOf(id)).carries(resource.requiredTags())
                 && servedOnlyElsewhere(id).findAny().isEmpty();
     }

@@ -237,7 +237,7 @@ final class BatchRestart {
                 }
                 boolean wasTroubled = resource.getFailedEpochsMap().keySet().stream()
                         .allMatch(partition -> troubledBefore.contains(resource.getResource() + "/" + partition));
-                if (resource.getStage() != NeverServed.Stage.FAILED || !wasTroubled) {
+                if (BrokerHealth.isServedElsewhere(resource) || !wasTroubled) {
                     waitsFor = BrokerHealth.describe("broker " + id, resource);
                 }
             }

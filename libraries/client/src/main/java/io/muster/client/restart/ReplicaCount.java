@@ -16,8 +16,8 @@ final class ReplicaCount {
     private final List<String> troubled = new ArrayList<>();
     private final List<String> notServed = new ArrayList<>();
     private int unready;
-    private int led;
-    private int adding;
+    private boolean leadsAny;
+    private boolean isAddingAny;
     private int away;
     private String example = "";
 
@@ -40,8 +40,8 @@ final class ReplicaCount {
         if (partition.getLeader() == broker ? isUnserved : (isPreferred && isSuspected)) {
             notServed.add(name(partition));
         }
-        led += partition.getLeader() == broker ? 1 : 0;
-        adding += partition.getAddingList().contains(broker) ? 1 : 0;
+        leadsAny |= partition.getLeader() == broker;
+        isAddingAny |= partition.getAddingList().contains(broker);
         boolean isMoving = partition.getAddingList().contains(broker)
                 || partition.getRemovingList().contains(broker);
         if (isMoving || !partition.getReplicasList().contains(broker) || isUnhandled(partition)) {
@@ -86,12 +86,12 @@ final class ReplicaCount {
     }
 
     boolean leadsAny() {
-        return led > 0;
+        return leadsAny;
     }
 
     /** True if it leads nothing yet, and prepares a replica that is moving to it. */
     boolean awaitsFirstMove() {
-        return led == 0 && adding > 0;
+        return !leadsAny && isAddingAny;
     }
 
     int unready() {

@@ -18,14 +18,19 @@ public final class BrokerHealth {
     /** A resource that the running broker has never served, although another one has since it failed. That stops a deploy. */
     public static Optional<NeverServed> servedOnlyElsewhere(BrokerInfo broker) {
         return broker.getObserved().getVitals().getNeverServedList().stream()
-                .filter(resource -> isUp(broker) && resource.getStage() != NeverServed.Stage.FAILED)
+                .filter(resource -> isUp(broker) && isServedElsewhere(resource))
                 .max(Comparator.comparing(NeverServed::getStage));
+    }
+
+    /** True if another broker has served the resource since this one failed to. */
+    public static boolean isServedElsewhere(NeverServed resource) {
+        return resource.getStage() != NeverServed.Stage.FAILED;
     }
 
     /** A clause about {@code subject}, such as "broker 3". */
     public static String describe(String subject, NeverServed resource) {
         return subject + " has not served " + OneLine.of(resource.getResource()) + " since it started"
-                + (resource.getStage() == NeverServed.Stage.FAILED ? "" : ", although another broker has")
+                + (isServedElsewhere(resource) ? ", although another broker has" : "")
                 + " (" + OneLine.of(resource.getReason()) + ")";
     }
 

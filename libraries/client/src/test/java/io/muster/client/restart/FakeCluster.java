@@ -9,6 +9,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.OperationState;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.AdminServiceGrpc;
 import io.muster.rpc.v1.BrokerInfo;
 import io.muster.rpc.v1.BrokerStatus;
@@ -86,6 +87,14 @@ final class FakeCluster implements AutoCloseable {
                         .setState(state)
                         .setIncarnation(incarnation)
                         .setLeaders(1)
+                        .build());
+    }
+
+    void handlesOnly(int id, String resource) {
+        brokers.computeIfPresent(
+                id,
+                (unused, broker) -> broker.toBuilder()
+                        .setWorkload(HandledResources.only(Set.of(resource)).toRecord())
                         .build());
     }
 

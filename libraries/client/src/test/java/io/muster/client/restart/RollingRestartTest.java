@@ -123,6 +123,17 @@ class RollingRestartTest {
     }
 
     @Test
+    void doesNotWaitForAReplicaThatTheNewProcessCannotRun() {
+        RestartReport report = run(LONG, (broker, limit) -> {
+            restart(broker);
+            cluster.handlesOnly(broker.getId(), "invoices");
+            cluster.unready.add(broker.getId());
+        });
+
+        assertThat(report.restarted()).containsExactly(1, 2, 3);
+    }
+
+    @Test
     void aRollbackBeginsWithTheBrokenBroker() {
         cluster.neverServes(3, NeverServed.Stage.FAILED_AGAIN);
 
