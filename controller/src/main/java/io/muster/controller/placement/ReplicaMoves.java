@@ -265,7 +265,8 @@ final class ReplicaMoves {
             boolean leads = table.first(p) == from;
             if ((!leads || leading < 0)
                     && table.spreads(p, from, to, fairShares.perRack())
-                    && table.staysApart(p, from, to)) {
+                    && table.staysApart(p, from, to)
+                    && !(crowds(p, from, to) && !fairShares.isCounted(from))) {
                 if (!leads) {
                     return p;
                 }
@@ -273,6 +274,11 @@ final class ReplicaMoves {
             }
         }
         return leading;
+    }
+
+    /** A replica that must leave its broker stays in a rack that has too many only as the last choice of {@link #best}. */
+    private boolean crowds(int p, int from, int to) {
+        return table.inRack(p, from, to) >= fairShares.perRack();
     }
 
     void move(int p, int from, int to) {
@@ -407,6 +413,9 @@ final class ReplicaMoves {
     }
 
     private boolean isBetter(int p, int from, int a, int b) {
+        if (crowds(p, from, a) != crowds(p, from, b)) {
+            return crowds(p, from, b);
+        }
         if (table.avoids(p, a) != table.avoids(p, b)) {
             return table.avoids(p, b);
         }

@@ -163,6 +163,22 @@ class AllocationTest {
     }
 
     @Test
+    void aReplicaThatLeavesACrowdedRackGoesToAnotherRack() {
+        join("a", "a");
+        create("orders", 12, 2, "");
+        pauseBalance();
+        join("a", "b");
+        decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN)
+                .addBrokers(1)
+                .build()));
+        decider.settle();
+
+        assertThat(decider.replicas(1)).isZero();
+        assertTwoRacks("orders");
+    }
+
+    @Test
     void aReplacementObeysTheLimitForEachBroker() {
         join("a", "a");
         create("orders", 40, 1, "");
