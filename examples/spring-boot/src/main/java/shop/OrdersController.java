@@ -11,6 +11,8 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ExceptionHandler;
@@ -62,17 +64,32 @@ class OrdersController {
                 .build();
     }
 
-    private int forward(String address, int partition, String customer, long id) throws InterruptedException {
+    /** A process's first request loads many classes, so send one before the node is ready. No partition has this number. */
+    @EventListener
+    void warmUp(ApplicationStartedEvent started) {
+        String self =
+                started.getApplicationContext().getEnvironment().getRequiredProperty("muster.broker.endpoints.http");
+        http.sendAsync(request(self, -1, "nobody", 0), HttpResponse.BodyHandlers.discarding())
+                .exceptionally(timeout -> null)
+                .join();
+    }
+
+    private static HttpRequest request(String address, int partition, String customer, long id) {
         URI uri = UriComponentsBuilder.fromUriString("http://" + address + AT_OWNER)
                 .build(partition, customer, id);
-        HttpRequest request = HttpRequest.newBuilder(uri)
+        return HttpRequest.newBuilder(uri)
                 .timeout(Duration.ofSeconds(2))
                 .PUT(HttpRequest.BodyPublishers.noBody())
                 .build();
+    }
+
+    private int forward(String address, int partition, String customer, long id) throws InterruptedException {
+        HttpRequest request = request(address, partition, customer, id);
         try {
             return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
         } catch (IOException e) {
-            // The order may have been stored, but its id makes a repeat harmless. Otherwise retry only a ConnectException.
+            // The order may have been stored, but its id makes a repeat harmless. Otherwise retry only a
+            // ConnectException.
             throw new NotExecutedException(e.toString());
         }
     }
