@@ -61,7 +61,7 @@ final class HandOverConsent {
         unsent.clear();
     }
 
-    /** The replica has taken a step. A running {@code lead} is awaited like an action. */
+    /** The replica has taken a step. A running {@code lead} is awaited like an action, and so is the first one before it begins. */
     void update(LocalReplica replica) {
         Request request = requests.isEmpty() ? null : requests.get(PartitionKey.of(replica.partition()));
         if (request == null
@@ -71,6 +71,10 @@ final class HandOverConsent {
             return;
         }
         OwnershipHandle ownership = replica.ownership();
+        boolean wasLed = ownership != null && ownership.epoch() == replica.leadEpoch();
+        if (!wasLed && replica.attempts().failures() == 0) {
+            return;
+        }
         request.asked = ownership;
         request.isAgreed = ownership == null || ownership.isClosed() || ownership.requestHandOver(clock, canDelay);
         if (request.isAgreed) {

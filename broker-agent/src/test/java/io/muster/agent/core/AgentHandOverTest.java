@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 class AgentHandOverTest {
     private final AgentRig rig = new AgentRig();
 
-    private void ask(long id, Ownership ownership, long epoch) {
+    private void ask(long id, long epoch) {
         rig.down(SessionDown.newBuilder()
                 .setHandOverRequests(HandOverRequests.newBuilder()
                         .addRequests(HandOverRequest.newBuilder()
                                 .setId(id)
-                                .setResourceId(ownership.partition().resourceId())
+                                .setResourceId(partition().resourceId())
                                 .setLeaderEpoch(epoch)))
                 .build());
     }
@@ -54,7 +54,7 @@ class AgentHandOverTest {
     void itAgreesOnceWhenItsActionHasEnded() {
         Ownership ownership = rig.leading(1, ME, 2).owned();
         Ownership.Hold job = ownership.hold();
-        ask(7, ownership, ownership.epoch());
+        ask(7, ownership.epoch());
         assertThat(agreedAfter(90_000)).isEmpty();
 
         job.close();
@@ -69,7 +69,7 @@ class AgentHandOverTest {
     @Test
     void aRequestForAnotherEpochIsIgnored() {
         Ownership ownership = rig.leading(1, ME, 2).owned();
-        ask(7, ownership, ownership.epoch() + 1);
+        ask(7, ownership.epoch() + 1);
         assertThat(agreedAfter(5_000)).isEmpty();
     }
 
@@ -77,8 +77,28 @@ class AgentHandOverTest {
     void aRunningLeadIsAwaited() {
         rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
         rig.returnAll();
-        ask(7, rig.owned(), rig.owned().epoch());
+        ask(7, rig.owned().epoch());
         assertThat(agreedAfter(20_000)).isEmpty();
+        rig.returnAll();
+        assertThat(agreedAfter(10)).containsExactly(7L);
+    }
+
+    @Test
+    void aLeadThatIsAboutToBeginIsAwaited() {
+        rig.active().apply(rig.log.create("orders", StateKind.STATE_NONE, 1, ME, ME));
+        ask(
+                7,
+                rig.log
+                        .image()
+                        .partition(partition().resourceId(), 0)
+                        .orElseThrow()
+                        .leaderEpoch());
+        assertThat(rig.callKinds()).containsExactly(CallbackKind.PREPARE);
+        assertThat(agreedAfter(1_000)).isEmpty();
+
+        rig.returnAll();
+        assertThat(agreedAfter(10)).isEmpty();
+
         rig.returnAll();
         assertThat(agreedAfter(10)).containsExactly(7L);
     }
