@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 
 /** A correct replicated log in one broker process. Followers fetch, and some fetches arrive again much later. Not thread-safe. */
 public final class LocalLogs implements Workload {
@@ -66,6 +67,7 @@ public final class LocalLogs implements Workload {
 
     private final SimLogs cluster;
     private final SimProcess process;
+    private final Predicate<Partition> isHandled;
     private final SimNetwork network;
     private final ReplicaFaults faults;
     private final WorkBugs bugs;
@@ -76,15 +78,18 @@ public final class LocalLogs implements Workload {
     private boolean polling;
     private long polls;
 
+    /** @param isHandled false for a partition that this process has no code for, and so does not copy */
     LocalLogs(
             SimLogs cluster,
             SimProcess process,
+            Predicate<Partition> isHandled,
             SimNetwork network,
             ReplicaFaults faults,
             WorkBugs bugs,
             SplittableRandom random) {
         this.cluster = cluster;
         this.process = process;
+        this.isHandled = isHandled;
         this.network = network;
         this.faults = faults;
         this.bugs = bugs;
@@ -112,7 +117,7 @@ public final class LocalLogs implements Workload {
     }
 
     private void poll() {
-        views.values().forEach(this::fetch);
+        views.values().stream().filter(view -> isHandled.test(view.partition())).forEach(this::fetch);
         if (!bugs.scriptsReplication()) {
             boolean isIdle = polls++ / POLLS_PER_PERIOD % 3 == 2;
             for (Term term : terms.values()) {

@@ -1,7 +1,10 @@
 package io.muster.testkit.sim.work;
 
+import io.muster.agent.Partition;
 import io.muster.agent.Workload;
 import io.muster.agent.core.LocalData;
+import io.muster.controller.placement.Handlers;
+import io.muster.metadata.image.MetadataImage;
 import io.muster.testkit.invariant.Invariants;
 import io.muster.testkit.sim.world.NodeClock;
 import io.muster.testkit.sim.world.SimMachine;
@@ -51,7 +54,14 @@ public record SimWork(
                 data, invariants, host, world.machine(process.node()).disk().starts());
         if (application == null) {
             SimMachine machine = world.machine(process.node());
-            LocalLogs logs = new LocalLogs(data.logs(), process, world.network(), data.faults(), bugs, random);
+            LocalLogs logs = new LocalLogs(
+                    data.logs(),
+                    process,
+                    partition -> handles(host, partition),
+                    world.network(),
+                    data.faults(),
+                    bugs,
+                    random);
             data.logs().started(machine.incarnation(), logs);
             return new MadeUpWork(
                     host, this, copies, logs, bugs.declared(data.declare(machine, host.brokerId())), random);
@@ -66,5 +76,13 @@ public record SimWork(
                 found::set);
         Workload workload = application.start(simulated);
         return new RealWork(host, faults, copies, random, workload, Objects.requireNonNull(found.get()));
+    }
+
+    private static boolean handles(WorkHost host, Partition partition) {
+        MetadataImage image = host.image();
+        return image.broker(host.brokerId()).isEmpty()
+                || image.resource(partition.resourceId())
+                        .map(resource -> Handlers.handles(image, host.brokerId(), resource))
+                        .orElse(true);
     }
 }
