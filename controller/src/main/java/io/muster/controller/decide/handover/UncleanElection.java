@@ -148,7 +148,8 @@ final class UncleanElection {
         // After a restore the operator states where the data is, and a cordon or a drain does not change that.
         boolean mayHold = state.hasReplica(request.getTo()) || blocker == Blocker.UNCONFIRMED;
         String objection = mayHold ? "" : brokers.objection(Question.RECEIVE, index, state.resource());
-        return objection.isEmpty() && mayBeLed
+        // A paused partition can wait for a broker that is down, but one that cannot run it would never lead.
+        return objection.isEmpty() && (mayBeLed || !brokers.handles(index, state.resource()))
                 ? brokers.objection(Question.LEAD_AS_LAST_RESORT, index, state.resource())
                 : objection;
     }

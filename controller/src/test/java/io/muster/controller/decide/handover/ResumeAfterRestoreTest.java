@@ -8,12 +8,15 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.resource.AlterResource;
+import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.CopyReport;
 import io.muster.rpc.v1.CopyReport.Presence;
 import io.muster.rpc.v1.CreateResourceReply;
+import io.muster.rpc.v1.ElectLeaderRequest;
 import java.util.Arrays;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ResumeAfterRestoreTest {
@@ -76,6 +79,45 @@ class ResumeAfterRestoreTest {
         assertThat(c.decider.sentence()).contains("unclean election");
         c.decider.run(new GrantLeaderless());
         assertThat(c.at(0).leader()).isEqualTo(2);
+    }
+
+    /** Broker 1 has the only ready replica in the backup, and now runs an application that does not handle the resource. */
+    private static DurableCluster restoredBesideAnotherApplication() {
+        DurableCluster c = new DurableCluster(2, 1, 2);
+        c.kill(2);
+        c.prepareFails(2, 0);
+        c.restore(c.decider.image());
+        c.decider.advance(3_600_000);
+        c.decider.join(Decider.record(1, "", 100, "other").toBuilder()
+                .setWorkload(HandledResources.only(Set.of("other")).toRecord())
+                .build());
+        c.unfence(2);
+        new FakeReports(c).has(Presence.ABSENT, 1, 2);
+        assertThat(c.at(0).readyBrokers()).containsExactly(1);
+        return c;
+    }
+
+    @Test
+    void anAcceptedLossChoosesNoEmptyBrokerThatCannotRunThePartition() {
+        DurableCluster c = restoredBesideAnotherApplication();
+
+        c.alter(AlterResourceRequest.newBuilder().setPaused(false).setAcceptLoss(true));
+        c.decider.run(new GrantLeaderless());
+
+        assertThat(c.at(0).leader()).isEqualTo(2);
+    }
+
+    @Test
+    void anOperatorCannotChooseABrokerThatCannotRunThePartition() {
+        DurableCluster c = restoredBesideAnotherApplication();
+        ElectLeaderRequest request = ElectLeaderRequest.newBuilder()
+                .setResource("d")
+                .setUnclean(true)
+                .setTo(1)
+                .build();
+
+        assertThatThrownBy(() -> c.decider.run(new ElectLeader(request)))
+                .hasMessageContaining("broker 1 does not handle this resource");
     }
 
     @Test

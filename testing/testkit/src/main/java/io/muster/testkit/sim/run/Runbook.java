@@ -248,7 +248,7 @@ final class Runbook {
         return found;
     }
 
-    /** A broker with a complete copy, a live one if possible; any replica if the data is lost. */
+    /** A broker with a complete copy, a live one if possible; any replica that can run it if the data is lost, or else any such broker. */
     private int bestCopy(MetadataImage image, PartitionState state) {
         List<Integer> complete = cluster.data().completeCopies(state).stream()
                 .filter(id -> HandledWork.handles(image, id, state))
@@ -257,9 +257,20 @@ final class Runbook {
                 .filter(id -> image.broker(id).filter(Broker::isUnfenced).isPresent())
                 .toList();
         List<Integer> choices = live.isEmpty() ? complete : live;
-        return choices.isEmpty()
-                ? state.replica(random.nextInt(state.replicaCount()))
-                : choices.get(random.nextInt(choices.size()));
+        if (choices.isEmpty()) {
+            choices = handlers(image, state, IntStream.of(state.replicas()));
+        }
+        if (choices.isEmpty()) {
+            choices = handlers(
+                    image,
+                    state,
+                    cluster.liveBrokers().stream().mapToInt(id -> id).sorted());
+        }
+        return choices.isEmpty() ? state.replica(0) : choices.get(random.nextInt(choices.size()));
+    }
+
+    private static List<Integer> handlers(MetadataImage image, PartitionState state, IntStream ids) {
+        return ids.filter(id -> HandledWork.handles(image, id, state)).boxed().toList();
     }
 
     /** For a replicated partition, the controller knows the best copy. */
