@@ -173,13 +173,14 @@ public final class Elections {
 
     /**
      * Prefers a broker that has not been tried, and then the one that failed longest ago. A stateless partition leaves its replicas once
-     * they have all failed.
+     * they have all failed. A broker that should not lead is preferred only to one that has reported a failure.
      */
     private int afterFailure(PartitionState state, int failed) {
-        int next = lessTried(
-                state,
-                elect(Election.CLEAN, state, failed),
-                best(state, state.readyMask() | state.eligibleMask(), failed, Question.LEAD_AS_LAST_RESORT));
+        int next = elect(Election.CLEAN, state, failed);
+        if (next == NONE || brokers.recentFailures().leadFailures(state).brokers().contains(next)) {
+            int complete = state.readyMask() | state.eligibleMask();
+            next = lessTried(state, next, best(state, complete, failed, Question.LEAD_AS_LAST_RESORT));
+        }
         if (next != NONE && failureOrder(state, next) == 0) {
             return next;
         }
