@@ -49,11 +49,17 @@ final class Runbook {
     /** Forgotten copies stay for a few inspections, so that other requests meet them. */
     private static final int MOVES_AWAY_ONE_IN = 4;
 
+    /** Leaves the broker time to restart before the cluster must have converged. */
+    private static final int POSTPONED_MAX = 24;
+
     private final SimCluster cluster;
     private final SplittableRandom random;
     private final OperatorRequests requests;
     /** By resource id: how often it has tried to resume since the restore. */
     private final Map<Long, Integer> resumes = new HashMap<>();
+
+    /** By broker id: the inspections in a row that have left its forgotten copies. */
+    private final Map<Integer, Integer> postponed = new HashMap<>();
 
     private boolean started;
     private boolean stopped;
@@ -107,7 +113,7 @@ final class Runbook {
                 .filter(state -> !resumesByItself(state))
                 .forEach(state -> elect(image, state));
         withForgottenCopies(image)
-                .filter(broker -> mayRestartBrokers && random.nextInt(MOVES_AWAY_ONE_IN) == 0)
+                .filter(broker -> mayRestartBrokers && getsAroundTo(broker))
                 .forEach(this::moveAway);
         for (int id : cluster.nodeIds()) {
             if (image.broker(id).isEmpty()) {
@@ -148,6 +154,15 @@ final class Runbook {
     private static Stream<Broker> withForgottenCopies(MetadataImage image) {
         return StreamSupport.stream(image.brokers().spliterator(), false)
                 .filter(broker -> broker.inventory().getForgottenCount() > 0);
+    }
+
+    private boolean getsAroundTo(Broker broker) {
+        boolean isNow = random.nextInt(MOVES_AWAY_ONE_IN) == 0
+                || postponed.merge(broker.id(), 1, Integer::sum) > POSTPONED_MAX;
+        if (isNow) {
+            postponed.remove(broker.id());
+        }
+        return isNow;
     }
 
     private void moveAway(Broker broker) {
