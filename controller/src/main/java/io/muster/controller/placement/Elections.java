@@ -177,7 +177,8 @@ public final class Elections {
      */
     private int afterFailure(PartitionState state, int failed) {
         int next = elect(Election.CLEAN, state, failed);
-        if (next == NONE || brokers.recentFailures().leadFailures(state).brokers().contains(next)) {
+        if (next == NONE
+                || brokers.recentFailures().leadFailures(state).brokers().contains(next)) {
             int complete = state.readyMask() | state.eligibleMask();
             next = lessTried(state, next, best(state, complete, failed, Question.LEAD_AS_LAST_RESORT));
         }

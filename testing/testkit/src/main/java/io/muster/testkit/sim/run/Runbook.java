@@ -157,8 +157,8 @@ final class Runbook {
     }
 
     private boolean getsAroundTo(Broker broker) {
-        boolean isNow = random.nextInt(MOVES_AWAY_ONE_IN) == 0
-                || postponed.merge(broker.id(), 1, Integer::sum) > POSTPONED_MAX;
+        boolean isNow =
+                random.nextInt(MOVES_AWAY_ONE_IN) == 0 || postponed.merge(broker.id(), 1, Integer::sum) > POSTPONED_MAX;
         if (isNow) {
             postponed.remove(broker.id());
         }
