@@ -8,8 +8,13 @@ import io.muster.controller.decide.Refusals;
 import io.muster.controller.decide.handover.MoveLeader;
 import io.muster.controller.decide.membership.RegisterBroker;
 import io.muster.controller.decide.membership.UnfenceBroker;
+import io.muster.controller.decide.operation.SetCordon;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.resource.CreateResource;
+import io.muster.controller.placement.CopyReports;
+import io.muster.controller.placement.Evidence;
+import io.muster.controller.placement.RecentFailures.LeadFailures;
+import io.muster.controller.placement.RecentFailures;
 import io.muster.error.ErrorCode;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.StateKind;
@@ -22,8 +27,11 @@ import io.muster.rpc.v1.LeadReport;
 import io.muster.rpc.v1.MovePartitionRequest;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.ReleasePartitionRequest;
+import io.muster.rpc.v1.SetBrokerCordonRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ParkingTest {
@@ -89,6 +97,33 @@ class ParkingTest {
     private void register(int broker, List<LeadReport> reports) {
         Registration record = Decider.record(broker, "", 100, "again-" + ++starts);
         decider.run(new RegisterBroker(record, false, List.copyOf(reports), Parking.DEFAULTS));
+    }
+
+    @Test
+    void oneCrashInLeadDoesNotSendAPartitionToACordonedBroker() {
+        decider.create("orders", 1, 3);
+        decider.settle();
+        PartitionState created = decider.partition("orders", 0);
+        int crashed = created.leader();
+        int failed = crashed % 3 + 1;
+        decider.run(new SetCordon(SetBrokerCordonRequest.newBuilder()
+                .setId(failed % 3 + 1)
+                .setCordoned(true)
+                .build()));
+        kill(0);
+        PartitionState state = decider.partition("orders", 0);
+        assertThat(state.leader()).isEqualTo(failed);
+        Map<Integer, LeadFailures> leads = Map.of(
+                state.slot(),
+                new LeadFailures(state.resource().id(), List.of(failed), state.leaderEpoch(), true, "broken"));
+        decider.reports(
+                Evidence.assuming(
+                        new RecentFailures(1, Map.of(), Map.of(), leads, Map.of(), Set.of(), Set.of(), Map.of())),
+                CopyReports.ASSUMED);
+
+        decider.fence(failed, CauseKind.PROOF_OF_DEATH);
+
+        assertThat(decider.partition("orders", 0).leader()).isEqualTo(crashed);
     }
 
     /** Only the broker that holds its one replica can lead each partition. */
