@@ -202,18 +202,14 @@ final class ReplicaMoves {
 
     /** To a broker of the same rack if there is one: that changes nothing for the racks, so a partition is found at once. Returns the destination. */
     private int moveDirectly(int source, int[] destinations) {
-        int destination = moveDirectly(source, destinations, true);
-        return destination != NOBODY ? destination : moveDirectly(source, destinations, false);
-    }
-
-    private int moveDirectly(int source, int[] destinations, boolean inRack) {
-        for (int destination : destinations) {
-            boolean isInRack =
-                    table.brokers().rack(destination) == table.brokers().rack(source);
-            int p = isInRack == inRack ? find(source, destination, -1) : -1;
-            if (p >= 0) {
-                move(p, source, destination);
-                return destination;
+        BrokerIndex brokers = table.brokers();
+        for (boolean inRack : new boolean[] {true, false}) {
+            for (int to : destinations) {
+                int p = (brokers.rack(to) == brokers.rack(source)) == inRack ? find(source, to, -1) : -1;
+                if (p >= 0) {
+                    move(p, source, to);
+                    return to;
+                }
             }
         }
         return NOBODY;
@@ -327,11 +323,10 @@ final class ReplicaMoves {
      */
     boolean replace(int p, int from, boolean otherRack) {
         int best = otherRack ? best(p, from, true) : bestWithRoom(p, from);
-        if (best < 0) {
-            return false;
+        if (best >= 0) {
+            move(p, from, best);
         }
-        move(p, from, best);
-        return true;
+        return best >= 0;
     }
 
     /** Gives a missing replica to the broker that is fullest least and passes every rule, if there is one. */
@@ -431,27 +426,11 @@ final class ReplicaMoves {
         return StableHash.mix(salt, a) < StableHash.mix(salt, b);
     }
 
+    /** The list is made once; later moves only make entries stale, which {@link #find} checks. */
     private int[] partitionsOf(int broker) {
         if (byBroker == null) {
-            byBroker = list();
+            byBroker = table.byBroker();
         }
         return byBroker[broker];
-    }
-
-    /** Partitions of each broker that may move, as the replicas are now; later moves only make entries stale, which {@link #find} checks. */
-    private int[][] list() {
-        int[][] lists = new int[table.brokers().size()][];
-        Arrays.setAll(lists, b -> new int[table.replicas(b)]);
-        int[] count = new int[lists.length];
-        for (int p = 0; p < table.partitions(); p++) {
-            for (int i = 0; i < table.width() && !table.isFrozen(p); i++) {
-                int b = table.at(p, i);
-                if (b >= 0) {
-                    lists[b][count[b]++] = p;
-                }
-            }
-        }
-        Arrays.setAll(lists, b -> Arrays.copyOf(lists[b], count[b]));
-        return lists;
     }
 }

@@ -148,13 +148,24 @@ public final class ReplicaTable {
 
     /** The partitions that prefer each broker and may change. */
     int[][] byFirst() {
+        return byBroker(1, firsts);
+    }
+
+    /** The partitions that each broker holds and that may change. */
+    int[][] byBroker() {
+        return byBroker(width, replicas);
+    }
+
+    private int[][] byBroker(int columns, int[] sizes) {
         int[][] lists = new int[brokers.size()][];
-        Arrays.setAll(lists, b -> new int[firsts[b]]);
+        Arrays.setAll(lists, b -> new int[sizes[b]]);
         int[] count = new int[lists.length];
-        for (int p = 0; p < group.size(); p++) {
-            int b = first(p);
-            if (b >= 0 && !isFrozen(p)) {
-                lists[b][count[b]++] = p;
+        for (int p = frozen.nextClearBit(0); p < group.size(); p = frozen.nextClearBit(p + 1)) {
+            for (int i = 0; i < columns; i++) {
+                int b = at(p, i);
+                if (b >= 0) {
+                    lists[b][count[b]++] = p;
+                }
             }
         }
         Arrays.setAll(lists, b -> Arrays.copyOf(lists[b], count[b]));
@@ -206,16 +217,12 @@ public final class ReplicaTable {
 
     /** True if the partition is better on another broker, because this one holds what it is kept apart from. */
     boolean avoids(int partition, int broker) {
-        for (int each : avoided(partition)) {
+        for (int each : avoided == null ? NOBODY : avoided[partition]) {
             if (each == broker) {
                 return true;
             }
         }
         return false;
-    }
-
-    private int[] avoided(int partition) {
-        return avoided == null ? NOBODY : avoided[partition];
     }
 
     /** Lets all partitions move again. */
