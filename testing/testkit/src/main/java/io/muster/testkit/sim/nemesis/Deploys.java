@@ -54,6 +54,7 @@ final class Deploys {
         String previous = wanted;
         wanted = nextVersion();
         isGated = kinds.nextBoolean();
+        objections = 0;
         if (!cluster.nodeIds().contains(FIRST_ADDED) && random.nextBoolean()) {
             surge(previous);
         } else {

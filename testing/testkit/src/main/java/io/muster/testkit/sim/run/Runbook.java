@@ -112,6 +112,7 @@ final class Runbook {
         withoutReadyReplica(image).stream()
                 .filter(state -> !resumesByItself(state))
                 .forEach(state -> elect(image, state));
+        postponed.keySet().retainAll(withForgottenCopies(image).map(Broker::id).toList());
         withForgottenCopies(image)
                 .filter(broker -> mayRestartBrokers && getsAroundTo(broker))
                 .forEach(this::moveAway);
