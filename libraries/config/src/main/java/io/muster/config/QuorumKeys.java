@@ -68,8 +68,9 @@ public final class QuorumKeys {
             KeyTypes.count(100, 100_000),
             "20000",
             Role.VOTERS,
-            "The number of log entries between two snapshots. A restart replays at most about this many. The Raft log is "
-                    + "kept for two more snapshots, whatever the history retention is.");
+            "The maximum number of log entries between two snapshots. A snapshot is also taken after 16 MiB of entries, or "
+                    + "after the size of the last snapshot if that is more. A restart replays at most about this much. The Raft log "
+                    + "is kept for two more snapshots, whatever the history retention is.");
 
     public static final ConfigKey<Long> HISTORY_RETENTION_MS = withDefault(
             "history.retention.ms",

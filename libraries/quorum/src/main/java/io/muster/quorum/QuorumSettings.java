@@ -18,9 +18,9 @@ import java.util.List;
  * @param electionTimeoutMinMs lower end of the random time after which a follower without a leader starts an election;
  *     milliseconds
  * @param electionTimeoutMaxMs upper end of that range; milliseconds
- * @param snapshotIntervalEntries log entries between two snapshots
+ * @param snapshotIntervalEntries the most log entries between two snapshots
  * @param preservedEntries log entries kept before the latest snapshot, so that a voter that was briefly away needs no
- *     snapshot
+ *     snapshot; fewer if they are large
  * @param snapshotsKept number of snapshot files to keep
  * @param segmentBytes size of one Raft log segment
  * @param slowDiskMs a leader transfers leadership when its disk has delayed an entry for this long although the other

@@ -68,6 +68,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final QuorumMembers members;
     private final MembershipRules rules;
     private final SnapshotWriter snapshots;
+    private final LogCompaction compaction;
     private final LeadershipNotices leadership;
     private final Truncations truncations;
     private final VoterViews views;
@@ -93,6 +94,7 @@ final class MetadataStateMachine extends BaseStateMachine {
      */
     MetadataStateMachine(
             SnapshotStore store,
+            LogCompaction compaction,
             LogListener listener,
             Failure failure,
             QuorumMembers members,
@@ -103,6 +105,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             LongConsumer onCommitted,
             Runnable onApplied) {
         this.store = store;
+        this.compaction = compaction;
         this.listener = listener;
         this.failure = failure;
         this.members = members;
@@ -184,7 +187,8 @@ final class MetadataStateMachine extends BaseStateMachine {
         }
         MetadataImage image = SnapshotFile.read(latest.getFile().getPath());
         setLastAppliedTermIndex(latest.getTermIndex());
-        snapshots.loaded(latest.getTermIndex(), image);
+        snapshots.applied(latest.getTermIndex(), image);
+        compaction.beginInterval(latest.getIndex());
         LOG.info("Loaded the snapshot of offset {} (Raft index {})", image.nextOffset(), latest.getIndex());
         views.loaded(latest.getTermIndex(), image, snapshotConfiguration);
         replica.replace(image);
@@ -197,9 +201,21 @@ final class MetadataStateMachine extends BaseStateMachine {
         return store;
     }
 
-    @Override
-    public long takeSnapshot() {
-        return snapshots.take();
+    private void compact(long appliedIndex, int entryBytes) {
+        compaction.purgeBehind(store.getLatestSnapshot(), appliedIndex, this::purge);
+        if (compaction.applied(appliedIndex, entryBytes) && snapshots.start()) {
+            compaction.beginInterval(appliedIndex);
+        }
+    }
+
+    /** Ratis logs a failure of the purge itself. The next snapshot repeats it. */
+    private void purge(long index) {
+        try {
+            var unused =
+                    getServer().join().getDivision(getGroupId()).getRaftLog().purge(index);
+        } catch (IOException e) {
+            LOG.debug("The Raft division does not exist", e);
+        }
     }
 
     /** Takes a snapshot of the currently applied state; completes with its next offset. */
@@ -240,14 +256,14 @@ final class MetadataStateMachine extends BaseStateMachine {
             failure.report("The entry at Raft index " + at.getIndex() + " cannot be applied: " + e, e);
             throw e;
         }
-        moveTo(at);
+        moveTo(at, raftEntry.getSerializedSize());
         return CompletableFuture.completedFuture(Message.valueOf(ignored ? IGNORED : COUNTED));
     }
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         markCommitted();
-        moveTo(TermIndex.valueOf(term, index));
+        moveTo(TermIndex.valueOf(term, index), 0);
     }
 
     private void markCommitted() {
@@ -263,11 +279,12 @@ final class MetadataStateMachine extends BaseStateMachine {
         }
     }
 
-    private void moveTo(TermIndex at) {
+    private void moveTo(TermIndex at, int entryBytes) {
         views.entryApplied(at);
         updateLastAppliedTermIndex(at);
         snapshots.applied(at, replica.image());
         onApplied.run();
+        compact(at.getIndex(), entryBytes);
     }
 
     // ---- leadership

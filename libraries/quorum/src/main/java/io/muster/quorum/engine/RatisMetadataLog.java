@@ -276,6 +276,7 @@ public final class RatisMetadataLog implements MetadataLog {
             var views = new VoterViews(raftId, rules, own::durableIndex);
             var machine = new MetadataStateMachine(
                     new SnapshotStore(settings.snapshotsKept(), this::updateArchive),
+                    new LogCompaction(settings, storage.raftDirectory()),
                     listener,
                     end,
                     members,

@@ -37,7 +37,7 @@ final class RatisProperties {
         rpc(p, settings);
         election(p, settings);
         log(p, settings);
-        snapshots(p, settings);
+        snapshots(p);
         // both default to /tmp
         RaftServerConfigKeys.setStorageDir(p, List.of(raftDirectory.toFile()));
         RaftServerConfigKeys.setRemovedGroupsDir(
@@ -104,16 +104,12 @@ final class RatisProperties {
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(p, TimeDuration.ZERO);
     }
 
-    private static void snapshots(RaftProperties p, QuorumSettings settings) {
-        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(p, true);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(p, settings.snapshotIntervalEntries());
+    private static void snapshots(RaftProperties p) {
+        // LogCompaction decides when to take a snapshot and what to purge
+        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(p, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(p, false);
-        RaftServerConfigKeys.Snapshot.setRetentionFileNum(p, settings.snapshotsKept());
-        // otherwise one dead voter would let every log grow without limit
-        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(p, true);
-        RaftServerConfigKeys.Log.setPurgePreservationLogNum(p, settings.preservedEntries());
-        RaftServerConfigKeys.Log.setPurgeGap(p, (int)
-                Math.max(1, Math.min(1024, settings.snapshotIntervalEntries() / 2)));
+        RaftServerConfigKeys.Log.setPurgePreservationLogNum(p, 0);
+        RaftServerConfigKeys.Log.setPurgeGap(p, 1);
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(p, true);
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SNAPSHOT_CHUNK_BYTES);
     }

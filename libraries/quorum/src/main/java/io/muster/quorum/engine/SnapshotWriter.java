@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes snapshots of the applied state in the background; the image is immutable, so entries can be applied in the
- * meantime. Ratis's updater thread reports what is applied and asks for snapshots. Any thread may call {@link
+ * meantime. Ratis's updater thread reports what is applied and starts snapshots. Any thread may call {@link
  * #takeNow}.
  */
 final class SnapshotWriter {
@@ -22,9 +22,6 @@ final class SnapshotWriter {
     private final Failure failure;
     private final Executor thread;
     private final AtomicBoolean runs = new AtomicBoolean();
-
-    /** The last snapshot that was reported to Ratis. */
-    private long answered = -1;
 
     private volatile Position position = new Position(TermIndex.INITIAL_VALUE, MetadataImage.EMPTY);
 
@@ -38,30 +35,9 @@ final class SnapshotWriter {
         this.thread = thread;
     }
 
-    /** The image was loaded from a snapshot. */
-    void loaded(TermIndex at, MetadataImage image) {
-        answered = at.getIndex();
-        position = new Position(at, image);
-    }
-
-    /** An entry was applied, and {@code image} is the result. */
+    /** An entry was applied or a snapshot was loaded, and {@code image} is the result. */
     void applied(TermIndex at, MetadataImage image) {
         position = new Position(at, image);
-    }
-
-    /**
-     * Ratis calls this when enough entries were applied, and repeats the call until the returned index has increased.
-     * It purges the log up to that index, so the index is that of the last snapshot on disk.
-     */
-    long take() {
-        SingleFileSnapshotInfo latest = store.getLatestSnapshot();
-        long durable = latest == null ? -1 : latest.getIndex();
-        if (durable > answered) {
-            answered = durable;
-        } else {
-            writeInBackground(position);
-        }
-        return durable;
     }
 
     /** Takes a snapshot of the state that is applied when the task runs; completes with its next offset. */
@@ -71,13 +47,17 @@ final class SnapshotWriter {
         return done;
     }
 
-    private void writeInBackground(Position wanted) {
-        if (runs.compareAndSet(false, true)) {
+    /** Starts a snapshot of the applied state. Returns false if the previous one is still in progress. */
+    boolean start() {
+        Position wanted = position;
+        boolean starts = runs.compareAndSet(false, true);
+        if (starts) {
             thread.execute(() -> {
                 write(wanted, null);
                 runs.set(false);
             });
         }
+        return starts;
     }
 
     private void write(Position wanted, @Nullable CompletableFuture<Long> done) {
