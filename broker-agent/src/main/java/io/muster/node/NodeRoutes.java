@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * the whole log from the first question on, so one that does not route pays nothing for it. Thread-safe.
  */
 final class NodeRoutes implements RouteSource, AutoCloseable {
-    /** How long questions wait for the first image. */
+    /** How long questions wait for routes that are as new as this node. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final long CHECK_MS = 1_000;
@@ -35,6 +35,9 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
     private @Nullable Periodic checking;
     private boolean closed;
     private long deadlineNs;
+
+    /** The offset of this node when the feed started. Earlier routes, as from the disk of a restarted voter, are stale. */
+    private volatile long firstOffset = 1;
     /** The offset of this node at the last check. */
     private long seenOffset;
 
@@ -53,11 +56,14 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
     @Override
     public Routes routes() {
         MetadataImage own = newestOfVoter();
-        if ((own == null || own.nextOffset() < node.get().nextOffset())
-                && board.routes().offset() == 0) {
+        if (isBehind(own) && board.routes().offset() < firstOffset) {
             awaitFirst(start());
         }
         return own == null ? board.routes() : board.newest(own);
+    }
+
+    private boolean isBehind(@Nullable MetadataImage own) {
+        return own == null || own.nextOffset() < node.get().nextOffset();
     }
 
     /** A voter that has closed has an empty image, and routes never go back. */
@@ -71,7 +77,7 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
 
     private void awaitFirst(long untilNs) {
         try {
-            board.awaitOffset(0, Duration.ofNanos(untilNs - System.nanoTime()));
+            board.awaitOffset(firstOffset - 1, Duration.ofNanos(untilNs - System.nanoTime()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the answer is what is known
         }
@@ -83,7 +89,13 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
             Feed made = log.apply(board);
             feed = made;
             deadlineNs = Waits.deadlineNs(PATIENCE);
+            long known = node.get().nextOffset();
+            firstOffset = Math.max(1, known);
             made.start();
+            MetadataImage own = voter.get();
+            if (own != null && own.nextOffset() < known) {
+                made.reopen("its log is at offset " + own.nextOffset() + ", and this node is at " + known);
+            }
             checking = Periodic.every(CHECK_MS, "the check of this node's routes", this::check);
         }
         return deadlineNs;

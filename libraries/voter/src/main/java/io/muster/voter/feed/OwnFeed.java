@@ -111,7 +111,7 @@ public final class OwnFeed implements Feed, LogListener {
             }
             now = other;
             if (now == null) {
-                LOG.info("This voter's log does not advance, following another voter: {}", because);
+                LOG.info("This voter's log is behind, following another voter: {}", because);
                 followOther();
                 return;
             }
@@ -168,7 +168,7 @@ public final class OwnFeed implements Feed, LogListener {
         while (!loaded && System.nanoTime() - endNs < 0) {
             TimeUnit.NANOSECONDS.timedWait(this, Math.max(1, endNs - System.nanoTime()));
         }
-        if (!loaded && !closed) {
+        if (!loaded && !closed && other == null) {
             followOther();
         }
     }
