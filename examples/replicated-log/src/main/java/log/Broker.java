@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -48,22 +49,41 @@ public final class Broker implements Workload {
             System.err.println("Usage: log.Broker CONFIG DATA_DIRECTORY [PORT [REPLICA_ADDRESS]]");
             System.exit(2);
         }
-        Path dir = Path.of(args[1]);
+        Broker broker = open(Path.of(args[1]));
+        String address = broker.listen(args.length > 2 ? Integer.parseInt(args[2]) : 0);
+        String endpoints = "client=" + address + ",replica=" + (args.length > 3 ? args[3] : address);
+        broker.join(Path.of(args[0]), endpoints).awaitExit();
+    }
+
+    /** Waits until the data directory exists. */
+    public static Broker open(Path dir) throws InterruptedException {
         while (!Files.isDirectory(dir)) {
             System.err.println(
                     "Waiting for the data directory " + dir + ". Mount its disk, or create it for a new broker.");
             Thread.sleep(1000);
         }
-        Broker broker = new Broker(dir, new Disk());
-        String address = Wire.serve(args.length > 2 ? Integer.parseInt(args[2]) : 0, broker::answer);
-        String endpoints = "client=" + address + ",replica=" + (args.length > 3 ? args[3] : address);
-        Muster.Builder member = Muster.builder(Path.of(args[0])).set("broker.endpoints", endpoints);
+        return new Broker(dir, new Disk());
+    }
+
+    /** Serves the text protocol, which followers use too. Port 0 is any free one. Returns "host:port". */
+    public String listen(int port) throws IOException {
+        return Wire.serve(port, this::answer);
+    }
+
+    /** @param endpoints must name the address of {@link #listen} as "replica" */
+    public Muster join(Path config, String endpoints) throws IOException {
+        Muster.Builder member = Muster.builder(config).set("broker.endpoints", endpoints);
         String clusterId = System.getProperty("cluster.id");
         if (clusterId != null) {
             member.formatIfBlank(clusterId);
         }
-        broker.joined.complete(member.data(broker.storage.inspect()).join(broker));
-        broker.joined.join().awaitExit();
+        joined.complete(member.data(storage.inspect()).join(this));
+        return joined.join();
+    }
+
+    /** Empty unless this broker leads the partition. */
+    public Optional<Leadership> leadership(String topic, int number) {
+        return Optional.ofNullable(led.get(topic + "/" + number));
     }
 
     @Override

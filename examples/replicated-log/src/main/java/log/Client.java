@@ -43,8 +43,8 @@ final class Client implements AutoCloseable {
     }
 
     /**
-     * Reads some acknowledged messages from {@code offset} on, from any ready replica. A follower knows of them a
-     * moment later.
+     * Reads some acknowledged messages from {@code offset} on, from any ready replica. A follower knows of them
+     * after its next fetch.
      */
     List<String> consume(int partition, long offset) throws IOException, InterruptedException {
         List<String> reply = call(() -> anyReady(partition), "CONSUME", topic + "/" + partition, offset);

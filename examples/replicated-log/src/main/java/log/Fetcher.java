@@ -7,13 +7,15 @@ import java.util.List;
 
 /** Copies one partition from its leader, on a thread of its own, for as long as the replica is open. */
 final class Fetcher {
-    private static final long RETRY_MS = 20;
+    private static final long BACKOFF_MS_MIN = 10;
+    private static final long BACKOFF_MS_MAX = 320;
 
     private final Log log;
     private ReplicaView view;
     private String address;
     private Wire wire;
     private boolean closed;
+    private long backoffMs;
     private volatile long highWatermark;
 
     Fetcher(Log log) {
@@ -32,6 +34,7 @@ final class Fetcher {
             disconnect(); // do not wait for a reply of the last leader
         }
         address = leaders;
+        backoffMs = 0;
         notifyAll();
     }
 
@@ -42,8 +45,17 @@ final class Fetcher {
                     fetch(connection, current(leader, connection));
                 }
             } catch (IOException e) {
-                Thread.sleep(RETRY_MS);
+                backOff();
             }
+        }
+    }
+
+    /** Hundreds of fetchers may have lost the same leader. A new view ends the wait. */
+    private synchronized void backOff() throws InterruptedException {
+        long ms = backoffMs;
+        backoffMs = Math.min(BACKOFF_MS_MAX, Math.max(BACKOFF_MS_MIN, 2 * ms));
+        if (ms > 0) {
+            wait(ms);
         }
     }
 

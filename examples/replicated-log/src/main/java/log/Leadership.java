@@ -10,12 +10,15 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** The leader of one partition: it appends messages, answers the followers' fetches, and tells the tracker of both. */
-final class Leadership {
+public final class Leadership {
     private static final Duration MAX_LAG = Duration.ofSeconds(2);
-    private static final long LONG_POLL_MS = 250;
+
+    /** Below the lag, so that a follower outside the ready set is heard in time. */
+    private static final long LONG_POLL_MS = 1500;
 
     /** Set by {@code muster torment}. */
     private static final String JOURNAL = System.getenv("TORMENT_JOURNAL");
@@ -23,32 +26,55 @@ final class Leadership {
     private final Log log;
     private final Ownership ownership;
     private final ReplicationTracker tracker;
+    private final long firstEnd;
 
     Leadership(Log log, Ownership ownership, long highWatermark) {
         this.log = log;
         this.ownership = ownership;
         log.fence(ownership.epoch());
-        long end = log.end().position();
-        this.tracker = ownership.readySet().track(Math.min(highWatermark, end), end, MAX_LAG);
+        this.firstEnd = end();
+        this.tracker = ownership.readySet().track(Math.min(highWatermark, firstEnd), firstEnd, MAX_LAG);
     }
 
     /** Returns the offset of the message when every ready replica has it: acks=all. */
     long produce(String message) throws Exception {
-        if (!ownership.readySet().hasMinimum()) {
+        if (!hasMinimum()) {
             throw new IOException("too few replicas are ready");
         }
-        long askedNs = System.nanoTime();
-        long end = ownership.guard(() -> journal(askedNs, log.append(ownership.epoch(), message)));
-        tracker.appended(end);
-        tracker.committed(end).toCompletableFuture().get(2 * MAX_LAG.toMillis(), TimeUnit.MILLISECONDS);
+        long end = append(List.of(message));
+        committed(end).get(2 * MAX_LAG.toMillis(), TimeUnit.MILLISECONDS);
         return end - 1;
+    }
+
+    /** False while a write could not be acknowledged, so it should not be stored. */
+    public boolean hasMinimum() {
+        return ownership.readySet().hasMinimum();
+    }
+
+    /** Stores messages at consecutive offsets, and returns the offset after them. */
+    public long append(List<String> messages) throws Exception {
+        long askedNs = System.nanoTime();
+        long end = ownership.guard(() -> journal(askedNs, log.append(ownership.epoch(), messages)));
+        tracker.appended(end);
+        return end;
+    }
+
+    /** Completes when every ready replica has the messages before {@code end}. */
+    public Future<?> committed(long end) {
+        return tracker.committed(end).toCompletableFuture();
+    }
+
+    /** Some of the committed messages from {@code offset} on. */
+    public List<String> read(long offset) {
+        return log.read(offset, highWatermark()).stream()
+                .map(Log.Entry::message)
+                .toList();
     }
 
     private long journal(long askedNs, long end) throws IOException {
         if (JOURNAL != null) {
-            String line =
-                    ownership.nodeId() + " " + ownership.partition() + " " + ownership.epoch() + " " + askedNs + "\n";
-            Files.writeString(Path.of(JOURNAL), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            String line = ownership.nodeId() + " " + ownership.partition() + " " + ownership.epoch() + " " + askedNs;
+            Files.writeString(Path.of(JOURNAL), line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         }
         return end;
     }
@@ -77,7 +103,16 @@ final class Leadership {
         return ownership.guard(() -> reply);
     }
 
-    long highWatermark() {
+    public long highWatermark() {
         return tracker.highWatermark();
+    }
+
+    /** False while the high watermark may be below that of an earlier leader. */
+    public boolean knowsHighWatermark() {
+        return highWatermark() >= firstEnd;
+    }
+
+    public long end() {
+        return log.end().position();
     }
 }

@@ -88,8 +88,10 @@ final class Log implements Closeable {
     }
 
     /** Appends as the leader, and returns the new end. */
-    synchronized long append(long epoch, String message) throws IOException {
-        return append(epoch, entries.size(), List.of(new Entry(epoch, message)));
+    synchronized long append(long epoch, List<String> messages) throws IOException {
+        List<Entry> more =
+                messages.stream().map(message -> new Entry(epoch, message)).toList();
+        return append(epoch, entries.size(), more);
     }
 
     /** Appends what the leader of {@code epoch} has at {@code position}, and returns the new end. */

@@ -31,6 +31,9 @@ final class Wire implements Closeable {
 
     private static final int TIMEOUT_MS = 5000;
 
+    /** After a failover, all followers connect at once. One that does not fit would wait a second for TCP's retry. */
+    private static final int BACKLOG = 4096;
+
     /** Answers requests. What it throws is the reply. */
     interface Handler {
         List<String> answer(List<String> request) throws Exception;
@@ -63,7 +66,7 @@ final class Wire implements Closeable {
 
     /** Answers requests on the loopback address, with a thread for each connection. Returns "host:port". */
     static String serve(int port, Handler handler) throws IOException {
-        ServerSocket server = new ServerSocket(port, 100, InetAddress.getByName("127.0.0.1"));
+        ServerSocket server = new ServerSocket(port, BACKLOG, InetAddress.getByName("127.0.0.1"));
         daemon(() -> {
             while (true) {
                 Socket accepted = server.accept();
