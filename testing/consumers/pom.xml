@@ -113,6 +113,7 @@
               </properties>
               <environmentVariables>
                 <MUSTER>${project.basedir}/../../cli/target/muster-${project.version}/bin/muster</MUSTER>
+                <CI>true</CI>
               </environmentVariables>
               <timeoutInSeconds>300</timeoutInSeconds>
             </configuration>

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 class ExamplesTest {
     private static final Path EXAMPLES = Path.of("..", "examples");
     private static final int GLUE_LINES_MAX = 40;
-    private static final Map<String, Integer> LARGER_GLUE_LINES_MAX = Map.of("spring-boot", 50, "replicated-log", 100);
+    private static final Map<String, Integer> LARGER_GLUE_LINES_MAX =
+            Map.of("spring-boot", 50, "kafka-broker", 50, "replicated-log", 100);
     private static final int HELLO_LINES_MAX = 30;
 
     private static final Pattern SHOWN_FILE = Pattern.compile("(?s)\n`([^`\n]+)`:\n\n```\\w+\n(.*?)```\n");
