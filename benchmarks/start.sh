@@ -22,9 +22,18 @@ new_node() {
     format_nodes 1
 }
 
-embedded() { # exits when its member is unfenced
-    "$java" "-Dlogback.configurationFile=$dist/conf/logback.xml" -cp "$class_path" io.muster.bench.cluster.Members \
-        "$dir/1.properties" </dev/null 2>"$dir/1.log" || die "The embedded node failed: $(tail -n 3 "$dir/1.log")"
+jars="$PWD/benchmarks/target/muster-benchmarks-$version.jar:$dist/lib/*" # an archive takes no directory
+TIMEFORMAT='%U %S'
+
+embedded() { # embedded [JVM-FLAG]: exits when its member is unfenced
+    { time "$java" "$@" "-Dlogback.configurationFile=$dist/conf/logback.xml" -cp "$jars" io.muster.bench.cluster.Members \
+        "$dir/1.properties" </dev/null 2>"$dir/1.log"; } 2>>"$dir/cpu" || die "The embedded node failed: $(tail -n 3 "$dir/1.log")"
+}
+
+measure_embedded() { # measure_embedded TITLE [JVM-FLAG]
+    : >"$dir/cpu"
+    measure "an embedded node, $1, until it is unfenced" new_node embedded "${@:2}"
+    printf '| its processor time | %s |\n' "$(tr , . <"$dir/cpu" | awk '{ print 1000 * ($1 + $2) }' | spread)"
 }
 
 node() {
@@ -33,6 +42,10 @@ node() {
 }
 
 printf '| | ms |\n|---|---|\n'
-measure 'an embedded node, without a class archive, until it is unfenced' new_node embedded
+measure_embedded 'without a class archive'
+new_node
+embedded "-XX:DumpLoadedClassList=$dir/classes" >/dev/null
+"$java" -Xshare:dump "-XX:SharedClassListFile=$dir/classes" "-XX:SharedArchiveFile=$dir/classes.jsa" -cp "$jars" >/dev/null
+measure_embedded 'with a class archive' "-XX:SharedArchiveFile=$dir/classes.jsa"
 measure "\`muster node\`, until it is unfenced" new_node node
 measure "\`muster brokers list\`" true "$muster" brokers list

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.muster.config.ports.PortBlock;
+import io.muster.it.compat.Javac;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +52,7 @@ class ReadmeClusterIT {
     private final PortBlock ports = PortBlock.claim(new Random());
 
     private final List<Node> nodes = new ArrayList<>();
+    private String classPath = Distribution.home().resolve("lib") + "/*";
 
     @BeforeEach
     void writeProgram() throws IOException {
@@ -104,6 +108,33 @@ class ReadmeClusterIT {
         stopCleanly(nodes.get(2));
     }
 
+    @Test
+    @Tag("tools")
+    void theRecipeForAClassArchiveWorks() throws Exception {
+        Path classes = Files.createDirectory(dir.resolve("classes"));
+        Javac.compile(dir.resolve("Orders.java"), System.getProperty("java.class.path"), classes)
+                .close();
+        String jar = dir.resolve("orders.jar").toString();
+        ToolProvider.findFirst("jar")
+                .orElseThrow()
+                .run(System.out, System.err, "--create", "--file", jar, "-C", classes.toString(), ".");
+        classPath = jar + File.pathSeparator + classPath;
+        List<String> recipe =
+                block("docs/embedding.md", "```sh class-archive\n").lines().toList();
+
+        Node training = start(recipe.get(0));
+        awaitAllLed(List.of(training));
+        stopCleanly(training);
+        assertThat(start(recipe.get(1)).process().waitFor()).isZero();
+        Node node = start(recipe.get(2).replace("java ", "java -Xlog:class+load:file=loaded.txt "));
+        awaitAllLed(List.of(node));
+        stopCleanly(node);
+
+        List<String> loaded = Files.readAllLines(dir.resolve("loaded.txt"));
+        assertThat(loaded.stream().filter(line -> line.contains("source: shared objects file")))
+                .hasSizeGreaterThan(loaded.size() * 8 / 10);
+    }
+
     private static void awaitAllLed(List<Node> running) {
         await().atMost(SOON).untilAsserted(() -> {
             List<String> led = new ArrayList<>();
@@ -139,14 +170,18 @@ class ReadmeClusterIT {
                 .directory(dir.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
-        builder.environment().put("CLASSPATH", Distribution.home().resolve("lib") + "/*");
+        builder.environment().put("CLASSPATH", classPath);
         Node node = new Node(builder.start(), output);
         nodes.add(node);
         return node;
     }
 
     private static String block(String fence) throws IOException {
-        return Script.found("(?s)" + fence + "(.*?)```", Files.readString(Path.of("../README.md")))
+        return block("README.md", fence);
+    }
+
+    private static String block(String page, String fence) throws IOException {
+        return Script.found("(?s)" + fence + "(.*?)```", Files.readString(Path.of("..", page)))
                 .get(0);
     }
 
