@@ -21,7 +21,7 @@
       <groupId>io.muster</groupId>
       <artifactId>muster-cli</artifactId>
     </dependency>
-    <!-- the requests of the comparison with Kafka; the server is in kafka/pom.xml -->
+    <!-- the clients of the comparison with Kafka and of the suite kafka; the server is in kafka/pom.xml -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>

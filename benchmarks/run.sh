@@ -5,26 +5,28 @@
 #
 # Timed parts, which need an otherwise idle machine:
 #   failover    the faults of `muster demo`; needs root
+#   embedded    the failover of an embedded application whose lead takes LEAD_MS (100)
 #   faults      delay, loss, stalled disks, frozen voters and a lost zone; needs root, ip and gcc
 #   brokers     BROKERS (300) brokers and PARTITIONS (30000) partitions
 #   large       large resources on three nodes
-#   idle        processor time, threads and heap of nodes without work
+#   idle        processor time, threads and memory of nodes without work, after 15 minutes
 #   start       the start of a node and of a command
 #   check       the check of an ownership
-#   kafka       Muster beside Kafka, which is downloaded: a table and the README's chart
+#   kafka       examples/kafka-broker beside Kafka, which is downloaded: a table and the README's chart
 #   processes   Muster's column of that table alone
 # Parts whose results do not depend on the machine's load:
 #   heap        heap for each partition and replica
 #   jars        the dependencies of each artifact
 #   placement   replicas moved as brokers join and leave, among BROKERS (30) and PARTITIONS (10000)
 #
-# RUNS (3) sets the repetitions of failover, large and start. MUSTER_SKIP_BUILD=1 measures what was built before.
+# RUNS (3) sets the repetitions of failover, embedded, large, start and kafka.
+# MUSTER_SKIP_BUILD=1 measures what was built before.
 # MUSTER_DIST names another unpacked distribution to measure, by its absolute path.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 parts=("$@")
-((${#parts[@]})) || parts=(failover faults brokers large idle start check heap jars placement)
+((${#parts[@]})) || parts=(failover embedded faults brokers large idle start check heap jars placement)
 for part in "${parts[@]}"; do
     if ! grep -q "^#   $part  " benchmarks/run.sh; then
         printf 'run.sh: no part is called %s; see the head of this file.\n' "$part" >&2
@@ -50,8 +52,8 @@ observe() { # observe MAIN ARGS...
 }
 
 compare() { # compare [KAFKA-CLASS-PATH CHART]
-    "$java" "${observer[@]}" -cp "benchmarks/target/classes:$(<benchmarks/target/classpath.txt)" \
-        io.muster.bench.KafkaComparison "$muster" "$@"
+    "$java" "${observer[@]}" -Dfile.encoding=UTF-8 -cp "benchmarks/target/classes:$(<benchmarks/target/classpath.txt)" \
+        io.muster.bench.kafka.KafkaComparison examples "$dist" "$runs" "$@"
 }
 
 faults() {
@@ -68,6 +70,7 @@ for part in "${parts[@]}"; do
     began=$SECONDS
     case $part in
         failover) observe HeadlineFigures "$muster" "$runs" ;;
+        embedded) observe cluster.EmbeddedFailover "$dist" "$runs" "${LEAD_MS:-100}" ;;
         faults) faults ;;
         brokers) observe cluster.ManyBrokers "$dist" "${BROKERS:-300}" "${PARTITIONS:-30000}" ;;
         large | idle | start | jars) "benchmarks/$part.sh" ;;

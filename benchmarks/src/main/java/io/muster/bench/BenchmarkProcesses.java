@@ -34,7 +34,7 @@ public record BenchmarkProcesses(Path directory, Duration timeout) {
     }
 
     /** Runs a tool to its end. */
-    void run(int node, List<String> command) {
+    public void run(int node, List<String> command) {
         ManagedProcess tool = start(node, command, Map.of());
         if (!tool.awaitExit(timeout) || tool.exitCode().orElseThrow() != 0) {
             throw new IllegalStateException(command + " failed; see " + tool.log());

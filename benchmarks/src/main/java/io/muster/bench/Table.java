@@ -22,8 +22,14 @@ public final class Table {
     }
 
     /** Minimum / median / maximum. */
-    static String spread(double[] values) {
+    public static String spread(double[] values) {
         var all = Arrays.stream(values).summaryStatistics();
-        return format("%,.0f / %,.0f / %,.0f", all.getMin(), Latencies.median(values), all.getMax());
+        return format("%,.0f / %,.0f / %,.0f", all.getMin(), median(values), all.getMax());
+    }
+
+    public static double median(double[] values) {
+        double[] sorted = values.clone();
+        Arrays.sort(sorted);
+        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 }

@@ -78,15 +78,12 @@ final class BrokerCluster implements AutoCloseable {
     /** Starts a JVM with {@code count} brokers; each also gets the config line {@code setting}. */
     BrokerJvm startBrokers(int host, int count, String setting, List<String> jvmFlags) throws IOException {
         Path log = launcher.log(nextBrokerId);
-        List<String> command = new ArrayList<>(hosts.launcher(host));
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(jvmFlags);
-        command.add("-Dlogback.configurationFile=" + distribution.resolve("conf/logback.xml"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Members.class.getName()));
+        List<Path> configs = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            command.add(
-                    format(nextBrokerId++, "broker", newAddress(host), setting).toString());
+            configs.add(format(nextBrokerId++, "broker", newAddress(host), setting));
         }
+        List<String> command = new ArrayList<>(hosts.launcher(host));
+        command.addAll(Members.command(distribution, jvmFlags, configs));
         BrokerJvm jvm = new BrokerJvm(new LineProcess(command, log));
         brokers.add(jvm);
         return jvm;

@@ -21,11 +21,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * An application that embeds any number of members, whose work does nothing. It prints {@link #READY} when all are unfenced, answers
+ * An application that embeds any number of members, whose {@code lead} sleeps for {@code -Dlead.ms} (0) and does nothing else. It prints {@link #READY} when all are unfenced, answers
  * each {@link Query} on standard input with one line, and halts at the end of the input.
  */
 public final class Members {
     static final String READY = "ready";
+    private static final long LEAD_MS = Long.getLong("lead.ms", 0);
 
     /** What the measuring process can ask. */
     enum Query {
@@ -66,6 +67,17 @@ public final class Members {
         Runtime.getRuntime().halt(0);
     }
 
+    /** The command that runs this class, with the distribution's log configuration. */
+    static List<String> command(Path distribution, List<String> jvmFlags, List<Path> configs) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(jvmFlags);
+        command.add("-Dlogback.configurationFile=" + distribution.resolve("conf/logback.xml"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Members.class.getName()));
+        configs.forEach(config -> command.add(config.toString()));
+        return command;
+    }
+
     String answer(Query query) {
         return switch (query) {
             case VALID -> Base64.getEncoder().encodeToString(valid().toByteArray());
@@ -97,7 +109,10 @@ public final class Members {
         private final AtomicBoolean lapsed = new AtomicBoolean();
 
         @Override
-        public void lead(Ownership ownership) {
+        public void lead(Ownership ownership) throws InterruptedException {
+            if (LEAD_MS > 0) {
+                Thread.sleep(LEAD_MS);
+            }
             held.add(ownership);
             lapsed.set(false);
         }

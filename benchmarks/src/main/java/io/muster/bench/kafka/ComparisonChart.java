@@ -1,17 +1,18 @@
-package io.muster.bench;
+package io.muster.bench.kafka;
 
-import io.muster.bench.ComparedFigures.Figure;
+import io.muster.bench.Table;
+import io.muster.bench.kafka.ComparedFigures.Figure;
 import java.util.List;
 import java.util.Locale;
 
-/** Draws the table of {@link KafkaComparison} as an SVG image, with one group of bars and one scale for each row. */
+/** Draws the medians of {@link KafkaComparison} as an SVG image, with one group of bars and one scale for each row. */
 final class ComparisonChart {
     private static final List<String> COLORS = List.of("#1f6feb", "#8c959f", "#c4cad1");
     private static final int WIDTH = 860;
     private static final int GROUP_WIDTH = 420;
     private static final int GROUP_HEIGHT = 104;
-    private static final int NAME_WIDTH = 120;
-    private static final int BAR_WIDTH = 220;
+    private static final int NAME_WIDTH = 130;
+    private static final int BAR_WIDTH = 200;
     private static final int LINE = 21;
     private static final int MARGIN = 16;
 
@@ -35,18 +36,18 @@ final class ComparisonChart {
 
     private static void group(StringBuilder svg, Figure figure, List<ComparedFigures> systems, int left, int top) {
         double largest = systems.stream()
-                .mapToDouble(system -> system.median(figure))
+                .mapToDouble(system -> Table.median(system.samples(figure)))
                 .max()
                 .orElseThrow();
         svg.append(String.format(
                 Locale.ROOT,
-                "<text x='%d' y='%d' font-weight='bold'>%s (%s)</text>%n",
+                "<text x='%d' y='%d' font-weight='bold'>%s%s</text>%n",
                 left,
                 top,
-                figure.label,
-                figure.unit));
+                figure == Figure.START ? "" : "longest wait: ",
+                figure.label));
         for (int i = 0; i < systems.size(); i++) {
-            double value = systems.get(i).median(figure);
+            double value = Table.median(systems.get(i).samples(figure));
             long length = Math.round(BAR_WIDTH * value / largest);
             int y = top + (i + 1) * LINE;
             svg.append(String.format(Locale.ROOT, "<text x='%d' y='%d'>%s</text>", left, y, systems.get(i).name));
@@ -62,7 +63,7 @@ final class ComparisonChart {
                     "<text x='%d' y='%d'>%s</text>%n",
                     left + NAME_WIDTH + length + 6,
                     y,
-                    KafkaComparison.number(value)));
+                    Table.format("%,.0f ms", value)));
         }
     }
 }

@@ -1,0 +1,108 @@
+package io.muster.bench.kafka;
+
+import static io.muster.bench.kafka.ComparedCluster.VOTERS;
+import static io.muster.bench.kafka.Traffic.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.muster.metadata.storage.FileTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Every acknowledged record is at its offset, during each fault and after it. */
+@Tag("kafka")
+@Timeout(400)
+class KafkaFaultsTest {
+    private static final int NEW_BROKER = 4;
+
+    /** Several records for each partition, and less than the lag at which a follower is evicted. */
+    private static final Duration PAUSE = Duration.ofMillis(700);
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path dir;
+
+    @Test
+    void noAcknowledgedRecordIsLost() throws IOException {
+        try (var cluster = Clients.startCluster(dir);
+                var traffic = new Traffic(cluster)) {
+            traffic.verify();
+
+            int leader = cluster.controller() % VOTERS.size() + 1;
+            cluster.kill(leader);
+            verifyAndRestart(cluster, traffic, leader);
+
+            int controller = cluster.controller();
+            cluster.kill(controller);
+            verifyAndRestart(cluster, traffic, controller);
+
+            cluster.pause(leader);
+            cluster.awaitFailover(TOPIC);
+            traffic.verify();
+            cluster.resume(leader);
+            verifyRecovery(cluster, traffic);
+
+            for (int node : VOTERS) {
+                cluster.stop(node);
+                verifyAndRestart(cluster, traffic, node);
+            }
+
+            killWithLaggingFollowers(cluster, traffic);
+
+            cluster.format(NEW_BROKER);
+            cluster.start(NEW_BROKER);
+            verifyRecovery(cluster, traffic);
+
+            cluster.kill(leader);
+            FileTree.delete(cluster.disk(leader));
+            cluster.format(leader);
+            verifyAndRestart(cluster, traffic, leader);
+        }
+    }
+
+    @Test
+    void anAcknowledgementBeforeReplicationIsDetected() throws IOException {
+        String source = Files.readString(Clients.EXAMPLES.resolve("kafka-broker/src/main/java/broker/Produce.java"));
+        String wait = "awaitCommit(write, deadlineNs);";
+        assertThat(source).containsOnlyOnce(wait);
+        Path planted = Files.writeString(dir.resolve("Produce.java"), source.replace(wait, ""));
+
+        try (var cluster = Clients.startCluster(dir, planted);
+                var traffic = new Traffic(cluster)) {
+            assertThatThrownBy(() -> killWithLaggingFollowers(cluster, traffic))
+                    .isInstanceOf(AssertionError.class)
+                    .hasMessageContaining(Traffic.LOST);
+        }
+    }
+
+    /** On loopback, a follower is rarely behind at a kill. Paused ones are, once their pending fetches are answered. */
+    private static void killWithLaggingFollowers(ComparedCluster cluster, Traffic traffic) {
+        traffic.producer().awaitRound();
+        cluster.pause(2);
+        cluster.pause(3);
+        SteadyProducer.sleep(PAUSE);
+        cluster.kill(1);
+        cluster.resume(2);
+        cluster.resume(3);
+        verifyAndRestart(cluster, traffic, 1);
+    }
+
+    private static void verifyAndRestart(ComparedCluster cluster, Traffic traffic, int node) {
+        cluster.awaitFailover(TOPIC);
+        traffic.verify();
+        cluster.start(node);
+        verifyRecovery(cluster, traffic);
+    }
+
+    /** Each broker leads again, so its own copy is read. */
+    private static void verifyRecovery(ComparedCluster cluster, Traffic traffic) {
+        cluster.awaitRecovery(TOPIC);
+        traffic.verify();
+    }
+}
