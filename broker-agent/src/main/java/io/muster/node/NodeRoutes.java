@@ -35,9 +35,11 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
     private @Nullable Periodic checking;
     private boolean closed;
     private long deadlineNs;
+    private boolean hasLeftOwnLog;
 
-    /** The offset of this node when the feed started. Earlier routes, as from the disk of a restarted voter, are stale. */
-    private volatile long firstOffset = 1;
+    /** The offset of this node at the first question. Earlier routes, as from the disk of a restarted voter, are stale. */
+    private volatile long firstOffset;
+
     /** The offset of this node at the last check. */
     private long seenOffset;
 
@@ -56,14 +58,14 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
     @Override
     public Routes routes() {
         MetadataImage own = newestOfVoter();
-        if (isBehind(own) && board.routes().offset() < firstOffset) {
-            awaitFirst(start());
+        long known = node.get().nextOffset();
+        if (firstOffset == 0) {
+            firstOffset = known;
+        }
+        if ((own == null || own.nextOffset() < known) && board.routes().offset() < Math.max(1, firstOffset)) {
+            awaitFirst(catchUp());
         }
         return own == null ? board.routes() : board.newest(own);
-    }
-
-    private boolean isBehind(@Nullable MetadataImage own) {
-        return own == null || own.nextOffset() < node.get().nextOffset();
     }
 
     /** A voter that has closed has an empty image, and routes never go back. */
@@ -77,28 +79,33 @@ final class NodeRoutes implements RouteSource, AutoCloseable {
 
     private void awaitFirst(long untilNs) {
         try {
-            board.awaitOffset(firstOffset - 1, Duration.ofNanos(untilNs - System.nanoTime()));
+            board.awaitOffset(Math.max(0, firstOffset - 1), Duration.ofNanos(untilNs - System.nanoTime()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the answer is what is known
         }
     }
 
-    /** Starts to follow, unless that has been done; until when to wait for the first image. */
-    private synchronized long start() {
+    /** Follows another voter if the own one is behind. Returns until when to wait for the routes. */
+    private synchronized long catchUp() {
+        start();
+        MetadataImage own = voter.get();
+        if (feed != null && !hasLeftOwnLog && own != null && own.nextOffset() < firstOffset) {
+            hasLeftOwnLog = true;
+            deadlineNs = Waits.deadlineNs(PATIENCE);
+            feed.reopen("it is at offset " + own.nextOffset() + ", and this node is at " + firstOffset);
+        }
+        return deadlineNs;
+    }
+
+    /** Starts to follow, unless that has been done. */
+    private synchronized void start() {
         if (feed == null && !closed) {
             Feed made = log.apply(board);
             feed = made;
             deadlineNs = Waits.deadlineNs(PATIENCE);
-            long known = node.get().nextOffset();
-            firstOffset = Math.max(1, known);
             made.start();
-            MetadataImage own = voter.get();
-            if (own != null && own.nextOffset() < known) {
-                made.reopen("its log is at offset " + own.nextOffset() + ", and this node is at " + known);
-            }
             checking = Periodic.every(CHECK_MS, "the check of this node's routes", this::check);
         }
-        return deadlineNs;
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class NodeRoutesTest {
@@ -50,6 +51,16 @@ class NodeRoutesTest {
     @Test
     void aRestartedVoterDoesNotShowRoutesOlderThanItsBrokerKnows() {
         try (NodeRoutes routes = new NodeRoutes(() -> onDisk, () -> current, this::feed)) {
+            assertThat(routes.routes().offset()).isEqualTo(current.nextOffset());
+        }
+    }
+
+    @Test
+    void anEarlierWatchDoesNotChangeThat() {
+        AtomicReference<MetadataImage> node = new AtomicReference<>(MetadataImage.EMPTY);
+        try (NodeRoutes routes = new NodeRoutes(() -> onDisk, node::get, this::feed);
+                var watch = routes.watch(change -> {})) {
+            node.set(current);
             assertThat(routes.routes().offset()).isEqualTo(current.nextOffset());
         }
     }
