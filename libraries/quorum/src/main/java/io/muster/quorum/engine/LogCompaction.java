@@ -57,13 +57,17 @@ final class LogCompaction {
     /** A large log keeps fewer entries, but reaches back to the oldest snapshot, where the history then begins. */
     private long bySize() {
         int kept = settings.snapshotsKept();
-        long logBytes = RaftFiles.segments(raftDirectory).stream()
-                .mapToLong(segment -> size(segment.file()))
-                .sum();
         List<RaftFiles.Snapshot> snapshots = RaftFiles.snapshots(raftDirectory);
-        return logBytes > kept * intervalBytes && snapshots.size() >= kept
-                ? snapshots.get(snapshots.size() - kept).index()
-                : -1;
+        List<RaftFiles.Segment> segments = RaftFiles.segments(raftDirectory);
+        long bytes = 0;
+        for (int i = segments.size() - 1; i >= 0 && snapshots.size() >= kept; i--) {
+            bytes += size(segments.get(i).file());
+            if (bytes > kept * intervalBytes) {
+                long oldest = snapshots.get(snapshots.size() - kept).index();
+                return Math.min(oldest, segments.get(i).lastIndex());
+            }
+        }
+        return -1;
     }
 
     /** 0 for a file that Ratis has just renamed or deleted. */
