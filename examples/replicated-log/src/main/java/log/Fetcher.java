@@ -50,7 +50,10 @@ final class Fetcher {
         }
     }
 
-    /** Hundreds of fetchers may have lost the same leader. A new view ends the wait. */
+    /**
+     * Retries are quick only after a new view, whose leader may still be starting. When a leader dies, those of hundreds
+     * of fetchers would delay the failover. A new view ends the wait.
+     */
     private synchronized void backOff() throws InterruptedException {
         long ms = backoffMs;
         backoffMs = Math.min(BACKOFF_MS_MAX, Math.max(BACKOFF_MS_MIN, 2 * ms));
@@ -70,6 +73,9 @@ final class Fetcher {
     private synchronized ReplicaView current(String leader, Wire connection) throws IOException {
         if (closed || !leader.equals(address)) {
             throw new IOException("the leader has changed");
+        }
+        if (wire == connection) {
+            backoffMs = BACKOFF_MS_MAX; // a fetch has succeeded
         }
         wire = connection;
         return view;

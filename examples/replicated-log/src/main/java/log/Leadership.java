@@ -64,11 +64,9 @@ public final class Leadership {
         return tracker.committed(end).toCompletableFuture();
     }
 
-    /** Some of the committed messages from {@code offset} on. */
-    public List<String> read(long offset) {
-        return log.read(offset, highWatermark()).stream()
-                .map(Log.Entry::message)
-                .toList();
+    /** The message at an offset below the high watermark. */
+    public String read(long offset) {
+        return log.read(offset, offset + 1).get(0).message();
     }
 
     private long journal(long askedNs, long end) throws IOException {
