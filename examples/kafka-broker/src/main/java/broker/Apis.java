@@ -7,6 +7,8 @@ import java.util.Optional;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -21,13 +23,14 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 
-/** Dispatches requests. Clients see that groups, transactions and idempotence are not listed, and fail at once. */
+/** Dispatches requests. Those for groups, transactions and idempotence are unsupported, so clients fail at once. */
 final class Apis {
     /** Later versions need topic ids. librdkafka compresses only if Produce is listed from version 0. */
     private static final List<ApiVersion> SUPPORTED = List.of(
             range(ApiKeys.API_VERSIONS, 0, 4),
             range(ApiKeys.METADATA, 0, 9),
             range(ApiKeys.CREATE_TOPICS, 2, 6),
+            range(ApiKeys.FIND_COORDINATOR, 0, 3), // only to refuse it: librdkafka would wait for a coordinator
             range(ApiKeys.PRODUCE, 0, 12),
             range(ApiKeys.LIST_OFFSETS, 1, 6),
             range(ApiKeys.FETCH, 4, 12));
@@ -74,10 +77,16 @@ final class Apis {
                     case PRODUCE -> produce.handle((ProduceRequest) request);
                     case LIST_OFFSETS -> consume.listOffsets((ListOffsetsRequest) request);
                     case FETCH -> consume.fetch((FetchRequest) request);
+                    case FIND_COORDINATOR -> noCoordinator();
                     default -> versions(Errors.NONE);
                 };
-        boolean isSilent = request instanceof ProduceRequest write && write.acks() == 0;
-        return isSilent ? Optional.empty() : Optional.of(serialize(header, response, version));
+        if (request instanceof ProduceRequest write && write.acks() == 0) {
+            if (Produce.hasError((ProduceResponseData) response)) {
+                throw new IOException("only a disconnect makes this producer refresh its metadata");
+            }
+            return Optional.empty();
+        }
+        return Optional.of(serialize(header, response, version));
     }
 
     private static ByteBuffer serialize(RequestHeader request, ApiMessage response, short version) {
@@ -89,6 +98,12 @@ final class Apis {
         ApiVersionsResponseData response = new ApiVersionsResponseData().setErrorCode(error.code());
         SUPPORTED.forEach(range -> response.apiKeys().add(range.duplicate()));
         return response;
+    }
+
+    private static ApiMessage noCoordinator() {
+        return new FindCoordinatorResponseData()
+                .setErrorCode(Errors.UNSUPPORTED_VERSION.code())
+                .setErrorMessage("Groups and transactions are not supported.");
     }
 
     private static ApiVersion range(ApiKeys api, int min, int max) {

@@ -2,8 +2,11 @@ package broker;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import log.Leadership;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -65,28 +68,42 @@ final class Consume {
             if (offset < 0 || offset > leader.end()) {
                 throw Errors.OFFSET_OUT_OF_RANGE.exception();
             }
-            List<RecordBatch> batches = new ArrayList<>();
-            int bytes = 0;
-            for (String entry : leader.read(offset)) {
-                RecordBatch batch = StoredRecords.decode(entry, offset + batches.size());
-                if (bytes + batch.sizeInBytes() > room && !(isFirst && batches.isEmpty())) {
-                    break;
-                }
-                batches.add(batch);
-                bytes += batch.sizeInBytes();
+            if (offset >= leader.highWatermark() && !leader.knowsHighWatermark()) {
+                throw Errors.REPLICA_NOT_AVAILABLE.exception(); // or the consumer would take this for the end
             }
-            ByteBuffer records = ByteBuffer.allocate(bytes);
-            batches.forEach(batch -> batch.writeTo(records));
+            MemoryRecords records = read(leader, offset, room, isFirst);
             long highWatermark = leader.highWatermark();
             return new PartitionData()
                     .setPartitionIndex(wanted.partition())
                     .setHighWatermark(highWatermark)
                     .setLastStableOffset(highWatermark)
                     .setLogStartOffset(0)
-                    .setRecords(MemoryRecords.readableRecords(records.flip()));
+                    .setRecords(records);
         } catch (ApiException e) {
             return FetchResponse.partitionResponse(wanted.partition(), Errors.forException(e));
         }
+    }
+
+    private static MemoryRecords read(Leadership leader, long offset, int room, boolean isFirst) {
+        List<RecordBatch> batches = new ArrayList<>();
+        int bytes = 0;
+        for (Iterator<RecordBatch> all = batches(leader, offset).iterator(); all.hasNext(); ) {
+            RecordBatch batch = all.next();
+            if (bytes + batch.sizeInBytes() > room && !(isFirst && batches.isEmpty())) {
+                break;
+            }
+            batches.add(batch);
+            bytes += batch.sizeInBytes();
+        }
+        ByteBuffer records = ByteBuffer.allocate(bytes);
+        batches.forEach(batch -> batch.writeTo(records));
+        return MemoryRecords.readableRecords(records.flip());
+    }
+
+    /** The committed records from {@code offset} on. They are decoded on demand. */
+    private static Stream<RecordBatch> batches(Leadership leader, long offset) {
+        return LongStream.range(offset, leader.highWatermark())
+                .mapToObj(each -> StoredRecords.decode(leader.read(each), each));
     }
 
     ListOffsetsResponseData listOffsets(ListOffsetsRequest request) {
@@ -117,15 +134,10 @@ final class Consume {
         } else if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
             return result.setOffset(leader.highWatermark());
         }
-        long offset = 0;
-        for (List<String> entries = leader.read(0); !entries.isEmpty(); entries = leader.read(offset)) {
-            for (String entry : entries) {
-                RecordBatch batch = StoredRecords.decode(entry, offset++);
-                if (batch.maxTimestamp() >= timestamp) {
-                    return result.setOffset(batch.lastOffset()).setTimestamp(batch.maxTimestamp());
-                }
-            }
-        }
-        return result;
+        return batches(leader, 0)
+                .filter(batch -> batch.maxTimestamp() >= timestamp)
+                .findFirst()
+                .map(batch -> result.setOffset(batch.lastOffset()).setTimestamp(batch.maxTimestamp()))
+                .orElse(result);
     }
 }

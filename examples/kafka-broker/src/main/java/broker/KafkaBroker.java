@@ -21,7 +21,11 @@ public final class KafkaBroker {
         Listener.start(port, apis); // before the join, because work may follow at once
         String endpoints = Topics.ENDPOINT + "=" + Listener.HOST + ":" + port + ",replica=" + logs.listen(0);
         try (Muster muster = logs.join(Path.of(args[0]), endpoints)) {
+            muster.watch(change -> {}); // loads the routes while this broker joins
             while (!muster.awaitUnfenced(Duration.ofSeconds(30))) {
+                if (muster.awaitExit(Duration.ofMillis(100)).isPresent()) {
+                    return;
+                }
                 System.err.println("Waiting for the cluster. Start the other brokers.");
             }
             muster.routes(); // the first call may block

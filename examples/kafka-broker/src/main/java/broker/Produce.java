@@ -53,6 +53,12 @@ final class Produce {
         return response;
     }
 
+    static boolean hasError(ProduceResponseData response) {
+        return response.responses().stream()
+                .flatMap(topic -> topic.partitionResponses().stream())
+                .anyMatch(result -> result.errorCode() != Errors.NONE.code());
+    }
+
     private static List<String> entries(ProduceRequest request, PartitionProduceData data) {
         if (!(data.records() instanceof MemoryRecords records)) {
             throw new InvalidRecordException("The request has no records.");

@@ -10,6 +10,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -78,6 +83,28 @@ class KafkaFaultsTest {
             assertThatThrownBy(() -> killWithLaggingFollowers(cluster, traffic))
                     .isInstanceOf(AssertionError.class)
                     .hasMessageContaining(Traffic.LOST);
+        }
+    }
+
+    @Test
+    void aLeaderThatDoesNotKnowItsHighWatermarkReportsNoEnd() throws Exception {
+        try (var cluster = Clients.startCluster(dir);
+                Admin admin = cluster.admin()) {
+            Clients clients = new Clients(cluster);
+            NewTopic strict = new NewTopic(TOPIC, 1, (short) 3).configs(Map.of("min.insync.replicas", "3"));
+            ComparedCluster.await(admin.createTopics(List.of(strict)).all());
+            assertThat(clients.kcat(List.of("kept"), "-P", "-t", TOPIC).exitCode())
+                    .isZero();
+            VOTERS.forEach(cluster::kill);
+            cluster.start(1);
+            cluster.start(2);
+            cluster.awaitFailover(TOPIC);
+
+            var read = new FutureTask<>(() -> clients.kcat(List.of(), "-C", "-t", TOPIC, "-e"));
+            new Thread(read).start();
+            cluster.start(3);
+
+            assertThat(read.get().lines()).containsExactly("kept");
         }
     }
 

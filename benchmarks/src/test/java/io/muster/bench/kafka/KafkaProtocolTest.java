@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.muster.bench.kafka.Clients.Output;
 import io.muster.bench.kafka.ComparedCluster.Listener;
+import io.muster.client.Answers;
+import io.muster.client.MusterAdmin;
+import io.muster.rpc.v1.MovePartitionRequest;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +21,7 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -108,6 +112,54 @@ class KafkaProtocolTest {
     }
 
     @Test
+    void aBacklogFillsAFetch() {
+        TopicPartition partition = create("backlog");
+        try (var producer = clients.producer(Map.of("request.timeout.ms", 30_000))) {
+            for (int i = 0; i < 1_000; i++) {
+                var unused = producer.send(new ProducerRecord<>("backlog", "x".repeat(100)));
+            }
+        }
+        Map<String, Object> patient = Map.of(
+                "fetch.min.bytes", 100_000,
+                "fetch.max.wait.ms", 100_000,
+                "request.timeout.ms", 200_000,
+                "max.poll.records", 1_000);
+        try (var consumer = clients.consumer(patient)) {
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+            assertThat(consumer.poll(Duration.ofSeconds(30)).count()).isEqualTo(1_000);
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+        }
+    }
+
+    /** Without an acknowledgement, only a disconnect tells it of the new leader. */
+    @Test
+    void aProducerWithoutAcksFollowsALeaderThatMoves() throws Exception {
+        TopicPartition partition = create("unacknowledged");
+        try (var producer = clients.producer(Map.of("acks", "0"));
+                var consumer = clients.consumer(Map.of());
+                var admin = MusterAdmin.connect(clients.cluster().bootstrap(Listener.MUSTER))) {
+            int next = producer.partitionsFor(partition.topic()).get(0).leader().id() % 3 + 1;
+            Answers.await(admin.movePartition(MovePartitionRequest.newBuilder()
+                    .setResource(partition.topic())
+                    .setTo(next)
+                    .build()));
+            clients.cluster()
+                    .launcher
+                    .await(
+                            "the new leader",
+                            () -> consumer.listTopics().get(partition.topic()).stream()
+                                    .anyMatch(info -> info.leader() != null
+                                            && info.leader().id() == next));
+
+            clients.cluster().launcher.await("a stored record", () -> {
+                var unused = producer.send(new ProducerRecord<>(partition.topic(), "x"));
+                return consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L) > 0;
+            });
+        }
+    }
+
+    @Test
     void aRecordOverTheLimitIsRefused() throws Exception {
         create("large");
         try (var producer = clients.producer(Map.of())) {
@@ -152,16 +204,17 @@ class KafkaProtocolTest {
                     .hasRootCauseInstanceOf(UnsupportedVersionException.class);
         }
         try (var producer = clients.producer(Map.of("enable.idempotence", true, "transactional.id", "t"))) {
-            assertThatThrownBy(producer::initTransactions).hasStackTraceContaining("UnsupportedVersionException");
+            assertThatThrownBy(producer::initTransactions).hasStackTraceContaining("not supported");
         }
         try (var consumer = clients.consumer(Map.of("group.id", "g"))) {
             consumer.subscribe(List.of("plain"));
             assertThatThrownBy(() -> consumer.poll(Duration.ofSeconds(30)))
                     .isInstanceOf(UnsupportedVersionException.class);
         }
+        assertThat(clients.kcat(List.of(), "-G", "g", "plain").errors()).contains("not supported");
         Output idempotent = clients.kcat(List.of("x"), "-P", "-t", "plain", "-X", "enable.idempotence=true");
-        assertThat(idempotent.exitCode()).isNotZero();
         assertThat(idempotent.errors()).contains("not supported");
+        assertThat(clients.kcat(List.of(), "-C", "-t", "plain", "-e").lines()).isEmpty();
     }
 
     /** "GET / HT", a negative size, a header that is cut short, and an unknown API. */
