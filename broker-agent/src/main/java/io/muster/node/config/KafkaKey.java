@@ -100,7 +100,7 @@ record KafkaKey(List<String> names, Answer answer, String clause) {
                     "controller.quorum.retry.backoff.ms"),
             renamed(
                     QuorumKeys.SNAPSHOT_INTERVAL_BATCHES,
-                    "counted in log entries",
+                    "counted in log entries. The limit in bytes is fixed",
                     "metadata.log.max.record.bytes.between.snapshots",
                     "metadata.log.max.snapshot.interval.ms"),
             renamed(QuorumKeys.HISTORY_RETENTION_MS, "", "metadata.max.retention.ms"),
