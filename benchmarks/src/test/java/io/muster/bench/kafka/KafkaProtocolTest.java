@@ -148,7 +148,7 @@ class KafkaProtocolTest {
                     .launcher
                     .await(
                             "the new leader",
-                            () -> consumer.listTopics().get(partition.topic()).stream()
+                            () -> consumer.listTopics().getOrDefault(partition.topic(), List.of()).stream()
                                     .anyMatch(info -> info.leader() != null
                                             && info.leader().id() == next));
 
