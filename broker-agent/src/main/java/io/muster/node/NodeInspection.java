@@ -6,6 +6,7 @@ import io.muster.logging.RecentLog;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.node.config.NodeConfig;
 import io.muster.node.metrics.NodeMeters;
+import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
 import io.muster.rpc.v1.DumpNodeRequest;
 import io.muster.rpc.v1.InspectNodeRequest;
@@ -49,7 +50,8 @@ final class NodeInspection extends InspectionServiceGrpc.InspectionServiceImplBa
     @Override
     public void inspectNode(InspectNodeRequest request, StreamObserver<NodeStatus> reply) {
         File disk = config.logDir().toFile();
-        NodeStatus.Builder status = NodeSurvey.statusOf(description.describe(DescribeNodeRequest.getDefaultInstance()))
+        DescribeNodeReply node = description.describe(DescribeNodeRequest.getDefaultInstance());
+        NodeStatus.Builder status = NodeSurvey.statusOf(node)
                 .setFoundsAlone(NamedDirectory.foundsAlone(config))
                 .setDiskFreeBytes(disk.getUsableSpace())
                 .setDiskTotalBytes(disk.getTotalSpace())
@@ -68,6 +70,11 @@ final class NodeInspection extends InspectionServiceGrpc.InspectionServiceImplBa
         }
         if (request.getWithPeers()) {
             config.controllerServers().forEach(server -> status.putPeers(server.toString(), -1));
+            node.getVoterListenersMap().forEach((id, listener) -> {
+                if (status.containsPeers(listener)) {
+                    status.putPeers(listener, id);
+                }
+            });
             image.get().brokers().forEach(broker -> status.putPeers(broker.endpoint(), broker.id()));
         }
         reply.onNext(status.build());

@@ -8,6 +8,7 @@ import io.muster.cli.output.Screen;
 import io.muster.client.MusterAdmin;
 import io.muster.client.status.BrokerHealth;
 import io.muster.client.status.StatusWatch;
+import io.muster.metadata.record.Feature;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.DescribeQuorumReply;
 import io.muster.rpc.v1.Finding;
@@ -24,7 +25,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         description = {
             "Report cluster problems and suggest a command for each.",
-            "Exit code 0 if the cluster is healthy, 4 if it needs attention, 3 if no node responds."
+            "Exit code 0 if the cluster is healthy, 4 if it needs attention, 3 if no node responds.",
+            "With --wait, it also waits until every partition is served."
         })
 public final class HealthCommand extends ReadCommand<StatusReport> {
     @Mixin
@@ -37,7 +39,15 @@ public final class HealthCommand extends ReadCommand<StatusReport> {
 
     @Override
     protected StatusReport answer(MusterAdmin admin) throws InterruptedException {
-        return wait.until(() -> ask(admin), report -> exitCode(report) == ExitCodes.OK);
+        return wait.until(
+                () -> ask(admin), report -> exitCode(report) == ExitCodes.OK && isServed(report.getCluster()));
+    }
+
+    /** A gap of a few seconds is no finding, but whoever waits is about to use the cluster. Brokers of 0.1.0 never report what they serve. */
+    static boolean isServed(ClusterStatus cluster) {
+        boolean allReport = cluster.getQuorum().getFormatLevel() >= Feature.MAJORITY_LEASES.level();
+        return cluster.getObserved().getUnserved() == 0
+                && (!allReport || cluster.getObserved().getUnknown() == 0);
     }
 
     @Override
@@ -73,7 +83,8 @@ public final class HealthCommand extends ReadCommand<StatusReport> {
                     + ResourcesCommand.count(quorum.getCurrentVotersCount(), "voter") + " up; tolerates "
                     + ResourcesCommand.count(quorum.getFailuresLeft(), "more failure") + "; " + up + " of "
                     + ResourcesCommand.count(expected, "broker") + " up; "
-                    + ResourcesCommand.count(cluster.getPartitions(), "partition") + service(cluster));
+                    + ResourcesCommand.count(cluster.getPartitions(), "partition")
+                    + service(cluster, report.getHealth()));
         }
         if (!report.getClusterName().isEmpty()) {
             out.print((report.getStale() ? ": " : "; ") + "cluster " + OneLine.of(report.getClusterName()));
@@ -81,12 +92,13 @@ public final class HealthCommand extends ReadCommand<StatusReport> {
         out.println();
     }
 
-    private static String service(ClusterStatus cluster) {
+    private static String service(ClusterStatus cluster, Finding.Severity health) {
         if (!cluster.hasObserved()) {
             return " (the controller's version does not report which are served)";
         }
         ServiceCounts counts = cluster.getObserved();
-        return (counts.getUnserved() == 0 ? "" : ", " + counts.getUnserved() + " unserved")
+        String unserved = health == Finding.Severity.HEALTHY ? " unserved while they start or move" : " unserved";
+        return (counts.getUnserved() == 0 ? "" : ", " + counts.getUnserved() + unserved)
                 + (counts.getUnknown() == 0 ? "" : ", " + counts.getUnknown() + " unknown");
     }
 }

@@ -11,6 +11,7 @@ import io.muster.client.Answers;
 import io.muster.client.Credentials;
 import io.muster.client.MusterAdmin;
 import io.muster.client.locate.ConnectionFailure;
+import io.muster.client.locate.UnreachableController;
 import io.muster.config.BrokerKeys;
 import io.muster.config.SecurityKeys;
 import io.muster.config.SecurityMode;
@@ -214,6 +215,13 @@ public final class RecoverCommand {
                     DescribeQuorumRequest.newBuilder().setStrict(true).build();
             leader = Answers.await(admin.describeQuorum(proved)).getLeaderId();
         } catch (MusterException e) {
+            if (e.getCause() instanceof UnreachableController unreachable) {
+                throw new MusterException(
+                        ErrorCode.FAILED_PRECONDITION,
+                        unreachable.getMessage() + " The quorum may be available. Nothing was changed. Repair the"
+                                + " connection, or stop all nodes if you still want to recover.",
+                        e);
+            }
             // A machine that is powered off refuses no connection, so the search times out.
             boolean isUnanswered = e.getCause() instanceof ConnectionFailure;
             if (!isUnanswered && e.code() != ErrorCode.UNAVAILABLE && e.code() != ErrorCode.NOT_CONTROLLER) {

@@ -5,7 +5,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.muster.client.transport.ErrorStatus;
+import io.muster.config.NodeKeys;
 import io.muster.error.ErrorCode;
+import io.muster.net.HostPort;
 import io.muster.text.OneLine;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -23,6 +25,9 @@ final class CallFailure {
     /** The JDK's message about an alert of RFC 8446, section 6.2, that is about a certificate. */
     private static final String CERTIFICATE_ALERT =
             ".*fatal alert: (bad_certificate|unsupported_certificate|certificate_\\w+|unknown_ca)";
+
+    /** How a grpc-java server, such as that of Ratis, rejects a call to a service that it lacks. */
+    private static final String UNKNOWN_METHOD = "Method not found";
 
     private CallFailure() {}
 
@@ -93,6 +98,9 @@ final class CallFailure {
 
     /** Why an address cannot be used, to be printed after "127.0.0.1:9090: ". */
     static String why(StatusRuntimeException e, ManagedChannel channel) {
+        if (description(e.getStatus()).startsWith(UNKNOWN_METHOD)) {
+            return "a gRPC server, but not a node's listener" + listenerBeside(channel.authority());
+        }
         if (isStranger(e)) {
             return "not a Muster node, or a node's http.listener";
         }
@@ -121,6 +129,14 @@ final class CallFailure {
         return isClosedWithoutResponse(e)
                 ? "connection closed without a response; it is not a Muster node, requires TLS, or is stopping"
                 : description(e.getStatus());
+    }
+
+    private static String listenerBeside(String raftAddress) {
+        return HostPort.tryParse(raftAddress)
+                .filter(raft -> raft.port() > NodeKeys.LISTENER_PORT_DISTANCE)
+                .map(raft -> HostPort.format(raft.host(), raft.port() - NodeKeys.LISTENER_PORT_DISTANCE))
+                .map(listener -> " (if this is a Raft port from controller.quorum.voters, try " + listener + ")")
+                .orElse("");
     }
 
     /** True if the node may have rejected plaintext. A TLS listener may close or reset the connection before its alert is read. */

@@ -1,11 +1,14 @@
 package io.muster.client.locate;
 
+import io.muster.config.NodeKeys;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 
 /** The cause of an error that no node answered. It lets the command line give its own advice. Immutable. */
 public final class ConnectionFailure extends Exception {
-    static final String SET_BOOTSTRAP = "Set --bootstrap to the address of a running node (its 'listener').";
+    static final String SET_BOOTSTRAP =
+            "Set --bootstrap to the address of a running node (its 'listener'). If the config has no listener, its port is "
+                    + NodeKeys.LISTENER_PORT_DISTANCE + " below the node's port in controller.quorum.voters.";
 
     private static final long serialVersionUID = 1;
 

@@ -44,6 +44,11 @@ final class ControllerSearch {
     private final LongSupplier leftMs;
     private final Map<HostPort, String> failures = new LinkedHashMap<>();
     private final Map<HostPort, Long> timeoutsMs = new HashMap<>();
+    /** The controller that each node named in its latest reply. */
+    private final Map<HostPort, HostPort> hints = new LinkedHashMap<>();
+    /** The nodes to which the latest connection failed. */
+    private final Set<HostPort> unreachable = new HashSet<>();
+
     private final Set<HostPort> open = new HashSet<>();
     private final BlockingQueue<Question> completed = new LinkedBlockingQueue<>();
     private boolean everAnswered;
@@ -116,6 +121,8 @@ final class ControllerSearch {
             return false;
         }
         everAnswered = true;
+        hints.remove(node);
+        unreachable.remove(node);
         String who = "node " + reply.getNodeId();
         if (!cluster.isMember(node, reply)) {
             failures.put(node, who + " belongs to another cluster");
@@ -127,7 +134,9 @@ final class ControllerSearch {
             failures.put(node, who + " knows no controller");
         } else {
             failures.put(node, who + " reports " + OneLine.of(reply.getController()) + " as the controller");
-            next.addFirst(HostPort.parse(reply.getController()));
+            HostPort controller = HostPort.parse(reply.getController());
+            hints.put(node, controller);
+            next.addFirst(controller);
         }
         return false;
     }
@@ -136,6 +145,12 @@ final class ControllerSearch {
         boolean isTimeout = e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
         if (!isTimeout || question.reportsTimeout()) {
             failures.put(question.node(), CallFailure.why(e, question.channel()));
+            hints.remove(question.node());
+            if (CallFailure.isUnreachable(e, question.channel())) {
+                unreachable.add(question.node());
+            } else {
+                unreachable.remove(question.node());
+            }
         }
         refused |= CallFailure.isRefusedCertificate(e);
         mayRequireTls |= CallFailure.mayRequireTls(e);
@@ -166,6 +181,11 @@ final class ControllerSearch {
 
     /** The error for a caller that gives up. */
     MusterException giveUp(Duration timeout) {
+        for (Map.Entry<HostPort, HostPort> hint : hints.entrySet()) {
+            if (unreachable.contains(hint.getValue())) {
+                return unreachableController(hint.getKey(), hint.getValue());
+            }
+        }
         String tried = failures.entrySet().stream()
                 .map(e -> e.getKey() + ": " + e.getValue())
                 .collect(Collectors.joining("; "));
@@ -191,5 +211,16 @@ final class ControllerSearch {
         }
         return new ConnectionFailure(problem, mayRequireTls)
                 .toError(ErrorCode.UNAVAILABLE, ConnectionFailure.SET_BOOTSTRAP);
+    }
+
+    private MusterException unreachableController(HostPort node, HostPort controller) {
+        String problem = "The node at " + node + " responded, but the controller that it reports, " + controller
+                + ", cannot be reached from here: " + failures.get(controller) + ".";
+        return new MusterException(
+                ErrorCode.NOT_CONTROLLER,
+                problem
+                        + " Connect from inside the cluster's network, or forward a port to that address and use it as --bootstrap."
+                        + " If the controller has just failed, retry.",
+                new UnreachableController(problem));
     }
 }

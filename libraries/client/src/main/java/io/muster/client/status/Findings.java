@@ -4,6 +4,8 @@ import static io.muster.rpc.v1.Finding.Severity.CRITICAL;
 import static io.muster.rpc.v1.Finding.Severity.HEALTHY;
 import static io.muster.rpc.v1.Finding.Severity.WARNING;
 
+import io.muster.client.locate.Reachability;
+import io.muster.client.locate.UnreachableController;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerState;
@@ -65,6 +67,11 @@ public final class Findings {
         findings.found.addAll(MembershipFindings.of(report));
         if (failure != null && REFUSALS.contains(failure.code())) {
             findings.add(WARNING, String.valueOf(failure.getMessage()), "muster brokers list", "");
+        } else if (failure != null && failure.getCause() instanceof UnreachableController) {
+            findings.add(WARNING, "The cluster's health is unknown. " + failure.getMessage(), "muster nodes", "");
+            report.getNodesList().stream()
+                    .filter(node -> !node.getFailure().isEmpty())
+                    .forEach(node -> findings.explained.add(node.getId()));
         } else if (failure != null) {
             findings.add(
                     CRITICAL,
@@ -76,6 +83,7 @@ public final class Findings {
             findings.brokers(report.getCluster());
             findings.observed(report.getCluster());
             findings.voters(report.getCluster());
+            findings.unreachableFromHere(report.getNodesList(), report.getCluster());
             findings.found.addAll(LinkFindings.of(report.getCluster()));
             findings.commits(report.getCluster());
             findings.quota(report.getCluster());
@@ -214,6 +222,33 @@ public final class Findings {
                             + " stopped applying the log, so the quorum tolerates fewer failures. Check for a stalled disk.",
                     "muster quorum replication",
                     "MusterVoterBehind");
+        }
+    }
+
+    /** A node that the controller hears from is up, even if this client cannot reach it. */
+    private void unreachableFromHere(List<NodeStatus> nodes, ClusterStatus cluster) {
+        Set<Integer> up = new HashSet<>();
+        cluster.getQuorum().getCurrentVotersList().forEach(voter -> up.add(voter.getNodeId()));
+        for (BrokerInfo broker : cluster.getBrokersList()) {
+            if (broker.getObserved().getUp() && !Reachability.isBad(broker.getAddress())) {
+                up.add(broker.getId());
+            } else {
+                up.remove(broker.getId());
+            }
+        }
+        List<Integer> ids = nodes.stream()
+                .filter(node -> !node.getFailure().isEmpty())
+                .map(NodeStatus::getId)
+                .filter(id -> up.contains(id) && !explained.contains(id))
+                .toList();
+        if (!ids.isEmpty()) {
+            explained.addAll(ids);
+            add(
+                    HEALTHY,
+                    named("Node", ids) + " cannot be reached from here, but the controller sees no failure."
+                            + " The checks that only a node can make, such as its disk space, were skipped.",
+                    "muster nodes -o wide",
+                    "");
         }
     }
 

@@ -1,23 +1,32 @@
 package io.muster.client.locate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.muster.client.MusterAdmin;
+import io.muster.client.status.StatusWatch;
 import io.muster.client.transport.Channels;
+import io.muster.config.ports.FreePorts;
 import io.muster.net.HostPort;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
+import io.muster.rpc.v1.Finding;
+import io.muster.rpc.v1.InspectionServiceGrpc;
 import io.muster.rpc.v1.NodeServiceGrpc;
+import io.muster.rpc.v1.StatusReport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -67,9 +76,56 @@ class ControllerCallTest {
         }
     }
 
-    private static Server serve(OnlyController controller) throws IOException {
+    @Test
+    void aControllerThatOnlyThisClientCannotReachIsNoOutage() throws Exception {
+        String closed = "127.0.0.1:" + new FreePorts(new Random()).next();
+        Follower follower = new Follower();
+        follower.controller = closed;
+        Server node = serve(follower);
+        try (MusterAdmin admin = MusterAdmin.connect("127.0.0.1:" + node.getPort(), Duration.ofSeconds(2))) {
+            StatusReport report = new StatusWatch(admin).whole();
+
+            assertThat(report.getHealth()).isEqualTo(Finding.Severity.WARNING);
+            assertThat(report.getFindings(0).getSentence())
+                    .contains("responded", closed + ", cannot be reached from here: connection refused");
+
+            follower.repliesUntilItKnowsNoController.set(2);
+            assertThat(new StatusWatch(admin).whole().getHealth()).isEqualTo(Finding.Severity.CRITICAL);
+        } finally {
+            node.shutdownNow().awaitTermination();
+        }
+    }
+
+    @Test
+    void aRaftPortLeadsToTheListener() throws Exception {
+        Server raft = serve(new InspectionServiceGrpc.InspectionServiceImplBase() {});
+        try (KnownCluster cluster = KnownCluster.of("127.0.0.1:" + raft.getPort(), Channels.plain())) {
+            assertThatThrownBy(() -> new ControllerCall(cluster, Duration.ofSeconds(30)).ask(admin -> "unreached"))
+                    .hasMessageContaining("controller.quorum.voters, try 127.0.0.1:" + (raft.getPort() - 10));
+        } finally {
+            raft.shutdownNow().awaitTermination();
+        }
+    }
+
+    private static final class Follower extends NodeServiceGrpc.NodeServiceImplBase {
+        final AtomicInteger repliesUntilItKnowsNoController = new AtomicInteger(Integer.MAX_VALUE);
+        volatile String controller = "";
+
+        @Override
+        public void describeNode(DescribeNodeRequest request, StreamObserver<DescribeNodeReply> out) {
+            boolean knows = repliesUntilItKnowsNoController.getAndDecrement() > 0;
+            out.onNext(DescribeNodeReply.newBuilder()
+                    .setNodeId(2)
+                    .setControllerId(knows ? 1 : -1)
+                    .setController(knows ? controller : "")
+                    .build());
+            out.onCompleted();
+        }
+    }
+
+    private static Server serve(BindableService service) throws IOException {
         return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(controller)
+                .addService(service)
                 .build()
                 .start();
     }

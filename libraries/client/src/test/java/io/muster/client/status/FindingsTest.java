@@ -6,6 +6,7 @@ import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.OperationKind;
+import io.muster.rpc.v1.AddressState;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.PartitionTrouble;
@@ -258,6 +259,23 @@ class FindingsTest {
         report.addNodesBuilder().setId(3);
         assertThat(Findings.judge(report, failure, NOW_MS).getFindings(0).getSentence())
                 .startsWith("No controller responds.");
+    }
+
+    @Test
+    void aNodeThatOnlyThisClientCannotReachIsNoFault() {
+        cluster.getQuorumBuilder().addCurrentVotersBuilder().setNodeId(2);
+        var broker = cluster.addBrokersBuilder().setId(4).setState(BrokerState.UNFENCED);
+        broker.getObservedBuilder().setUp(true);
+        report.addNodesBuilder().setId(2).setFailure("no such host");
+        report.addNodesBuilder().setId(4).setFailure("no such host");
+
+        assertThat(Findings.judge(report.clone(), failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.HEALTHY);
+        assertThat(firstSentence()).startsWith("Nodes 2, 4 cannot be reached from here");
+
+        broker.setAddress(AddressState.ADDRESS_REFUSED);
+        assertThat(firstSentence()).isEqualTo("Node 4 did not respond.");
+        cluster.addSilentVoters(2);
+        assertThat(firstSentence()).startsWith("Voter 2 cannot be reached.");
     }
 
     @Test
