@@ -97,6 +97,25 @@ class OperatorToolsTest {
     }
 
     @Test
+    void aPropertyKeepsItsLineBreaksAndIsPrintedOnOneLine() {
+        String query = "SELECT a,\r\n\tb\nFROM orders";
+        Outcome altered = alter("query=" + query);
+
+        assertThat(altered.out()
+                        + muster("history").out()
+                        + muster("resources describe orders").out())
+                .doesNotContain("\nFROM", "\r");
+        assertThat(muster("resources describe orders").out()).contains("query=SELECT a,\\r\\n\\tb\\nFROM orders");
+        assertThat(muster("resources describe orders -o json").out()).contains("\"SELECT a,\\r\\n\\tb\\nFROM orders\"");
+        assertThat(alter("query=a\n\u001b[2J").err()).contains("value of property 'query'", "\\u001b");
+        assertThat(alter("que\nry=a").err()).contains("property name 'que\\nry'");
+    }
+
+    private Outcome alter(String property) {
+        return Outcome.at(cluster.bootstrap(), "resources", "alter", "orders", "--property", property);
+    }
+
+    @Test
     void fromAHealthyClusterToNone() throws IOException {
         assertThat(muster("health --wait 1m").out())
                 .startsWith("HEALTHY")

@@ -3,6 +3,7 @@ package io.muster.cli.command;
 import io.muster.log.v1.OwnershipMode;
 import io.muster.log.v1.ProofOfDeath;
 import io.muster.log.v1.StateKind;
+import io.muster.text.OneLine;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -13,7 +14,7 @@ public final class Labels {
 
     public static String show(Map<String, String> labels) {
         return labels.entrySet().stream()
-                .map(e -> e.getKey() + "=" + e.getValue())
+                .map(e -> e.getKey() + "=" + OneLine.of(e.getValue()))
                 .collect(Collectors.joining(","));
     }
 

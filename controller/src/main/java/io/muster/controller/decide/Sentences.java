@@ -61,6 +61,6 @@ public final class Sentences {
 
     /** Abbreviates a list of tags or properties: voters keep thousands of sentences in memory, and the record has the full list. */
     public static String labels(String list) {
-        return OneLine.abbreviate(list, MAX_LABELS_CHARS);
+        return OneLine.abbreviate(OneLine.of(list), MAX_LABELS_CHARS);
     }
 }

@@ -52,6 +52,13 @@ class SecretsTest {
     }
 
     @Test
+    void aSecretMayBeAlignedOrOnTheNextLine() {
+        assertThat(Secrets.redact("password   =\ts3c\n\"token\":\r\n  \"s3 c\"\nid=7"))
+                .isEqualTo("password   =\tREDACTED\n\"token\":\r\n  REDACTED\nid=7");
+        assertThat(Secrets.redactLines("\"yaml\": \"token:\\n  s3c\",")).doesNotContain("s3c");
+    }
+
+    @Test
     void aFileLosesTheRestOfTheLine() {
         assertThat(Secrets.redactLines("a password=s3 c\n\"reason\": \"token\\u003ds3 c\",\nb"))
                 .isEqualTo("a password=REDACTED\n\"reason\": \"token\\u003dREDACTED\",\nb");

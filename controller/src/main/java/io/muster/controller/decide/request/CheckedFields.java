@@ -9,12 +9,18 @@ import io.muster.error.MusterException;
 import io.muster.text.OneLine;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.regex.Pattern;
 
 /**
  * Checks what a client sends before anything is decided about it. No text may break a line or steer a terminal: it goes into the metadata log for
  * ever, into log lines and into tables. And no choice may be one that only a later version knows. Stateless.
  */
 public final class CheckedFields {
+    /** The map field whose values may have several lines, such as SQL or JSON. Whatever prints them escapes them. */
+    private static final String PROPERTIES = "properties";
+
+    private static final Pattern LAYOUT = Pattern.compile("[\\n\\r\\t]");
+
     private CheckedFields() {}
 
     /**
@@ -25,7 +31,9 @@ public final class CheckedFields {
     public static void check(Message message) {
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             for (Object value : values(message, field)) {
-                if (value instanceof Message nested) {
+                if (value instanceof Message property && field.getName().equals(PROPERTIES)) {
+                    checkProperty(property);
+                } else if (value instanceof Message nested) {
                     check(nested);
                 } else if (value instanceof String text && !OneLine.is(text)) {
                     check(name(field), text);
@@ -36,6 +44,21 @@ public final class CheckedFields {
                                     + " is not known to this version; upgrade the voters first.");
                 }
             }
+        }
+    }
+
+    private static void checkProperty(Message entry) {
+        List<FieldDescriptor> fields = entry.getDescriptorForType().getFields();
+        String name = (String) entry.getField(fields.get(0));
+        check("property name", name);
+        String value = (String) entry.getField(fields.get(1));
+        OptionalInt control = OneLine.firstControl(LAYOUT.matcher(value).replaceAll(""));
+        if (control.isPresent()) {
+            throw new MusterException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "The value of property '" + OneLine.of(name, 100) + "' contains the control character "
+                            + OneLine.escape(control.getAsInt())
+                            + "; remove it. Only line breaks and tabs are allowed.");
         }
     }
 
