@@ -59,7 +59,12 @@ class StatusPageIT {
             browser.press("History");
             browser.sees("#history", "Last minutes", "became the controller");
             browser.press("Overview");
-            browser.sees("#charts", "Brokers up: 2", "elections (last near", "fencings (last near");
+            browser.sees(
+                    "#charts",
+                    "Brokers up: 2",
+                    "Unserved partitions: peak ",
+                    "elections (last near",
+                    "fencings (last near");
             browser.screen(1440, 1250, "dark");
             browser.inspect("controller-killed");
 
@@ -237,7 +242,8 @@ class StatusPageIT {
                     .isEqualTo("202");
             browser.inspectLayouts("large-held");
             browser.press("Lift the hold…");
-            browser.sees("dialog", "muster brokers lift-hold", "This page is read-only");
+            browser.sees(
+                    "dialog", "muster brokers lift-hold --for 10m --bootstrap 127.0.0.1:", "This page is read-only");
         }
     }
 

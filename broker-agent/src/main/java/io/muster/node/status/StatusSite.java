@@ -10,6 +10,8 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
+import io.muster.config.SecurityKeys;
+import io.muster.config.SecurityMode;
 import io.muster.config.StatusPageKeys;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -71,10 +73,21 @@ public final class StatusSite implements Site, AutoCloseable {
         this.actions = new Actions(config, admin);
         this.hosts = new HostCheck(config);
         this.stream = new StatusStream(
-                clients.apply(StatusStream.TIMEOUT), config.nodeId(), actions.areEnabled(), knowsController);
+                clients.apply(StatusStream.TIMEOUT),
+                config.nodeId(),
+                commandOptions(config),
+                actions.areEnabled(),
+                knowsController);
         if (config.isController()) { // hundreds of starting brokers must not all query the controller
             stream.scheduleWarmUp();
         }
+    }
+
+    /** A valid address needs no escapes in JSON or HTML, but a shell would expand the brackets of IPv6. */
+    static String commandOptions(NodeConfig config) {
+        String address = config.advertisedListener().toString();
+        return "--bootstrap " + (address.startsWith("[") ? "'" + address + "'" : address)
+                + (config.get(SecurityKeys.MODE) == SecurityMode.REQUIRED ? " --config OPERATOR.properties" : "");
     }
 
     /** @throws MusterException INVALID_ARGUMENT if the token file or the operator's file cannot be used */

@@ -50,9 +50,10 @@ final class StatusStream implements AutoCloseable {
     private @Nullable ScheduledFuture<?> rounds;
     private String newest = "";
 
-    StatusStream(MusterAdmin admin, int nodeId, boolean hasActions, BooleanSupplier knowsController) {
+    /** @param options what the page appends to the commands that it shows */
+    StatusStream(MusterAdmin admin, int nodeId, String options, boolean hasActions, BooleanSupplier knowsController) {
         this.admin = admin;
-        this.head = "{\"node\":" + nodeId + ",\"hasActions\":" + hasActions;
+        this.head = "{\"node\":" + nodeId + ",\"options\":\"" + options + "\",\"hasActions\":" + hasActions;
         this.knowsController = knowsController;
     }
 

@@ -1,6 +1,6 @@
 // Changes from the page: first the token, then the dry run, then the change.
 import {html} from './lit-html.js';
-import {ask, call, live, redraw} from './cluster.js';
+import {addressed, ask, call, live, redraw} from './cluster.js';
 import {answered, forecast} from './parts.js';
 
 /** In memory only: it is gone with the tab. */
@@ -35,7 +35,7 @@ export const dialog = () => html`
   <dialog aria-label=${open?.label ?? 'Action'} @close=${() => open = undefined}>${open && html`
     <form @submit=${submit}>
       <h2>${open.label}</h2>
-      <p>In a terminal: <code>${open.command}</code></p>
+      <p>In a terminal: <code>${addressed(open.command)}</code></p>
       ${open.supposition && open.step !== 'done' ? answered(ask('Forecast', {suppositions: [open.supposition]}), forecast) : ''}
       ${live.hasActions
         ? html`<p><label>Token <input type="password" required autocomplete="off" .value=${token} @input=${e => token = e.target.value.trim()}></label></p>`

@@ -1,6 +1,6 @@
 // The frame of every view: header, verdict, and the view that the address names.
 import {html, render} from './lit-html.js';
-import {follow, forgetAnswers, live, otherPages, readEmbeddedStatus} from './cluster.js';
+import {addressed, follow, forgetAnswers, live, otherPages, readEmbeddedStatus} from './cluster.js';
 import {dialog} from './actions.js';
 import {brokersPage} from './brokers.js';
 import './charts.js';
@@ -70,7 +70,7 @@ function viewOf(command) {
 }
 
 const finding = ({sentence, command, runbook}) => html`
-  <p>${sentence} ${viewOf(command)} <code>${command}</code>
+  <p>${sentence} ${viewOf(command)} <code>${addressed(command)}</code>
     ${runbook && html`<a href="#/runbooks/${runbook}" aria-label="Runbook ${runbook}">Runbook</a>`}</p>`;
 
 function jump(event) {

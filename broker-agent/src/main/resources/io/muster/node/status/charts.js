@@ -10,6 +10,25 @@ const SPAN_MS_MIN = 120_000;
 const HEIGHT = 110;
 const CHARTS = {
   brokersUp: 'Brokers up', unserved: 'Unserved partitions', moving: 'Moving partitions', commitMs: 'Commit latency (ms)', renewalMs: 'Renewal latency (ms)'};
+// These hold the maximum of their interval, so they must not read like the current count.
+const PEAKS = ['unserved', 'moving'];
+
+/**
+ * @param {Sample | undefined} sample
+ * @param {string} key
+ */
+const valueOf = (sample, key) => sample?.[key] === undefined ? '–' : number(Math.round(sample[key] * 10) / 10);
+
+/**
+ * The peak under the cursor, or else the latest one.
+ * @param {Sample[]} samples
+ * @param {string} key
+ * @param {number | null | undefined} index
+ */
+function peak(samples, key, index) {
+  const sample = typeof index === 'number' ? samples[index] : samples.filter(other => other[key]).at(-1);
+  return sample ? `peak ${valueOf(sample, key)} near ${clock(sample.timeMs)}` : 'none seen';
+}
 
 /** @param {string} name a CSS variable */
 const colour = name => () => getComputedStyle(document.documentElement).getPropertyValue(name);
@@ -80,8 +99,7 @@ customElements.define('timeline-charts', class extends HTMLElement {
     const figure = this.insertBefore(document.createElement('figure'), this.summary);
     const caption = figure.appendChild(document.createElement('figcaption'));
     const describe = (/** @type {uPlot} */ {cursor}) => {
-      const sample = this.samples.at(cursor.idx ?? -1);
-      caption.textContent = `${CHARTS[key]}: ${sample?.[key] === undefined ? '–' : number(Math.round(sample[key] * 10) / 10)}`;
+      caption.textContent = `${CHARTS[key]}: ${PEAKS.includes(key) ? peak(this.samples, key, cursor.idx) : valueOf(this.samples.at(cursor.idx ?? -1), key)}`;
     };
     const axis = {stroke: colour('--quiet'), grid: {stroke: colour('--rule'), width: 1}, ticks: {show: false}};
     const plot = new uPlot({

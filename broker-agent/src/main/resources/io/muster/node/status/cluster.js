@@ -18,9 +18,12 @@ function unpack({rest, brokers, replicas}) {
 
 /**
  * The node's last event, and whether the stream is lost.
- * @type {{isLost: boolean, node?: number, hasActions?: boolean, hasNoController?: boolean, report?: any}}
+ * @type {{isLost: boolean, node?: number, options?: string, hasActions?: boolean, hasNoController?: boolean, report?: any}}
  */
 export const live = {isLost: false};
+
+/** A command with the options that lead it to this cluster. */
+export const addressed = command => `${command} ${live.options}`;
 
 export function readEmbeddedStatus() {
   const {embedded, ...initial} = JSON.parse(document.getElementById('initial')?.textContent ?? '{}');

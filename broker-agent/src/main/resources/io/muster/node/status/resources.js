@@ -1,7 +1,7 @@
 // @ts-check
 // The list of resources, one resource, and lists of partitions. The controller filters and pages the lists.
 import {html} from './lit-html.js';
-import {ask} from './cluster.js';
+import {addressed, ask} from './cluster.js';
 import {replicaProblems, service} from './observed.js';
 import {answered, badge, brokerLink, card, choices, choose, duration, facts, field, number, pageRequest, paged, partitionLink, replicas,
   resourceLink, tags, words} from './parts.js';
@@ -32,7 +32,7 @@ function health(resource) {
 export function resourcesPage(cluster) {
   const result = ask('ListResources', {nameContains: choices().get('name') ?? '', ...pageRequest()});
   return card('resources', `Resources (${number(cluster.resourceCount)})`, 'full', cluster.resourceCount === 0
-    ? html`<p>There are no resources. <code>muster resources create</code> creates one.</p>`
+    ? html`<p>There are no resources. <code>${addressed('muster resources create NAME --partitions 12 --replicas 1')}</code> creates one.</p>`
     : answered(result, reply => paged(['Name', 'Health', 'Partitions', 'Replicas', 'State', 'Ownership', 'Weight'], reply.resources.map(resource => [
       resourceLink(resource.name), health(resource), number(resource.partitions), resource.replicas, mode(resource.stateKind),
       mode(resource.ownership), resource.weight]))), field('name', 'Name contains', 'search'));

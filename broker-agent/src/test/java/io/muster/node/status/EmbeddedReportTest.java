@@ -63,10 +63,11 @@ class EmbeddedReportTest {
 
     @Test
     void aNodeThatKnowsNoControllerDoesNotWaitForOne() {
-        try (var stream =
-                new StatusStream(MusterAdmin.connect("127.0.0.1:1", StatusStream.TIMEOUT), 4, false, () -> false)) {
+        try (var stream = new StatusStream(
+                MusterAdmin.connect("127.0.0.1:1", StatusStream.TIMEOUT), 4, "--bootstrap a:1", false, () -> false)) {
             assertThat(stream.current(Runnable::run))
-                    .isCompletedWithValue("{\"node\":4,\"hasActions\":false,\"hasNoController\":true}");
+                    .isCompletedWithValue(
+                            "{\"node\":4,\"options\":\"--bootstrap a:1\",\"hasActions\":false,\"hasNoController\":true}");
         }
     }
 
