@@ -4,7 +4,9 @@ import io.muster.Muster;
 import io.muster.config.BrokerKeys;
 import io.muster.config.ConfigKey;
 import io.muster.config.ConfigKeys;
+import io.muster.config.NodeKeys;
 import io.muster.config.SecurityKeys;
+import io.muster.logging.SafeLogger;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,6 +22,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
@@ -28,22 +31,33 @@ import org.springframework.core.env.Environment;
  * <ul>
  *   <li>{@code muster.config}: the path of a node's properties file; the other properties override it
  *   <li>{@code muster.cluster-id}: formats the node's directory before the first start; see {@link Muster.Builder#formatIfBlank}
+ *   <li>{@code muster.dev}: true for a temporary cluster of one node instead of the configured one; see {@link Muster.Builder#dev}
  *   <li>{@code muster.enabled}: false if the application is not to join
  * </ul>
  *
  * <p>So {@code MUSTER_NODE_ID} in the environment means the same to Spring as to Muster. Stateless.
  */
 final class MemberProperties {
+    private static final SafeLogger LOG = SafeLogger.of(MemberProperties.class);
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("muster");
     private static final ConfigurationPropertyName CONFIG = PREFIX.append("config");
     private static final ConfigurationPropertyName CLUSTER_ID = PREFIX.append("cluster-id");
     private static final ConfigurationPropertyName ENABLED = PREFIX.append("enabled");
 
+    private static final ConfigurationPropertyName DEV = PREFIX.append("dev");
     private static final ConfigurationPropertyName SECURITY_MODE = nameOf(SecurityKeys.MODE);
 
     /** Keys whose value is a list of name=value. */
     private static final List<ConfigurationPropertyName> MAPS =
             List.of(nameOf(BrokerKeys.TAGS), nameOf(BrokerKeys.ENDPOINTS));
+
+    /** Text that YAML may take for a number or a boolean, and that is used as written. */
+    private static final List<ConfigurationPropertyName> AS_WRITTEN =
+            List.of(nameOf(BrokerKeys.VERSION), nameOf(NodeKeys.CLUSTER_NAME));
+
+    /** Such text that keeps YAML's value, because replicas are placed by it: they would move in an upgrade. */
+    private static final List<ConfigurationPropertyName> AS_PARSED =
+            List.of(nameOf(BrokerKeys.RACK), nameOf(BrokerKeys.TAGS));
 
     private MemberProperties() {}
 
@@ -52,16 +66,47 @@ final class MemberProperties {
     }
 
     /** A member as the application's properties describe it. */
-    static Muster.Builder builder(Environment environment) {
+    static Muster.Builder builder(ConfigurableEnvironment environment) {
         Binder binder = Binder.get(environment);
         Muster.Builder builder = binder.bind(CONFIG, Bindable.of(String.class))
                 .map(file -> Muster.builder(Path.of(file)))
                 .orElseGet(Muster::builder);
         binder.bind(CLUSTER_ID, Bindable.of(String.class)).ifBound(builder::formatIfBlank);
+        Binder written = YamlText.binder(environment);
         for (ConfigurationPropertyName name : names(environment)) {
-            value(name, binder).ifPresent(value -> builder.set(keyOf(name), value));
+            value(name, AS_WRITTEN.contains(name) ? written : binder)
+                    .ifPresent(value -> builder.set(keyOf(name), value));
+        }
+        AS_PARSED.forEach(name -> warnIfChanged(name, value(name, written), value(name, binder)));
+        if (isDev(environment)) {
+            builder.dev();
+            ConfigKeys.all().stream()
+                    .filter(MemberProperties::isForDeployment)
+                    .forEach(key -> builder.set(key.name(), ""));
         }
         return builder;
+    }
+
+    static boolean isDev(Environment environment) {
+        return Binder.get(environment).bind(DEV, Bindable.of(Boolean.class)).orElse(false);
+    }
+
+    /** Fixed ports, certificates and other nodes, which a test does not have. */
+    private static boolean isForDeployment(ConfigKey<?> key) {
+        return key.name().startsWith("http.")
+                || key.name().startsWith("security.")
+                || key.equals(BrokerKeys.LEAVE_ON_SHUTDOWN);
+    }
+
+    private static void warnIfChanged(
+            ConfigurationPropertyName name, Optional<String> written, Optional<String> parsed) {
+        if (!written.equals(parsed)) {
+            LOG.warn(
+                    "{} is written as {}, but YAML reads it as {}, and that is used. Put the value that you mean in quotes.",
+                    name,
+                    written.orElse(""),
+                    parsed.orElse(""));
+        }
     }
 
     /**
@@ -83,7 +128,7 @@ final class MemberProperties {
                         .forEach(names::add);
             }
         }
-        names.removeAll(Set.of(CONFIG, CLUSTER_ID, ENABLED));
+        names.removeAll(Set.of(CONFIG, CLUSTER_ID, ENABLED, DEV));
         return names;
     }
 

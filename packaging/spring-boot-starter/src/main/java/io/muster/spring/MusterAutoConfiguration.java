@@ -6,6 +6,7 @@ import io.muster.Muster;
 import io.muster.Workloads;
 import io.muster.agent.Workload;
 import io.muster.client.MusterAdmin;
+import io.muster.error.MusterException;
 import io.muster.exit.ExitHandler;
 import java.util.Map;
 import java.util.Set;
@@ -24,8 +25,9 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.env.Environment;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.ClassUtils;
 
 /**
  * Makes an application that has a {@link Workload} bean a member of a cluster. Several such beans share the work: each has the resource of
@@ -38,7 +40,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  *
  * <p>A {@link DataDirectory} bean names the data of durable and replicated resources.
  *
- * <p>Properties: see {@link MemberProperties}. {@code muster.enabled=false} turns everything off, for tests.
+ * <p>Properties: see {@link MemberProperties}. For tests, {@code muster.dev=true} starts a temporary cluster, and
+ * {@code muster.enabled=false} turns everything off.
  * {@code management.health.muster.enabled=false} omits the indicator. Listing {@code musterReadiness} in
  * {@code management.endpoint.health.group.readiness.include} makes a rollout wait for the member; see {@link RolloutReadiness}.
  */
@@ -52,7 +55,7 @@ public class MusterAutoConfiguration {
     @Lazy
     @ConditionalOnMissingBean
     Muster muster(
-            Environment environment,
+            ConfigurableEnvironment environment,
             Map<String, Workload> workloads,
             ObjectProvider<MeterRegistry> meters,
             ObjectProvider<DataDirectory> data,
@@ -64,8 +67,26 @@ public class MusterAutoConfiguration {
         meters.ifUnique(builder::meterRegistry);
         data.ifAvailable(builder::data);
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-        return builder.join(
-                workloads.size() == 1 ? workloads.values().iterator().next() : Workloads.byResource(workloads));
+        try {
+            return builder.join(
+                    workloads.size() == 1 ? workloads.values().iterator().next() : Workloads.byResource(workloads));
+        } catch (MusterException e) {
+            throw isUnderTest() && !MemberProperties.isDev(environment) ? withAdviceForTests(e) : e;
+        }
+    }
+
+    private static boolean isUnderTest() {
+        return ClassUtils.isPresent("org.springframework.boot.test.context.SpringBootTest", null);
+    }
+
+    /** Spring caches test contexts, so a second one finds the directory and the ports in use. */
+    private static MusterException withAdviceForTests(MusterException failure) {
+        return new MusterException(
+                failure.code(),
+                failure.getMessage()
+                        + "\nIn tests, muster.dev=true gives each application context its own temporary cluster, and"
+                        + " muster.enabled=false starts none.",
+                failure);
     }
 
     /** The admin client for this member's cluster. It is closed with the member. */

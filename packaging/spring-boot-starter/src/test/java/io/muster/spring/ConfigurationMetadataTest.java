@@ -24,6 +24,11 @@ class ConfigurationMetadataTest {
         List<Map<String, Object>> properties = new ArrayList<>();
         properties.add(property("enabled", Boolean.class, "Whether the application joins a Muster cluster.", "true"));
         properties.add(property(
+                "dev",
+                Boolean.class,
+                "Whether the application starts a temporary cluster of one node instead of joining the configured one.",
+                "false"));
+        properties.add(property(
                 "config",
                 String.class,
                 "Path of a node's properties file. The other properties override what it says.",
