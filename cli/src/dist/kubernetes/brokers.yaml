@@ -5,6 +5,7 @@ metadata:
   name: muster-broker
 data:
   node.properties: |
+    cluster.name=${CLUSTER_ID:${CLUSTER_NAME}}
     node.id=auto
     process.roles=broker
     log.dir=/var/lib/muster/data
@@ -42,15 +43,17 @@ spec:
             - sh
             - -ec
             - |
-              muster storage format -c /etc/muster/node.properties --cluster-id "$CLUSTER_ID" --ignore-formatted
               exec muster node -c /etc/muster/node.properties
           env:
             - name: POD_IP
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
-            - name: CLUSTER_ID
+            - name: CLUSTER_NAME
               valueFrom:
-                configMapKeyRef: {name: muster-cluster, key: id}
+                configMapKeyRef: {name: muster-cluster, key: name, optional: true}
+            - name: CLUSTER_ID # instead of the name, for a cluster that was formatted with an id
+              valueFrom:
+                configMapKeyRef: {name: muster-cluster, key: id, optional: true}
             - {name: MUSTER_LOG_FORMAT, value: json}
             - {name: MUSTER_HEAP_OPTS, value: "-Xms256m -Xmx512m"} # at most half of the memory limit
             - name: MUSTER_BROKER_VERSION # changes with each rollout, so that partitions move to the new pods

@@ -5,6 +5,7 @@ metadata:
   name: muster
 data:
   node.properties: |
+    cluster.name=${CLUSTER_ID:${CLUSTER_NAME}}
     process.roles=controller,broker
     log.dir=/var/lib/muster/data
     listener=0.0.0.0:9090
@@ -71,7 +72,6 @@ spec:
             - sh
             - -ec
             - |
-              muster storage format -c /etc/muster/node.properties --cluster-id "$CLUSTER_ID" --ignore-formatted
               exec muster node -c /etc/muster/node.properties
           env:
             - name: MUSTER_NODE_ID
@@ -83,9 +83,12 @@ spec:
             - name: POD_IP
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
-            - name: CLUSTER_ID
+            - name: CLUSTER_NAME
               valueFrom:
-                configMapKeyRef: {name: muster-cluster, key: id}
+                configMapKeyRef: {name: muster-cluster, key: name, optional: true}
+            - name: CLUSTER_ID # instead of the name, for a cluster that was formatted with an id
+              valueFrom:
+                configMapKeyRef: {name: muster-cluster, key: id, optional: true}
             - {name: MUSTER_LOG_FORMAT, value: json}
             - {name: MUSTER_HEAP_OPTS, value: "-Xms256m -Xmx512m"} # at most half of the memory limit
           resources: # no CPU limit: a throttled node misses its heartbeats

@@ -11,14 +11,10 @@ public record Hello(String node) implements Workload {
 
     public static void main(String[] args) throws Exception {
         Muster muster = Muster.builder()
+                .set("cluster.name", "hello")
                 .set("node.id", args[0])
-                .set("process.roles", "controller,broker")
-                .set("listener", AT + "0" + args[0])
-                .set("quorum.listener", AT + "1" + args[0])
                 .set("controller.quorum.voters", "1@" + AT + "11,2@" + AT + "12,3@" + AT + "13")
-                .set("controller.quorum.bootstrap.servers", AT + "01," + AT + "02," + AT + "03")
                 .set("log.dir", "target/run/" + args[0])
-                .formatIfBlank("0b6f3c7e-7f0f-4c55-9d0c-3f1d6c1f5a02") // the same id on all nodes of a cluster
                 .join(new Hello(args[0]));
         muster.awaitBrokers(3, Duration.ofMinutes(5));
         Answers.await(muster.admin().ensureResource("hello", ResourceSpec.of(6, 2))); // 6 partitions, 2 replicas

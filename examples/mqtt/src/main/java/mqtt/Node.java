@@ -37,14 +37,10 @@ public final class Node implements Workload, IAuthenticator {
         Node node = new Node();
         node.listen(System.getenv().getOrDefault("PORTS", "70") + "2" + args[0]);
         Muster muster = Muster.builder()
+                .set("cluster.name", "mqtt")
                 .set("node.id", args[0])
-                .set("process.roles", "controller,broker")
-                .set("listener", AT + "0" + args[0])
-                .set("quorum.listener", AT + "1" + args[0])
                 .set("controller.quorum.voters", "1@" + AT + "11,2@" + AT + "12,3@" + AT + "13")
-                .set("controller.quorum.bootstrap.servers", AT + "01," + AT + "02," + AT + "03")
                 .set("log.dir", "target/run/" + args[0])
-                .formatIfBlank("0b6f3c7e-7f0f-4c55-9d0c-3f1d6c1f5a04") // the same id on all nodes of a cluster
                 .join(node);
         muster.awaitBrokers(3, Duration.ofMinutes(5));
         Answers.await(muster.admin().ensureResource("clients", ResourceSpec.of(PARTITIONS, 2)));
@@ -58,7 +54,8 @@ public final class Node implements Workload, IAuthenticator {
         properties.setProperty("allow_anonymous", "false"); // ask checkValid about every client
         properties.setProperty("persistence_enabled", "false");
         properties.setProperty("telemetry_enabled", "false");
-        broker.startServer(new MemoryConfig(properties), List.of(new Latecomers()), null, this, new PermitAllAuthorizatorPolicy());
+        broker.startServer(
+                new MemoryConfig(properties), List.of(new Latecomers()), null, this, new PermitAllAuthorizatorPolicy());
     }
 
     /** A client may connect while its partition is being released, when {@link #release} does not see it yet. */

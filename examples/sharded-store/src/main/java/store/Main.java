@@ -11,9 +11,6 @@ import java.util.concurrent.Executors;
 
 /** One node of the store. Arguments: its number, the port of its HTTP server, and the JDBC URL of the database. */
 public final class Main {
-    /** The same for all nodes of a cluster, and another one for each cluster. */
-    private static final String CLUSTER_ID = "0b6f3c7e-7f0f-4c55-9d0c-3f1d6c1f5a01";
-
     private Main() {}
 
     public static void main(String[] args) throws Exception {
@@ -22,7 +19,6 @@ public final class Main {
         Muster muster = Muster.builder(Path.of("node.properties"))
                 .set("node.id", args[0])
                 .set("broker.endpoints", "http=127.0.0.1:" + args[1]) // where others send requests for this node
-                .formatIfBlank(CLUSTER_ID)
                 .handles(ShardedStore.RESOURCE) // the token rows are for this resource only
                 .join(store);
         server.createContext("/", request -> store.answer(request, muster));

@@ -36,7 +36,7 @@ class KubernetesIT {
         String printed = Script.run(
                 dir,
                 "net=" + net + "\nprobes='" + String.join(" ", Script.found("path: (/\\w+)", manifest)) + "'\n"
-                        + "export CLUSTER_ID=" + ProcessCluster.CLUSTER_ID
+                        + "export CLUSTER_NAME=shop"
                         + " MUSTER_OPTS=\"$MUSTER_OPTS -Djdk.net.hosts.file=$PWD/hosts\"\n" + """
                 trap 'kill -9 $(jobs -p); tail -n 5 ./*.log' EXIT
                 export POD_NAMESPACE=shop MUSTER_BOOTSTRAP=${net}1:9090

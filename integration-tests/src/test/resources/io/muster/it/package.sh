@@ -15,7 +15,7 @@ journalctl -u muster | grep 'muster storage format'
 systemctl reset-failed muster
 
 : ready means that it takes work
-runuser -u muster -- muster storage format -c /etc/muster/node.properties --cluster-id "$(muster storage random-uuid)"
+sed -i 's/^#cluster.name=/cluster.name=/' /etc/muster/node.properties
 systemctl enable --now muster
 muster resources create orders --partitions 3 --replicas 1
 test "$(stat -c %U "/proc/$(show MainPID)")" = muster

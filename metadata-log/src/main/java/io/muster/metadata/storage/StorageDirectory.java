@@ -189,7 +189,7 @@ public final class StorageDirectory implements AutoCloseable {
                                     + " is only partly formatted, because 'muster storage format' or 'muster storage restore' was interrupted. "
                                     + "Run the same command again to complete it."
                             : "Directory " + path + (Files.exists(path) ? "" : " does not exist and")
-                                    + " is not formatted; run 'muster storage format' once for this node. If the "
+                                    + " is not formatted; set cluster.name, or run 'muster storage format' once for this node. If the "
                                     + "directory was in use before, its disk is lost or not mounted; then do "
                                     + "not format it.");
         }
