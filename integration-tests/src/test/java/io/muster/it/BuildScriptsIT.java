@@ -19,7 +19,7 @@ class BuildScriptsIT {
     @BeforeEach
     void createRepository() throws Exception {
         run("(cd '" + Path.of("..").toAbsolutePath() + "'" + """
-                 && tar -c .ci/{full,common.sh,set-version} CHANGELOG.md {.,*,*/*}/pom.xml docs/*.md) | tar -x
+                 && tar -c .ci/{full,common.sh,set-version} {CHANGELOG,README}.md {.,*,*/*}/pom.xml docs/*.md) | tar -x
                 printf 'one - /first/\\r\\ntwo - /second/' >.ci/suites.txt
                 mkdir -p first {a,b}/src/test/java
                 echo '@Tag("one")' >a/src/test/java/OneIT.java
@@ -77,11 +77,14 @@ class BuildScriptsIT {
 
     @Test
     void setVersionReplacesExactlyTheCurrentVersion() throws Exception {
-        String current = ">" + Distribution.home().getFileName().toString().replace("muster-", "") + "<";
+        String current = Distribution.home().getFileName().toString().replace("muster-", "");
 
         run(".ci/set-version 99.0.0");
 
-        assertThat(run("git diff -U0 | grep '^- '").lines()).isNotEmpty().allMatch(line -> line.contains(current));
+        assertThat(run("git diff -U0 | grep '^- '").lines())
+                .isNotEmpty()
+                .allMatch(line -> line.contains(">" + current + "<"));
+        assertThat(dir.resolve("tree/README.md")).content().contains("cli/target/muster-99.0.0\n");
         // A library may have the same version as a release, but is never a snapshot.
         assertThat(run("git grep -Fe '-SNAPSHOT<' || true")).isEmpty();
         assertThat(dir.resolve("tree/packaging/bom/pom.xml")).content().contains("<version>99.0.0</version>");

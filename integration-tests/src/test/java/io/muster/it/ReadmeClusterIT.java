@@ -33,7 +33,7 @@ class ReadmeClusterIT {
     private static final long GAP_S = Long.getLong("muster.readme.gap.seconds", 30);
     private static final int PARTITIONS = 12;
     private static final int SIGTERM_CODE = 128 + 15;
-    private static final Pattern PORT = Pattern.compile("(?<=:)70(\\d\\d)");
+    private static final Pattern PORT = Pattern.compile("(?<=:)([78])0(\\d\\d)");
 
     /** An application's configuration that knows nothing of Muster or Ratis. */
     private static final String LOGBACK = """
@@ -69,7 +69,7 @@ class ReadmeClusterIT {
     }
 
     @Test
-    @Tag("gate")
+    @Tag("tools")
     void oneNodeLeadsAndReleasesAllPartitions() throws Exception {
         Node node = start(block("```sh one-node\n").strip());
         awaitAllLed(List.of(node));
@@ -81,9 +81,46 @@ class ReadmeClusterIT {
     }
 
     @Test
+    @Tag("gate")
+    void theCommandsLeadToThreeNodesTheirPageAndTheirHealth() throws Exception {
+        Path target = Files.createDirectories(dir.resolve("checkout/cli/target"));
+        Files.createSymbolicLink(target.resolve(Distribution.home().getFileName()), Distribution.home());
+        String page = Script.found("<(http://127.*?)>", Files.readString(Path.of("../README.md")))
+                .get(0);
+
+        String printed = Script.run(
+                dir.resolve("checkout"),
+                onFreePorts("trap 'kill -9 $(jobs -p); tail -n 30 node?.log' EXIT\n"
+                        + "export JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 PATH=${PATH#*:}\n"
+                        + block("```sh class-path\n")
+                        + "cp ../Orders.java .\n"
+                        + block("```sh three-nodes\n")
+                        + "curl -sSf --noproxy '*' " + page + " | grep -o '\"options\":\"[^\"]*'\n"
+                        + "set +e\n"
+                        + block("```sh kill-one\n")
+                        + """
+                        until test $(grep -h ^leading node[12].log | cut -d ' ' -f 2 | sort -u | wc -l) = 12; do sleep 0.2; done
+                        muster health --bootstrap 127.0.0.1:7011
+                        sed -i.old 's/of(12/of(24/' Orders.java
+                        java Orders.java trio 3 $voters >node3.log 2>&1 &
+                        until grep ERROR node3.log; do sleep 0.2; done
+                        """));
+
+        assertThat(printed)
+                .contains(
+                        "3 of 3 brokers up; 12 partitions; cluster trio",
+                        onFreePorts("\"options\":\"--bootstrap 127.0.0.1:7001"),
+                        onFreePorts("controller.quorum.voters, try 127.0.0.1:7001"),
+                        "partitions 12, not 24")
+                .doesNotContain("DEBUG", "SLF4J");
+    }
+
+    @Test
     @Tag("tools")
     void threeNodesStartFarApartAndSurviveAKill() throws Exception {
-        for (String command : block("```sh three-nodes\n").lines().toList()) {
+        String commands = block("```sh three-nodes\n");
+        String voters = Script.found("voters=(.*)", commands).get(0);
+        for (String command : Script.found("(java .*) >", commands.replace("$voters", voters))) {
             if (!nodes.isEmpty()) {
                 assertThat(nodes.get(0).process().waitFor(GAP_S, TimeUnit.SECONDS))
                         .as("the first node has exited")
@@ -159,9 +196,7 @@ class ReadmeClusterIT {
     }
 
     private Node start(String command) throws IOException {
-        List<String> words = new ArrayList<>(List.of(PORT.matcher(command)
-                .replaceAll(port -> Integer.toString(ports.port(Integer.parseInt(port.group(1)))))
-                .split(" ")));
+        List<String> words = new ArrayList<>(List.of(onFreePorts(command).split(" ")));
         words.set(
                 0, Path.of(System.getProperty("java.home"), "bin", words.get(0)).toString());
         words.addAll(1, List.of("-XX:TieredStopAtLevel=1", "-Dlogback.configurationFile=logback.xml"));
@@ -174,6 +209,13 @@ class ReadmeClusterIT {
         Node node = new Node(builder.start(), output);
         nodes.add(node);
         return node;
+    }
+
+    /** Moves 70NN and 80NN into this test's ports, and keeps the distance between a listener and its Raft port. */
+    private String onFreePorts(String commands) {
+        return PORT.matcher(commands)
+                .replaceAll(port -> Integer.toString(ports.port(
+                        Integer.parseInt(port.group(2)) + (port.group(1).equals("8") ? 4 : 0))));
     }
 
     private static String block(String fence) throws IOException {

@@ -127,7 +127,7 @@ final class EnsureResourceCall {
                     String.join("; ", differences),
                     ResourceChange.partitions(found) > spec.partitions()
                             ? "The partition count cannot decrease, so raise it in the spec; MusterAdmin.applyResource applies other changes."
-                            : "MusterAdmin.applyResource applies the spec.");
+                            : "To change it, use 'muster resources alter' or MusterAdmin.applyResource.");
         }
         return found;
     }
