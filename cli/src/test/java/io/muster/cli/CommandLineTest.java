@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Command lines against nodes that answer as told: words, JSON and exit codes. */
+@Tag("gate")
 class CommandLineTest {
     private FakeNode controller;
     private FakeNode follower;
@@ -199,7 +200,6 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("gate")
     void aStaleHintIsNotFollowedForEver() {
         follower.controller = "127.0.0.1:1";
         Outcome outcome = at(follower.address(), "brokers", "list", "--timeout", "5s");
@@ -338,7 +338,6 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("gate")
     void aControllerThatDoesNotAnswerIsExitFive() {
         controller.silent = true;
         Outcome outcome = at(controller.address(), "brokers", "list", "--timeout", "5s");
@@ -348,7 +347,6 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("gate")
     void aSlowNodeIsWaitedForUntilTheTimeout() {
         controller.describeAfterMs = 2_500;
         Outcome outcome = at(controller.address(), "brokers", "list", "--timeout", "60s");
@@ -366,7 +364,6 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("gate")
     void aChangeThatWasNotAnsweredMayHaveBeenDone() {
         controller.silent = true;
         controller.appliedOffset = 71;
@@ -396,7 +393,6 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("gate")
     void aChangeThatWasNeverSentOrOnlyTriedIsNotInDoubt() throws IOException {
         assertThat(at(closedPort(), "partitions", "move", "a/7", "--to", "2").code())
                 .isEqualTo(ExitCodes.CANNOT_CONNECT);
@@ -407,7 +403,6 @@ class CommandLineTest {
     }
 
     @Test
-    @Tag("gate")
     void noControllerIsExitFour() {
         controller.controllerId = -1;
         Outcome outcome = at(controller.address(), "brokers", "list", "--timeout", "5s");

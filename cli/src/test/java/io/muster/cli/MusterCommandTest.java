@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +74,7 @@ class MusterCommandTest {
     }
 
     @Test
+    @Tag("commands")
     void everySubcommandIsSuggestedWithoutItsGroup() {
         Map<String, List<String>> groups = new TreeMap<>();
         ALL.forEach((group, command) -> command.getSubcommands().forEach((name, sub) -> {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The generation that a restore or a recovery chooses. The backup names one broker, which is running. */
-@Tag("gate")
+@Tag("clusters")
 class RestoreCommandTest {
     private static final String CLUSTER = StorageIdentity.randomUuid();
 

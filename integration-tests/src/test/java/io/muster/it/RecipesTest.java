@@ -37,11 +37,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Runs "Claim by rename", "If epochs restart" and "A daily job" with the code and the command from docs/recipes.md. */
+@Tag("gate")
 class RecipesTest {
     private static final Path PAGE = Path.of("..", "docs", "recipes.md");
 

@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that have only a cluster name, the voters, an id and a directory. */
 @Timeout(180)
-@Tag("gate")
+@Tag("clusters")
 class NamedClusterTest implements Workload {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -8,12 +8,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the routes, JSON and metrics of a running cluster with their baselines. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES) // a stream that stays silent
+@Tag("gate")
 class ServedSurfaceTest {
     @AutoClose
     private static SampleCluster cluster;

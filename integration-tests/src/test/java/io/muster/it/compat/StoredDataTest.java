@@ -64,6 +64,7 @@ class StoredDataTest {
 
     @ParameterizedTest
     @MethodSource("levels")
+    @Tag("gate")
     void theVoterAndTheBrokersResumeFromTheirDirectories(Fixture fixture) throws Exception {
         fixture.unpack(dir);
         try (Nodes nodes = new Nodes(dir);
@@ -96,6 +97,7 @@ class StoredDataTest {
 
     @ParameterizedTest
     @MethodSource("levelsFromTwo")
+    @Tag("gate")
     void theBackupIsRestored(Fixture fixture) throws IOException {
         try (Nodes nodes = new Nodes(dir)) {
             Path voter = voter(nodes);
@@ -112,6 +114,7 @@ class StoredDataTest {
 
     @ParameterizedTest
     @MethodSource("levelsFromTwo")
+    @Tag("gate")
     void theSavedPlanIsApplied(Fixture fixture) throws IOException {
         fixture.unpack(dir);
         try (Nodes nodes = new Nodes(dir)) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("gate")
+@Tag("clusters")
 class LeaveTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final LeaveResult LEFT = new LeaveResult(true, List.of());

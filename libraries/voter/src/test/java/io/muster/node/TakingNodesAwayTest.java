@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes that are voters and brokers, and the commands that take one of them away. */
 @Timeout(120)
-@Tag("gate")
+@Tag("clusters")
 class TakingNodesAwayTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final String NO_MAJORITY = "the quorum would lose its majority: 1 of 3 voters would be left";

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members with a replicated resource: what the application is told, and what an operator sees. */
-@Tag("gate")
 @NullUnmarked
+@Tag("clusters")
 class ReplicatedClusterTest {
     private final Map<Integer, ReplicaView> views = new ConcurrentHashMap<>();
     private final Map<Integer, Ownership> owned = new ConcurrentHashMap<>();

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Invariant 24 finds a broken rule of ADR 12 with each seed's own random mix. */
-@Tag("gate")
+@Tag("scenarios")
 class LeaseCoverageSimulationTest {
     private static final int SEEDS = 200;
 

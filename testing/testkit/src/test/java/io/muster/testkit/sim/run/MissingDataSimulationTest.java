@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The data oracle finds each way in which "no data is visible" can be taken for "there is no data". */
-@Tag("simulator")
+@Tag("scenarios")
 class MissingDataSimulationTest {
     private static final String STALE = "22: a stale copy is elected";
 

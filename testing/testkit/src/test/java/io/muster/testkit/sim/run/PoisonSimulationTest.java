@@ -18,11 +18,13 @@ import io.muster.testkit.sim.node.SimVoter;
 import io.muster.testkit.sim.work.Poison;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A partition that kills its owners is parked, whatever else is led with it; outages that no partition causes park nothing. */
+@Tag("gate")
 class PoisonSimulationTest {
     private static final long SECOND = 1_000_000_000;
     private static final List<Integer> BROKERS = List.of(4, 5, 6, 7);

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One fault at a time in a healthy cluster: what exactly is promised for it. */
+@Tag("gate")
 class ScenarioSimulationTest {
     private static final long MS = 1_000_000;
     private static final long SECOND = 1000 * MS;
