@@ -49,7 +49,8 @@ public final class EmbeddedFailover implements AutoCloseable {
     public static void main(String[] args) throws Exception {
         Quiet.logs();
         int runs = Integer.parseInt(args[1]);
-        try (EmbeddedFailover cluster = new EmbeddedFailover(Path.of(args[0]), args[2])) {
+        EmbeddedFailover cluster = new EmbeddedFailover(Path.of(args[0]), args[2]);
+        try (cluster) {
             for (int node : NODES) {
                 cluster.start(node);
             }
@@ -60,6 +61,7 @@ public final class EmbeddedFailover implements AutoCloseable {
             Table.row("kill -9 of the controller's node", cluster.measure(runs, "KILL", true));
             Table.row("silent death of a broker (SIGSTOP)", cluster.measure(runs, "STOP", false));
         }
+        FileTree.delete(cluster.directory); // after a failure, the error points to the logs
     }
 
     private String address(int port) {
@@ -108,10 +110,9 @@ public final class EmbeddedFailover implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         admin.close();
         running.values().forEach(jvm -> jvm.process().close());
         ports.close();
-        FileTree.delete(directory);
     }
 }
