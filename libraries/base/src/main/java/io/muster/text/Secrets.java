@@ -9,21 +9,17 @@ public final class Secrets {
     private static final String REDACTED = "REDACTED";
     private static final String WORD =
             "(?:passw(?:or)?d?|passphrase|pwd|secret|token|credential|authorization|(?:api|access|private|secret).?key)";
-    /** A property with several lines may align or wrap its values. */
-    private static final String GAP = "\\s{0,80}+";
-
     private static final Pattern KEY = Pattern.compile("(?i)" + WORD);
 
     /** Before a colon the key must end with the word, or "BadCredentialsException: the user is locked" would match. */
     private static final Pattern VALUE = Pattern.compile("(?i)(" + WORD
-            + "(?:[\\w.-]{0,40}" + GAP + "=" + GAP + "|s?(?:\\\\?[\"']" + GAP + ")?:" + GAP
-            + ")|\\bbearer |--(?:password|secret|token) )"
+            + "(?:[\\w.-]{0,40} ?= ?|s?(?:\\\\?[\"'] ?)?: ?)|\\bbearer |--(?:password|secret|token) )"
             + "(?:bearer |basic )?(?:" + REDACTED
             + "|\"(?:[^\"\\\\]++|\\\\.)*+\"?|\\\\\"[^\"]*\"?|'[^']*'?|\\{[^}]*}?|[^\\s&;]+)");
 
     /** The end of a JSON string stays. */
     private static final Pattern REST_OF_LINE = Pattern.compile("(?im)(\\bbearer |--(?:password|secret|token) |" + WORD
-            + "[\\w.-]{0,40} ?(?:=|\\\\u003d|: |:\\\\[nrt])).*?(?=\",?$|$)");
+            + "[\\w.-]{0,40} ?(?:=|\\\\u003d|: )).*?(?=\",?$|$)");
 
     /** A password may contain a slash, unless it reads like a port and a path. */
     private static final Pattern USER_OF_URL =

@@ -25,7 +25,7 @@ public record ReplicationStatus(
      */
     public record VoterStatus(
             int nodeId, String directoryId, String endpoint, long logEndIndex, long lastContactMs, boolean isExiting) {
-        private static final long SILENT_MS = 5_000;
+        public static final long SILENT_MS = 5_000;
 
         /** A voter that has not announced its exit. */
         public VoterStatus(int nodeId, String directoryId, String endpoint, long logEndIndex, long lastContactMs) {

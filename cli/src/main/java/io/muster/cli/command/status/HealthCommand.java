@@ -16,6 +16,8 @@ import io.muster.rpc.v1.ServiceCounts;
 import io.muster.rpc.v1.StatusReport;
 import io.muster.text.OneLine;
 import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
@@ -26,11 +28,16 @@ import picocli.CommandLine.Mixin;
         description = {
             "Report cluster problems and suggest a command for each.",
             "Exit code 0 if the cluster is healthy, 4 if it needs attention, 3 if no node responds.",
-            "With --wait, it also waits until every partition is served."
+            "With --wait, it waits up to 10 s more for partitions that are starting or moving."
         })
 public final class HealthCommand extends ReadCommand<StatusReport> {
+    /** Longer than a gap that makes the verdict critical. Gaps after that are new ones, as in a long rebalance. */
+    private static final Duration SETTLE_MAX = Duration.ofSeconds(10);
+
     @Mixin
     private WaitOption wait = new WaitOption();
+
+    private OptionalLong healthySinceNs = OptionalLong.empty();
 
     @Override
     protected CompletionStage<StatusReport> ask(MusterAdmin admin) {
@@ -39,12 +46,20 @@ public final class HealthCommand extends ReadCommand<StatusReport> {
 
     @Override
     protected StatusReport answer(MusterAdmin admin) throws InterruptedException {
-        return wait.until(
-                () -> ask(admin), report -> exitCode(report) == ExitCodes.OK && isServed(report.getCluster()));
+        return wait.until(() -> ask(admin), report -> endsWait(report, System.nanoTime()));
+    }
+
+    boolean endsWait(StatusReport report, long nowNs) {
+        if (exitCode(report) != ExitCodes.OK) {
+            healthySinceNs = OptionalLong.empty();
+            return false;
+        }
+        healthySinceNs = OptionalLong.of(healthySinceNs.orElse(nowNs));
+        return isServed(report.getCluster()) || nowNs - healthySinceNs.getAsLong() >= SETTLE_MAX.toNanos();
     }
 
     /** A gap of a few seconds is no finding, but whoever waits is about to use the cluster. Brokers of 0.1.0 never report what they serve. */
-    static boolean isServed(ClusterStatus cluster) {
+    private static boolean isServed(ClusterStatus cluster) {
         boolean allReport = cluster.getQuorum().getFormatLevel() >= Feature.MAJORITY_LEASES.level();
         return cluster.getObserved().getUnserved() == 0
                 && (!allReport || cluster.getObserved().getUnknown() == 0);

@@ -1,8 +1,11 @@
 package io.muster.cli.command.status;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.muster.rpc.v1.ClusterStatus;
+import io.muster.rpc.v1.Finding;
+import io.muster.rpc.v1.StatusReport;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -10,10 +13,25 @@ class HealthCommandTest {
     @ParameterizedTest
     @CsvSource({"7, 0, 0, true", "7, 12, 0, false", "7, 0, 12, false", "5, 0, 12, true", "5, 12, 0, false"})
     void aWaitEndsWhenAllPartitionsAreServed(int formatLevel, int unserved, int unknown, boolean ends) {
-        ClusterStatus.Builder cluster = ClusterStatus.newBuilder();
-        cluster.getQuorumBuilder().setFormatLevel(formatLevel);
-        cluster.getObservedBuilder().setUnserved(unserved).setUnknown(unknown);
+        StatusReport.Builder report = StatusReport.newBuilder();
+        report.getClusterBuilder().getQuorumBuilder().setFormatLevel(formatLevel);
+        report.getClusterBuilder().getObservedBuilder().setUnserved(unserved).setUnknown(unknown);
 
-        assertThat(HealthCommand.isServed(cluster.build())).isEqualTo(ends);
+        assertThat(new HealthCommand().endsWait(report.build(), 0)).isEqualTo(ends);
+    }
+
+    @Test
+    void steadyMovesEndAWaitAfterTenHealthySeconds() {
+        StatusReport.Builder report = StatusReport.newBuilder();
+        report.getClusterBuilder().getObservedBuilder().setUnserved(1);
+        StatusReport moving = report.build();
+        StatusReport critical = report.setHealth(Finding.Severity.CRITICAL).build();
+        HealthCommand command = new HealthCommand();
+
+        assertThat(command.endsWait(moving, 0)).isFalse();
+        assertThat(command.endsWait(critical, SECONDS.toNanos(4))).isFalse();
+        assertThat(command.endsWait(moving, SECONDS.toNanos(5))).isFalse();
+        assertThat(command.endsWait(moving, SECONDS.toNanos(14))).isFalse();
+        assertThat(command.endsWait(moving, SECONDS.toNanos(15))).isTrue();
     }
 }

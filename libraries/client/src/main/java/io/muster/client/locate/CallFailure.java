@@ -11,6 +11,7 @@ import io.muster.net.HostPort;
 import io.muster.text.OneLine;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
@@ -48,6 +49,15 @@ final class CallFailure {
             case DEADLINE_EXCEEDED -> channel.getState(false) != ConnectivityState.READY;
             default -> false;
         };
+    }
+
+    /** True if no connection was established, which says nothing about the process behind the address. */
+    static boolean isConnectFailure(StatusRuntimeException e, ManagedChannel channel) {
+        Throwable root = rootOf(e);
+        return root instanceof UnknownHostException
+                || root instanceof ConnectException
+                || root instanceof NoRouteToHostException
+                || (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED && isUnreachable(e, channel));
     }
 
     /** True if the controller's reply tells the outcome of the request, including all earlier attempts with its id. */

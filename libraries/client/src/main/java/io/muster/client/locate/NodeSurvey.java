@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -143,6 +144,8 @@ public final class NodeSurvey {
 
     private Inspection inspect(String listener, InspectNodeRequest request) {
         long limitMs = Math.min(ANSWER_MS_MAX, timeout.toMillis());
+        long beganMs = System.currentTimeMillis();
+        AtomicBoolean connectFailed = new AtomicBoolean();
         try {
             NodeStatus status = ask(listener, channel -> {
                 try {
@@ -151,6 +154,7 @@ public final class NodeSurvey {
                             .inspectNode(request);
                 } catch (StatusRuntimeException e) {
                     if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+                        connectFailed.set(CallFailure.isConnectFailure(e, channel));
                         throw e;
                     }
                     // an earlier version, during an upgrade
@@ -165,6 +169,7 @@ public final class NodeSurvey {
             NodeStatus failed = NodeStatus.newBuilder()
                     .setListener(listener)
                     .setFailure(String.valueOf(e.getMessage()))
+                    .setConnectFailedMs(connectFailed.get() ? beganMs : 0)
                     .build();
             return new Inspection(
                     failed, e.getCause() instanceof StatusRuntimeException call && CallFailure.mayRequireTls(call));

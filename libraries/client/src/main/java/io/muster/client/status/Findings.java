@@ -4,7 +4,6 @@ import static io.muster.rpc.v1.Finding.Severity.CRITICAL;
 import static io.muster.rpc.v1.Finding.Severity.HEALTHY;
 import static io.muster.rpc.v1.Finding.Severity.WARNING;
 
-import io.muster.client.locate.Reachability;
 import io.muster.client.locate.UnreachableController;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -83,7 +82,7 @@ public final class Findings {
             findings.brokers(report.getCluster());
             findings.observed(report.getCluster());
             findings.voters(report.getCluster());
-            findings.unreachableFromHere(report.getNodesList(), report.getCluster());
+            findings.unreachableFromHere(UnreachableNodes.of(report, nowMs).alive());
             findings.found.addAll(LinkFindings.of(report.getCluster()));
             findings.commits(report.getCluster());
             findings.quota(report.getCluster());
@@ -225,27 +224,13 @@ public final class Findings {
         }
     }
 
-    /** A node that the controller hears from is up, even if this client cannot reach it. */
-    private void unreachableFromHere(List<NodeStatus> nodes, ClusterStatus cluster) {
-        Set<Integer> up = new HashSet<>();
-        cluster.getQuorum().getCurrentVotersList().forEach(voter -> up.add(voter.getNodeId()));
-        for (BrokerInfo broker : cluster.getBrokersList()) {
-            if (broker.getObserved().getUp() && !Reachability.isBad(broker.getAddress())) {
-                up.add(broker.getId());
-            } else {
-                up.remove(broker.getId());
-            }
-        }
-        List<Integer> ids = nodes.stream()
-                .filter(node -> !node.getFailure().isEmpty())
-                .map(NodeStatus::getId)
-                .filter(id -> up.contains(id) && !explained.contains(id))
-                .toList();
+    private void unreachableFromHere(List<Integer> ids) {
         if (!ids.isEmpty()) {
             explained.addAll(ids);
             add(
                     HEALTHY,
-                    named("Node", ids) + " cannot be reached from here, but the controller sees no failure."
+                    named("Node", ids) + " cannot be reached from here, but the controller still hears from "
+                            + (ids.size() == 1 ? "it." : "them.")
                             + " The checks that only a node can make, such as its disk space, were skipped.",
                     "muster nodes -o wide",
                     "");

@@ -3,6 +3,7 @@ package io.muster.client.status;
 import io.muster.client.Answers;
 import io.muster.client.MusterAdmin;
 import io.muster.error.MusterException;
+import io.muster.metadata.log.ReplicationStatus.VoterStatus;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.NodeList;
 import io.muster.rpc.v1.StatusReport;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Looks at a cluster again and again. While no controller answers, it reports that, with the last answer. Not thread-safe. */
@@ -22,6 +24,11 @@ public final class StatusWatch {
     /** The connections of the survey would delay the first report. */
     private static final Executor AFTER_FIRST_REPORT =
             CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
+
+    /** For the controller to hear from a node that this client cannot reach, or to miss it too. */
+    private static final Duration EVIDENCE_WAIT_MAX = Duration.ofMillis(VoterStatus.SILENT_MS + 1_000);
+
+    private static final Duration EVIDENCE_POLL = Duration.ofMillis(250);
 
     private final MusterAdmin admin;
     private final StatusReport.Builder known = StatusReport.newBuilder();
@@ -42,7 +49,18 @@ public final class StatusWatch {
     public StatusReport whole() {
         // The nodes first: one that says that it is ready is then also known to the controller.
         known.clearNodes().addAllNodes(Answers.await(admin.listNodes()).getNodesList());
-        return judge(askController());
+        long deadlineNs = Waits.deadlineNs(EVIDENCE_WAIT_MAX);
+        MusterException failure = askController();
+        while (failure == null
+                && !UnreachableNodes.of(known, System.currentTimeMillis())
+                        .undecided()
+                        .isEmpty()
+                && System.nanoTime() - deadlineNs < 0
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(EVIDENCE_POLL.toNanos());
+            failure = askController();
+        }
+        return judge(failure);
     }
 
     /** A report from the controller's reply alone. */

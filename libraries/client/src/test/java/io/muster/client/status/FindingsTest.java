@@ -262,18 +262,32 @@ class FindingsTest {
     }
 
     @Test
-    void aNodeThatOnlyThisClientCannotReachIsNoFault() {
-        cluster.getQuorumBuilder().addCurrentVotersBuilder().setNodeId(2);
-        var broker = cluster.addBrokersBuilder().setId(4).setState(BrokerState.UNFENCED);
+    void aNodeThatTheControllerHasHeardSinceIsOnlyUnreachableFromHere() {
+        var broker = cluster.addBrokersBuilder()
+                .setId(4)
+                .setState(BrokerState.UNFENCED)
+                .setLastContactMs(100);
         broker.getObservedBuilder().setUp(true);
-        report.addNodesBuilder().setId(2).setFailure("no such host");
-        report.addNodesBuilder().setId(4).setFailure("no such host");
-
+        var node = report.addNodesBuilder().setId(4).setFailure("no such host").setConnectFailedMs(NOW_MS - 1_000);
         assertThat(Findings.judge(report.clone(), failure, NOW_MS).getHealth()).isEqualTo(Finding.Severity.HEALTHY);
-        assertThat(firstSentence()).startsWith("Nodes 2, 4 cannot be reached from here");
+        assertThat(firstSentence()).startsWith("Node 4 cannot be reached from here");
 
-        broker.setAddress(AddressState.ADDRESS_REFUSED);
-        assertThat(firstSentence()).isEqualTo("Node 4 did not respond.");
+        broker.setLastContactMs(1_100);
+        assertThat(firstSentence()).as("it may have just died").isEqualTo("Node 4 did not respond.");
+        broker.setLastContactMs(100).setAddress(AddressState.ADDRESS_REFUSED);
+        assertThat(firstSentence()).as("the controller cannot connect either").isEqualTo("Node 4 did not respond.");
+        broker.clearAddress();
+        node.clearConnectFailedMs();
+        assertThat(firstSentence()).as("it is connected, and hangs").isEqualTo("Node 4 did not respond.");
+    }
+
+    @Test
+    void aVoterWithoutABrokerIsAliveOnlyAfterTheControllerWouldHaveMissedIt() {
+        cluster.getQuorumBuilder().addCurrentVotersBuilder().setNodeId(2);
+        var node = report.addNodesBuilder().setId(2).setFailure("refused").setConnectFailedMs(NOW_MS - 4_000);
+        assertThat(firstSentence()).isEqualTo("Node 2 did not respond.");
+        node.setConnectFailedMs(NOW_MS - 6_000);
+        assertThat(firstSentence()).startsWith("Node 2 cannot be reached from here");
         cluster.addSilentVoters(2);
         assertThat(firstSentence()).startsWith("Voter 2 cannot be reached.");
     }
