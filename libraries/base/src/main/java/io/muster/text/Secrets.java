@@ -2,6 +2,7 @@ package io.muster.text;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Redacts passwords and similar values. It recognizes them by their key or their place in a URL, never by the value. Stateless. */
@@ -37,8 +38,15 @@ public final class Secrets {
     /** Replaces the whole value of each secret key, and the secrets inside the other values. The result is sorted by key. */
     public static Map<String, String> redact(Map<String, String> properties) {
         Map<String, String> redacted = new TreeMap<>();
-        properties.forEach((key, value) -> redacted.put(key, KEY.matcher(key).find() ? REDACTED : redact(value)));
+        properties.forEach((key, value) -> redacted.put(key, KEY.matcher(key).find() ? REDACTED : ofValue(value)));
         return redacted;
+    }
+
+    /** The end of a secret that may be wrapped, aligned or nested is unknown, so such a value loses everything after the first key. */
+    private static String ofValue(String value) {
+        String redacted = redact(value);
+        Matcher key = KEY.matcher(redacted);
+        return !OneLine.is(value) && key.find() ? redacted.substring(0, key.end()) + " " + REDACTED : redacted;
     }
 
     /** Replaces everything from a secret to the end of its line, however it is quoted. For files that are given to others. */

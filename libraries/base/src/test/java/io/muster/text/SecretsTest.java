@@ -51,11 +51,22 @@ class SecretsTest {
                 .isEqualTo(Map.of("db.Password", "REDACTED", "url", "pg://REDACTED@db", "retention", "7d"));
     }
 
-    @Test
-    void aSecretMayBeAlignedOrOnTheNextLine() {
-        assertThat(Secrets.redact("password   =\ts3c\n\"token\":\r\n  \"s3 c\"\nid=7"))
-                .isEqualTo("password   =\tREDACTED\n\"token\":\r\n  REDACTED\nid=7");
-        assertThat(Secrets.redactLines("\"yaml\": \"token:\\n  s3c\",")).doesNotContain("s3c");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "password   =\ts3c",
+                "\"token\":\r\n  \"s3c\"",
+                "credentials:\n  password: s3c",
+                "password: |\n  s3c",
+                "private_key: -----BEGIN KEY-----\ns3c",
+                "--password \\\n  s3c",
+                "url: pg://app:s3c@db\nport: 1",
+                "url: pg://app:s3c-secret@db\nport: 1"
+            })
+    void aPropertyWithSeveralLinesLosesItsSecrets(String text) {
+        assertThat(Secrets.redact(Map.of("config", "id: 7\n" + text)).get("config"))
+                .startsWith("id: 7\n")
+                .doesNotContain("s3c");
     }
 
     @Test
