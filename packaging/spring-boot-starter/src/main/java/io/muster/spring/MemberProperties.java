@@ -45,19 +45,16 @@ final class MemberProperties {
     private static final ConfigurationPropertyName ENABLED = PREFIX.append("enabled");
 
     private static final ConfigurationPropertyName DEV = PREFIX.append("dev");
+    private static final ConfigurationPropertyName VERSION = nameOf(BrokerKeys.VERSION);
     private static final ConfigurationPropertyName SECURITY_MODE = nameOf(SecurityKeys.MODE);
 
     /** Keys whose value is a list of name=value. */
     private static final List<ConfigurationPropertyName> MAPS =
             List.of(nameOf(BrokerKeys.TAGS), nameOf(BrokerKeys.ENDPOINTS));
 
-    /** Text that YAML may take for a number or a boolean, and that is used as written. */
-    private static final List<ConfigurationPropertyName> AS_WRITTEN =
-            List.of(nameOf(BrokerKeys.VERSION), nameOf(NodeKeys.CLUSTER_NAME));
-
-    /** Such text that keeps YAML's value, because replicas are placed by it: they would move in an upgrade. */
+    /** Text that YAML may take for a number or a boolean, and that keeps YAML's value: stored ids and placements depend on it. */
     private static final List<ConfigurationPropertyName> AS_PARSED =
-            List.of(nameOf(BrokerKeys.RACK), nameOf(BrokerKeys.TAGS));
+            List.of(nameOf(NodeKeys.CLUSTER_NAME), nameOf(BrokerKeys.RACK), nameOf(BrokerKeys.TAGS));
 
     private MemberProperties() {}
 
@@ -74,8 +71,7 @@ final class MemberProperties {
         binder.bind(CLUSTER_ID, Bindable.of(String.class)).ifBound(builder::formatIfBlank);
         Binder written = YamlText.binder(environment);
         for (ConfigurationPropertyName name : names(environment)) {
-            value(name, AS_WRITTEN.contains(name) ? written : binder)
-                    .ifPresent(value -> builder.set(keyOf(name), value));
+            value(name, name.equals(VERSION) ? written : binder).ifPresent(value -> builder.set(keyOf(name), value));
         }
         AS_PARSED.forEach(name -> warnIfChanged(name, value(name, written), value(name, binder)));
         if (isDev(environment)) {

@@ -76,7 +76,7 @@ final class YamlText extends MapPropertySource {
             return at.getColumn() < line.codePointCount(0, line.length())
                     ? line.substring(line.offsetByCodePoints(0, at.getColumn()))
                     : "";
-        } catch (IOException e) {
+        } catch (IOException | IllegalStateException e) { // a stream can be read only once
             LOG.warn("Cannot read {} again, so its value is used as YAML has parsed it: {}", origin, e.toString());
             return "";
         }

@@ -2,6 +2,7 @@ package io.muster.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.muster.DataDirectory;
 import io.muster.Muster;
 import io.muster.agent.Ownership;
 import io.muster.agent.Workload;
@@ -42,8 +43,9 @@ class DevModeTest {
 
     @Test
     void twoContextsWithTheProductionConfigServeAtOnce(@TempDir Path dir) throws IOException {
-        ApplicationContextRunner applications =
-                applications().withPropertyValues("muster.dev=true", "muster.log.dir=" + dir);
+        ApplicationContextRunner applications = applications()
+                .withPropertyValues("muster.dev=true", "muster.log.dir=" + dir)
+                .withBean(DataDirectory.class, () -> DataDirectory.forced(dir));
 
         applications.run(first -> applications.run(second -> {
             assertThat(first.getBean(Work.class).led()).succeedsWithin(Duration.ofSeconds(30));

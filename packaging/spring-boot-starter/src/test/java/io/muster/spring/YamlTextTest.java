@@ -2,15 +2,19 @@ package io.muster.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.InputStreamResource;
+import org.springframework.core.io.Resource;
 
 class YamlTextTest {
     static Stream<Arguments> files() {
@@ -31,15 +35,23 @@ class YamlTextTest {
                 Arguments.of("app.buildVersion: 1.10\nversion: v${app.build-version}", "v1.10"));
     }
 
+    @Test
+    void aStreamThatCannotBeReadAgainKeepsTheParsedValue() throws IOException {
+        assertThat(version(new InputStreamResource(
+                        new ByteArrayInputStream("version: 2".getBytes(StandardCharsets.UTF_8)))))
+                .isEqualTo("2");
+    }
+
     @ParameterizedTest
     @MethodSource("files")
     void aValueIsReadAsWritten(String yaml, String version) throws IOException {
-        StandardEnvironment environment = new StandardEnvironment();
-        new YamlPropertySourceLoader()
-                .load("yaml", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)))
-                .forEach(environment.getPropertySources()::addFirst);
-
-        assertThat(YamlText.binder(environment).bind("version", String.class).get())
+        assertThat(version(new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8))))
                 .isEqualTo(version);
+    }
+
+    private static String version(Resource yaml) throws IOException {
+        StandardEnvironment environment = new StandardEnvironment();
+        new YamlPropertySourceLoader().load("yaml", yaml).forEach(environment.getPropertySources()::addFirst);
+        return YamlText.binder(environment).bind("version", String.class).get();
     }
 }
