@@ -13,6 +13,7 @@
 
   <properties>
     <test.jit.level>${compute.jit.level}</test.jit.level>
+    <test.forks>${compute.forks}</test.forks>
     <api.jar.phase>package</api.jar.phase>
     <api.sources>src/main/java;../../broker-agent/src/main/java;../../libraries/client/src/main/java;../../metadata-log/src/main/java</api.sources>
   </properties>
