@@ -95,6 +95,7 @@ class ReadmeClusterIT {
                         + block("```sh class-path\n")
                         + "cp ../Orders.java .\n"
                         + block("```sh three-nodes\n")
+                        + "until muster health --bootstrap 127.0.0.1:7001 | grep '12 partitions;'; do sleep 0.2; done\n"
                         + "curl -sSf --noproxy '*' " + page + " | grep -o '\"options\":\"[^\"]*'\n"
                         + "set +e\n"
                         + block("```sh kill-one\n")
