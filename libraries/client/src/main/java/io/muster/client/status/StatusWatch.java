@@ -6,6 +6,7 @@ import io.muster.error.MusterException;
 import io.muster.metadata.log.ReplicationStatus.VoterStatus;
 import io.muster.rpc.v1.ClusterStatus;
 import io.muster.rpc.v1.NodeList;
+import io.muster.rpc.v1.NodeStatus;
 import io.muster.rpc.v1.StatusReport;
 import io.muster.task.Waits;
 import java.time.Duration;
@@ -25,7 +26,6 @@ public final class StatusWatch {
     private static final Executor AFTER_FIRST_REPORT =
             CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
 
-    /** For the controller to hear from a node that this client cannot reach, or to miss it too. */
     private static final Duration EVIDENCE_WAIT_MAX = Duration.ofMillis(VoterStatus.SILENT_MS + 1_000);
 
     private static final Duration EVIDENCE_POLL = Duration.ofMillis(250);
@@ -49,18 +49,43 @@ public final class StatusWatch {
     public StatusReport whole() {
         // The nodes first: one that says that it is ready is then also known to the controller.
         known.clearNodes().addAllNodes(Answers.await(admin.listNodes()).getNodesList());
-        long deadlineNs = Waits.deadlineNs(EVIDENCE_WAIT_MAX);
         MusterException failure = askController();
-        while (failure == null
-                && !UnreachableNodes.of(known, System.currentTimeMillis())
-                        .undecided()
-                        .isEmpty()
-                && System.nanoTime() - deadlineNs < 0
-                && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(EVIDENCE_POLL.toNanos());
-            failure = askController();
+        if (failure == null && hasUndecidedNodes()) {
+            failure = awaitEvidence();
+            updateStartedNodes();
         }
         return judge(failure);
+    }
+
+    private boolean hasUndecidedNodes() {
+        return !UnreachableNodes.of(known, System.currentTimeMillis())
+                .undecided()
+                .isEmpty();
+    }
+
+    /** Asks the controller until it has heard from each unreachable node, or misses it too. Returns as {@link #askController} does. */
+    private @Nullable MusterException awaitEvidence() {
+        long deadlineNs = Waits.deadlineNs(EVIDENCE_WAIT_MAX);
+        MusterException failure;
+        do {
+            LockSupport.parkNanos(EVIDENCE_POLL.toNanos());
+            failure = askController();
+        } while (failure == null
+                && hasUndecidedNodes()
+                && System.nanoTime() - deadlineNs < 0
+                && !Thread.currentThread().isInterrupted());
+        return failure;
+    }
+
+    /** A node that has restarted during the wait is reachable now, and may not be ready. */
+    private void updateStartedNodes() {
+        for (NodeStatus now : surveyNodes().join().getNodesList()) {
+            for (int i = 0; i < known.getNodesCount(); i++) {
+                if (now.getFailure().isEmpty() && known.getNodes(i).getId() == now.getId()) {
+                    known.setNodes(i, now);
+                }
+            }
+        }
     }
 
     /** A report from the controller's reply alone. */
