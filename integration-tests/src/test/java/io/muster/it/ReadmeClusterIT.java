@@ -85,8 +85,9 @@ class ReadmeClusterIT {
     void theCommandsLeadToThreeNodesTheirPageAndTheirHealth() throws Exception {
         Path target = Files.createDirectories(dir.resolve("checkout/cli/target"));
         Files.createSymbolicLink(target.resolve(Distribution.home().getFileName()), Distribution.home());
-        String page = Script.found("<(http://127.*?)>", Files.readString(Path.of("../README.md")))
-                .get(0);
+        String readme = Files.readString(Path.of("../README.md"));
+        String page = Script.found("<(http://127.*?)>", readme).get(0);
+        String stop = Script.found("`(kill %.*?)`", readme).get(0);
 
         String printed = Script.run(
                 dir.resolve("checkout"),
@@ -96,7 +97,8 @@ class ReadmeClusterIT {
                         + "cp ../Orders.java .\n"
                         + block("```sh three-nodes\n")
                         + "until muster health --bootstrap 127.0.0.1:7001 | grep '12 partitions;'; do sleep 0.2; done\n"
-                        + "curl -sSf --noproxy '*' " + page + " | grep -o '\"options\":\"[^\"]*'\n"
+                        + "until curl -sSf --noproxy '*' " + page
+                        + " | grep -o '\"options\":\"[^\"]*'; do sleep 0.2; done\n"
                         + "set +e\n"
                         + block("```sh kill-one\n")
                         + """
@@ -105,7 +107,7 @@ class ReadmeClusterIT {
                         sed -i.old 's/of(12/of(24/' Orders.java
                         java Orders.java trio 3 $voters >node3.log 2>&1 &
                         until grep ERROR node3.log; do sleep 0.2; done
-                        """));
+                        """ + stop));
 
         assertThat(printed)
                 .contains(
