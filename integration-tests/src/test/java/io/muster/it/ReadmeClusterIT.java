@@ -92,21 +92,22 @@ class ReadmeClusterIT {
         String printed = Script.run(
                 dir.resolve("checkout"),
                 onFreePorts("trap 'kill -9 $(jobs -p); tail -n 30 node?.log' EXIT\n"
+                        + "pause() { sleep 0.2; test $SECONDS -lt 120 || exit 1; }\n"
                         + "export JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 PATH=${PATH#*:}\n"
                         + block("```sh class-path\n")
                         + "cp ../Orders.java .\n"
                         + block("```sh three-nodes\n")
-                        + "until muster health --bootstrap 127.0.0.1:7001 | grep '12 partitions;'; do sleep 0.2; done\n"
-                        + "until curl -sSf --noproxy '*' " + page
-                        + " | grep -o '\"options\":\"[^\"]*'; do sleep 0.2; done\n"
+                        + "until muster health --bootstrap 127.0.0.1:7001 | grep '12 partitions;'; do pause; done\n"
+                        + "until curl -sSf --noproxy '*' -H 'Accept: text/html' " + page
+                        + " | grep -o '\"options\":\"[^\"]*'; do pause; done\n"
                         + "set +e\n"
                         + block("```sh kill-one\n")
                         + """
-                        until test $(grep -h ^leading node[12].log | cut -d ' ' -f 2 | sort -u | wc -l) = 12; do sleep 0.2; done
+                        until test $(grep -h ^leading node[12].log | cut -d ' ' -f 2 | sort -u | wc -l) = 12; do pause; done
                         muster health --bootstrap 127.0.0.1:7011
                         sed -i.old 's/of(12/of(24/' Orders.java
                         java Orders.java trio 3 $voters >node3.log 2>&1 &
-                        until grep ERROR node3.log; do sleep 0.2; done
+                        until grep ERROR node3.log; do pause; done
                         """ + stop));
 
         assertThat(printed)
@@ -114,6 +115,7 @@ class ReadmeClusterIT {
                         "3 of 3 brokers up; 12 partitions; cluster trio",
                         onFreePorts("\"options\":\"--bootstrap 127.0.0.1:7001"),
                         onFreePorts("controller.quorum.voters, try 127.0.0.1:7001"),
+                        "2 of 3 voters up; tolerates 0 more failures; 2 of 3 brokers up",
                         "partitions 12, not 24")
                 .doesNotContain("DEBUG", "SLF4J");
     }
