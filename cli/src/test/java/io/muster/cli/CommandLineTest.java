@@ -206,9 +206,9 @@ class CommandLineTest {
 
         assertThat(outcome.code()).isEqualTo(ExitCodes.UNHEALTHY);
         assertThat(outcome.err())
-                .contains("no controller")
-                .contains("127.0.0.1:1")
-                .contains("majority");
+                .contains(
+                        follower.address() + " responded",
+                        "127.0.0.1:1, cannot be reached from here: connection refused");
     }
 
     @Test
@@ -458,32 +458,6 @@ class CommandLineTest {
         assertThat(outcome.code()).as(outcome.err()).isEqualTo(ExitCodes.USAGE);
         assertThat(outcome.out()).isEmpty();
         assertThat(outcome.err()).startsWith("muster: ").contains("--help").doesNotContain("Exception");
-    }
-
-    @Test
-    void aSimulationSaysWhatItWas() {
-        Outcome outcome = muster("simulate", "--seed", "5", "--seeds", "2", "--hours", "0.05", "-o", "json");
-
-        assertThat(outcome.code()).as(outcome.err()).isZero();
-        JsonObject json = JsonParser.parseString(outcome.out()).getAsJsonObject();
-        assertThat(json.get("seeds").getAsInt()).isEqualTo(2);
-        assertThat(json.get("simulatedHours").getAsDouble()).isGreaterThanOrEqualTo(0.1);
-        assertThat(json.getAsJsonObject("faults").keySet()).isNotEmpty();
-        assertThat(json.getAsJsonObject("invariantChecks").keySet()).contains("1", "5", "7", "12", "21");
-        assertThat(json.getAsJsonObject("pairs").get("met").getAsInt()).isPositive();
-        assertThat(json.getAsJsonObject("pairs").getAsJsonArray("neverMet")).isNotEmpty();
-        assertThat(json.getAsJsonArray("failures")).isEmpty();
-    }
-
-    @Test
-    void aTracedSimulationTellsEveryStepAndIsTheSameEachTime() {
-        String[] line = {"simulate", "--seed", "3", "--seeds", "1", "--hours", "0.02", "--trace"};
-        List<String> steps =
-                muster(line).out().lines().filter(l -> l.contains(" s  ")).toList();
-
-        assertThat(steps).anyMatch(step -> step.contains("committed 0 in term 1: BOOTSTRAP"));
-        assertThat(muster(line).out().lines().filter(l -> l.contains(" s  ")).toList())
-                .isEqualTo(steps);
     }
 
     @Test

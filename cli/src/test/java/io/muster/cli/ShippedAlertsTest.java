@@ -93,6 +93,7 @@ class ShippedAlertsTest {
     }
 
     @Test
+    @Tag("gate")
     void everyMetricThatIsNamedIsShownByANode(@TempDir Path dir) throws Exception {
         Set<String> named = new TreeSet<>(found("(" + METRIC.pattern() + ")", Files.readString(ALERTS)));
         dashboardTexts().forEach(text -> named.addAll(found("(" + METRIC.pattern() + ")", text)));

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code muster top} on a pseudo-terminal, provided by util-linux's {@code script}. */
-@Tag("gate")
 @EnabledOnOs(OS.LINUX)
+@Tag("commands")
 class TopTerminalTest {
     private static final String SESSION = """
             stty -g >before

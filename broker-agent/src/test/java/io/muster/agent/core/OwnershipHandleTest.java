@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OwnershipHandleTest {
@@ -145,6 +146,7 @@ class OwnershipHandleTest {
     }
 
     @Test
+    @Tag("gate")
     void noActionRunsOnceTheHandleWasSeenDrained() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(4);
         try {

@@ -7,8 +7,10 @@ import io.muster.net.HostPort;
 import io.muster.testkit.cluster.TestCluster;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tools")
 class ClusterViewTest {
     @Test
     void aVoterThatWasJustKilledHasNotAnswered() {

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ class MusterAdminTest {
     }
 
     @Test
+    @Tag("gate")
     void ensuresAResourceAndSaysWhatDiffers() throws Exception {
         try (LocalCluster cluster = new LocalCluster(dir, 1, 1)) {
             cluster.start(1, 2);

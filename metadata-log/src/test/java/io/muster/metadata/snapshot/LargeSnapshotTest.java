@@ -7,10 +7,12 @@ import io.muster.metadata.image.MetadataImage;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A million partitions survive a snapshot. */
+@Tag("compute")
 class LargeSnapshotTest {
     private static final int PARTITIONS = 1_000_000;
 

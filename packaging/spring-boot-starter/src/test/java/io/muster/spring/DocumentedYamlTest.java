@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ class DocumentedYamlTest {
     }
 
     @Test
+    @Tag("gate")
     void startsANewClusterAndCreatesADeclaredResource(@TempDir Path dir) throws IOException {
         try (PortBlock ports = PortBlock.claim(new Random())) {
             PropertySource<?> yaml =

@@ -10,6 +10,7 @@ import io.muster.log.v1.CauseKind;
 import io.muster.rpc.v1.Registration;
 import io.muster.rpc.v1.SetBrokerFenceRequest;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RegisterBrokerTest {
@@ -25,6 +26,7 @@ class RegisterBrokerTest {
     }
 
     @Test
+    @Tag("compute")
     void aClusterKnowsSoManyBrokersAndNoMore() {
         for (int id = 4; id <= RegisterBroker.MAX_BROKERS; id++) {
             decider.run(new RegisterBroker(Decider.record(id), false));

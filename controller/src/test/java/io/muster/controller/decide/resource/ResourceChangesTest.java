@@ -15,6 +15,7 @@ import io.muster.rpc.v1.CreateResourceReply;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.DeleteResourceRequest;
 import io.muster.rpc.v1.MovePartitionRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What operators do with resources. */
@@ -58,6 +59,7 @@ class ResourceChangesTest {
     }
 
     @Test
+    @Tag("gate")
     void whatDoesNotFitOneEntryIsCreatedPieceByPiece() {
         Decider big = Decider.from(Decider.cluster(7).image(), 1_000_000, PieceLimits.BYTES);
         big.create("big", 800_000, 7);
@@ -78,6 +80,7 @@ class ResourceChangesTest {
     }
 
     @Test
+    @Tag("compute")
     void aClusterHasALimitOfPartitions() {
         decider.create("a", 1_000_000, 1);
         decider.create("b", 1_000_000, 1);

@@ -29,6 +29,7 @@ class StartEnumerationTest {
     }
 
     @Test
+    @Tag("gate")
     void oneVoterGrowsToThree() {
         assertThat(violations(Shape.ONE_TO_THREE, new Rules() {}).findAny()).isEmpty();
     }

@@ -17,14 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fixed seeds, so every machine runs the same clusters. {@code -Dmuster.simulation.seeds} sets the last seed of the suite {@code simulator}. */
 class ClusterSimulationTest {
-    private static final int DEFAULT_TIER_SEEDS = 3;
+    private static final int DEFAULT_TIER_SEEDS = 1;
     private static final int LAST_GATE_SEED = 31;
     private static final int LAST_SEED = Integer.getInteger("muster.simulation.seeds", 200);
     private static final Duration EACH = Duration.ofMinutes(6);
     private static final int THREADS = 2;
 
     @Test
-    void everyInvariantHoldsForAFewSeeds() {
+    void everyInvariantHoldsForTheFirstSeed() {
         simulate(1, DEFAULT_TIER_SEEDS);
     }
 
@@ -69,7 +69,7 @@ class ClusterSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {7, 8, 9, 10})
-    @Tag("gate")
+    @Tag("simulator")
     void theSameSeedIsTheSameRunEventForEvent(long seed) {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster that is large enough for brokers to spread their reconnects. {@code -Dmuster.sim.brokers} sets its size. */
+@Tag("scenarios")
 class LargeClusterSimulationTest {
     private static final long MS = 1_000_000;
     private static final int BROKERS = Integer.getInteger("muster.sim.brokers", 100);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One fault at a time in a healthy cluster: what exactly is promised for it. */
-@Tag("gate")
+@Tag("scenarios")
 class ScenarioSimulationTest {
     private static final long MS = 1_000_000;
     private static final long SECOND = 1000 * MS;
