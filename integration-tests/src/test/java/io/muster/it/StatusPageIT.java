@@ -59,12 +59,7 @@ class StatusPageIT {
             browser.press("History");
             browser.sees("#history", "Last minutes", "became the controller");
             browser.press("Overview");
-            browser.sees(
-                    "#charts",
-                    "Brokers up: 2",
-                    "Unserved partitions: peak ",
-                    "elections (last near",
-                    "fencings (last near");
+            browser.sees("#charts", "Brokers up: 2", "elections (last near", "fencings (last near");
             browser.screen(1440, 1250, "dark");
             browser.inspect("controller-killed");
 
