@@ -129,7 +129,7 @@ class ObservedPageIT {
         browser.sees("#verdict", "is suspended on broker");
         browser.sees("#brokers", "4 silent");
         browser.sees("#partitions", "Unserved 8", "Under-replicated 8");
-        browser.sees("#charts", "Brokers up: 0", "Unserved partitions: peak 8 near ");
+        browser.sees("#charts", "Brokers up: 0", "Unserved: peak 8 near ");
         browser.screen(1440, 1500, "dark");
         browser.inspect("suspended-overview-dark");
         browser.press("Unserved");

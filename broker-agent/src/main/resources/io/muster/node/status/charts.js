@@ -9,7 +9,7 @@ const INTERVAL_MS = 10_000;
 const SPAN_MS_MIN = 120_000;
 const HEIGHT = 110;
 const CHARTS = {
-  brokersUp: 'Brokers up', unserved: 'Unserved partitions', moving: 'Moving partitions', commitMs: 'Commit latency (ms)', renewalMs: 'Renewal latency (ms)'};
+  brokersUp: 'Brokers up', unserved: 'Unserved', moving: 'Moving', commitMs: 'Commit latency (ms)', renewalMs: 'Renewal latency (ms)'};
 // These hold the maximum of their interval, so they must not read like the current count.
 const PEAKS = ['unserved', 'moving'];
 
