@@ -25,10 +25,11 @@ public final class AutoNodeId {
      * @throws MusterException if the directory cannot be used, or no id was assigned
      */
     public static NodeConfig resolve(NodeConfig config) {
-        return config.nodeId() == NodeId.AUTO
-                ? config.withNodeId(
-                        StorageDirectory.assignedNodeId(config.logDir(), clusterId -> ask(config, clusterId)))
-                : config;
+        if (config.nodeId() != NodeId.AUTO) {
+            return config;
+        }
+        NamedDirectory.prepare(config);
+        return config.withNodeId(StorageDirectory.assignedNodeId(config.logDir(), clusterId -> ask(config, clusterId)));
     }
 
     private static int ask(NodeConfig config, String clusterId) {

@@ -8,6 +8,8 @@ import io.muster.Muster;
 import io.muster.metadata.storage.NodeId;
 import io.muster.metadata.storage.StorageDirectory;
 import io.muster.metadata.storage.StorageIdentity;
+import io.muster.node.config.NodeConfig;
+import io.muster.node.config.NodeConfigReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -46,6 +48,25 @@ class AutoNodeIdTest {
             assertThatThrownBy(() -> join(cluster, 2, "c", StorageIdentity.randomUuid()))
                     .hasMessageContainingAll("no id was assigned", "formatted for cluster");
             assertThat(StorageDirectory.read(dir.resolve("c")).nodeId()).isEqualTo(NodeId.AUTO);
+        }
+    }
+
+    /** {@code muster node} resolves the id before it starts the node. */
+    @Test
+    void aClusterNameFormatsTheDirectoryBeforeTheIdIsAssigned() {
+        try (LocalCluster cluster = new LocalCluster(dir, 1, 1)) {
+            cluster.start(1);
+            NodeConfig config = NodeConfigReader.read(
+                    cluster.config(2),
+                    Map.of(
+                            "node.id",
+                            "auto",
+                            "cluster.name",
+                            LocalCluster.CLUSTER_ID,
+                            "log.dir",
+                            dir.resolve("a").toString()));
+
+            assertThat(AutoNodeId.resolve(config).nodeId()).isEqualTo(100_000);
         }
     }
 
