@@ -133,6 +133,17 @@
     </dependencies>
   </dependencyManagement>
 
+  <build>
+    <plugins>
+      <!-- The default version of Maven 3.8 rejects the repository syntax that the other modules use. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-deploy-plugin</artifactId>
+        <version>3.1.4</version>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <!-- The same as in the root pom, which is not this one's parent. -->
     <profile>
