@@ -134,11 +134,11 @@
               <skipAttach>${maven.javadoc.skip}</skipAttach>
               <artifacts>
                 <artifact>
-                  <file>${project.basedir}/../../testing/testkit/target/muster-testkit-${project.version}-sources.jar</file>
+                  <file>${maven.multiModuleProjectDirectory}/testing/testkit/target/muster-testkit-${project.version}-sources.jar</file>
                   <classifier>sources</classifier>
                 </artifact>
                 <artifact>
-                  <file>${project.basedir}/../../testing/testkit/target/muster-testkit-${project.version}-javadoc.jar</file>
+                  <file>${maven.multiModuleProjectDirectory}/testing/testkit/target/muster-testkit-${project.version}-javadoc.jar</file>
                   <classifier>javadoc</classifier>
                 </artifact>
               </artifacts>

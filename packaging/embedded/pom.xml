@@ -186,12 +186,12 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/LICENSE</resource>
-                  <file>${project.basedir}/../../LICENSE</file>
+                  <file>${maven.multiModuleProjectDirectory}/LICENSE</file>
                 </transformer>
                 <!-- the license of protobuf, which its own jar lacks -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/licenses/protobuf.txt</resource>
-                  <file>${project.basedir}/../../cli/src/dist/licenses/protobuf.txt</file>
+                  <file>${maven.multiModuleProjectDirectory}/cli/src/dist/licenses/protobuf.txt</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
                   <addHeader>false</addHeader>
@@ -251,7 +251,7 @@
               <skipAttach>${maven.javadoc.skip}</skipAttach>
               <artifacts>
                 <artifact>
-                  <file>${project.basedir}/../../broker-agent/target/muster-broker-agent-${project.version}-javadoc.jar</file>
+                  <file>${maven.multiModuleProjectDirectory}/broker-agent/target/muster-broker-agent-${project.version}-javadoc.jar</file>
                   <classifier>javadoc</classifier>
                 </artifact>
               </artifacts>
