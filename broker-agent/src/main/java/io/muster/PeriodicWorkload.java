@@ -59,8 +59,10 @@ final class PeriodicWorkload implements Workload {
             report(ownership, null);
         } catch (Throwable e) { // an Error too: the scheduler would silently end the schedule
             if (!(e instanceof NotOwnerException) || ownership.isValid()) {
-                LOG.warn("The periodic job of {} failed; it runs again after its pause", ownership.partition(), e);
-                report(ownership, ApplicationFailure.of(e).toString());
+                Throwable failure = ApplicationFailure.of(e);
+                LOG.warn(
+                        "The periodic job of {} failed; it runs again after its pause", ownership.partition(), failure);
+                report(ownership, failure.toString());
             }
         } finally {
             running.remove(ownership.partition());

@@ -3,6 +3,10 @@ package io.muster.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.muster.Workloads;
 import io.muster.agent.Workload;
 import java.time.Duration;
@@ -13,6 +17,7 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 @Timeout(60)
 class PeriodicWorkloadTest {
@@ -60,6 +65,32 @@ class PeriodicWorkloadTest {
 
         mayEnd.release();
         assertThat(runs.take()).isEqualTo(8);
+    }
+
+    @Test
+    void theMessageOfAFailedRunIsLoggedAsOneShortLine() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.muster.PeriodicWorkload");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.WARN);
+        try {
+            Workloads.periodic(scheduler, Duration.ofMillis(1), owner -> {
+                        ownership.suspend();
+                        runs.add(1);
+                        throw new IllegalStateException("password=s3c\nforged " + "x".repeat(100_000));
+                    })
+                    .lead(ownership);
+            runs.take();
+            scheduler.submit(() -> {}).get();
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
+
+        assertThat(log.list.get(0).getThrowableProxy().getMessage())
+                .contains("password=REDACTED forged")
+                .hasSizeLessThan(1_000);
     }
 
     @Test
