@@ -16,8 +16,10 @@ import java.util.function.Supplier;
  * @param <R> what the asker gets when the decision is committed
  */
 public interface Command<R> {
-    /** A short stable name for metrics and logs, such as {@code fence-broker}. */
-    String name();
+    /** Labels metrics and logs: {@code fence-broker} for {@code FenceBroker}. A class that is renamed must override it to keep its label. */
+    default String name() {
+        return CommandNames.BY_CLASS.get(getClass());
+    }
 
     /** True for what is asked in large numbers and is not urgent: it waits while the brokers are busy with what was decided before. */
     default boolean canWait() {

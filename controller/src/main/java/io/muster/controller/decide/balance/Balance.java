@@ -39,11 +39,6 @@ public record Balance(AllocationLimits limits, Parking parking, Throttle throttl
     }
 
     @Override
-    public String name() {
-        return "balance";
-    }
-
-    @Override
     public boolean canWait() {
         return true;
     }

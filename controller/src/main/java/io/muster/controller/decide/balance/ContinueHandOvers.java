@@ -35,11 +35,6 @@ public record ContinueHandOvers(List<Request> requests) implements Command<List<
     }
 
     @Override
-    public String name() {
-        return "continue-hand-overs";
-    }
-
-    @Override
     public Decision<List<Request>> decide(MetadataImage image, DecisionContext context) {
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
         LeaderReturns returns = new LeaderReturns(image, transitions, Throttle.NONE);

@@ -26,11 +26,6 @@ public record PauseBalance(PauseBalanceRequest request) implements AdminCommand<
     public static final long MAX_MS = 30L * 24 * 3600 * 1000;
 
     @Override
-    public String name() {
-        return "pause-balance";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         long forMs = request.getDurationMs();
         if (forMs < 0 || forMs > MAX_MS) {

@@ -31,11 +31,6 @@ public record ReportLoads(int id, long epoch, List<LoadReport> loads) implements
     }
 
     @Override
-    public String name() {
-        return "report-loads";
-    }
-
-    @Override
     public boolean canWait() {
         return true;
     }

@@ -18,11 +18,6 @@ import java.util.PrimitiveIterator;
  */
 public record RetryDrops() implements Command<Boolean> {
     @Override
-    public String name() {
-        return "retry-drops";
-    }
-
-    @Override
     public boolean canWait() {
         return true;
     }

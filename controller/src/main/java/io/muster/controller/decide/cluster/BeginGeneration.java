@@ -16,11 +16,6 @@ import java.util.List;
  */
 public record BeginGeneration() implements Command<Boolean> {
     @Override
-    public String name() {
-        return "begin-generation";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         if (!Generation.isUnwritten(image)) {
             return Decision.nothing(false);

@@ -40,11 +40,6 @@ public record Bootstrap(
     }
 
     @Override
-    public String name() {
-        return "bootstrap";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         if (image.nextOffset() == 0) {
             List<Record> records = new ArrayList<>();

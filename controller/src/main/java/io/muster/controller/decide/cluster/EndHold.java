@@ -13,11 +13,6 @@ import java.util.List;
  */
 public record EndHold() implements Command<Boolean> {
     @Override
-    public String name() {
-        return "end-hold";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         return new Decision<>(
                 Decision.cause(CauseKind.CLOCK, Decision.CONTROLLER, "The fencing hold has ended"),

@@ -27,11 +27,6 @@ import java.util.stream.Collectors;
 public record FinalizeLevel(FinalizeFeaturesRequest request, ClusterSoftware software)
         implements AdminCommand<ChangeReply> {
     @Override
-    public String name() {
-        return "finalize-level";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         int now = image.formatLevel();
         int level = level();

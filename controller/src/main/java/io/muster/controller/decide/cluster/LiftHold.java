@@ -26,11 +26,6 @@ public record LiftHold(LiftFencingHoldRequest request) implements AdminCommand<C
     public static final long MAX_MS = 86_400_000;
 
     @Override
-    public String name() {
-        return "lift-hold";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         long forMs = request.getDurationMs();
         if (forMs < 0 || forMs > MAX_MS) {

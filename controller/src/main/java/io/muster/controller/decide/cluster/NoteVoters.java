@@ -19,11 +19,6 @@ import java.util.List;
  */
 public record NoteVoters(ChangeVotersRequest request, String sentence) implements AdminCommand<ChangeReply> {
     @Override
-    public String name() {
-        return "note-voters";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         String whole = sentence + Sentences.because(Sentences.clause(request.getReason()));
         return new Decision<>(

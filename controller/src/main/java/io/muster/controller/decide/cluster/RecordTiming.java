@@ -25,11 +25,6 @@ import java.util.OptionalLong;
 public record RecordTiming(long sessionTimeoutMs, LeaseTermsRecord terms, OptionalLong settled)
         implements Command<Boolean> {
     @Override
-    public String name() {
-        return "record-timing";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         List<Record> records = new ArrayList<>();
         List<String> sentences = new ArrayList<>();

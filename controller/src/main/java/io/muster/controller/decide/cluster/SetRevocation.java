@@ -50,11 +50,6 @@ public record SetRevocation(SetRevocationRequest request, Voters voters) impleme
     }
 
     @Override
-    public String name() {
-        return "set-revocation";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         Feature.REVOCATION.require(image.formatLevel());
         String subject = subject(request);

@@ -37,11 +37,6 @@ import org.jspecify.annotations.Nullable;
 public record SetSettings(SetSettingsRequest request, Settings node) implements AdminCommand<ChangeReply> {
 
     @Override
-    public String name() {
-        return "set-settings";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         Map<String, String> before = image.settings().values();
         Map<String, String> after = after(before);

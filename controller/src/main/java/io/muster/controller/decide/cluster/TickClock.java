@@ -24,11 +24,6 @@ public record TickClock(Balance balance, Flapping flapping) implements Command<B
     static final long GAP_MS = 30_000;
 
     @Override
-    public String name() {
-        return "tick-clock";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         if (context.clockMs() < dueMs(image)) {
             return Decision.nothing(false);

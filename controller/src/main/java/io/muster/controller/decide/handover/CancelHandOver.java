@@ -27,11 +27,6 @@ public record CancelHandOver(long resourceId, int partition, long leaderEpoch) i
     }
 
     @Override
-    public String name() {
-        return "cancel-hand-over";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
         PartitionState state = current(image).orElse(null);

@@ -41,11 +41,6 @@ public record ChangeReadySets(int id, long epoch, List<ReadyChange> changes)
     }
 
     @Override
-    public String name() {
-        return "change-ready-sets";
-    }
-
-    @Override
     public Decision<List<Refusal>> decide(MetadataImage image, DecisionContext context) {
         KnownBrokers.current(image, id, epoch);
         PartitionTransitions transitions = new PartitionTransitions(image, context);

@@ -28,11 +28,6 @@ public record CorrectReplicas(int id, long epoch, List<CopyReport> reports) impl
         reports = List.copyOf(reports);
     }
 
-    @Override
-    public String name() {
-        return "correct-replicas";
-    }
-
     /** True if the report of this broker contradicts the image. */
     public static boolean isNeeded(MetadataImage image, int id, CopyReport report) {
         PartitionState state =

@@ -24,11 +24,6 @@ public record ElectByPosition(List<ReplicaPosition> positions) implements Comman
         positions = List.copyOf(positions);
     }
 
-    @Override
-    public String name() {
-        return "elect-by-position";
-    }
-
     /** True if no ready replica can lead the partition, and its resource or the removal of their brokers accepts the loss. */
     public static boolean isWanted(MetadataImage image, PartitionState state) {
         Blocker blocker = Blocker.of(image, state);

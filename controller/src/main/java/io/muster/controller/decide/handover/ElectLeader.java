@@ -34,11 +34,6 @@ public record ElectLeader(ElectLeaderRequest request, List<ReplicaPosition> posi
     }
 
     @Override
-    public String name() {
-        return "elect-leader";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         if (request.getUnclean()) {
             return new UncleanElection(image, request, positions, context).decide();

@@ -13,11 +13,6 @@ import io.muster.metadata.image.MetadataImage;
  */
 public record GrantLeaderless() implements Command<Boolean> {
     @Override
-    public String name() {
-        return "grant-leaderless";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         PartitionTransitions transitions = new PartitionTransitions(image, context);
         StandbyEviction eviction = new StandbyEviction(transitions);

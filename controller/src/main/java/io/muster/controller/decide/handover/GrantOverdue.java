@@ -28,11 +28,6 @@ public record GrantOverdue(int id, List<Released> missed) implements Command<Boo
     }
 
     @Override
-    public String name() {
-        return "grant-overdue";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         PartitionTransitions transitions = new PartitionTransitions(image, context);
         int done = 0;

@@ -24,11 +24,6 @@ public record LeaseOver(ExpiredLease lease, String reason, boolean byProof) impl
     }
 
     @Override
-    public String name() {
-        return "lease-over";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         if (!lease.holdsIn(image)) {
             return Decision.nothing(false);

@@ -29,11 +29,6 @@ import java.util.stream.IntStream;
  */
 public record MoveLeader(MovePartitionRequest request) implements AdminCommand<ChangeReply> {
     @Override
-    public String name() {
-        return "move-leader";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         PartitionState before = KnownResources.partition(image, request.getResource(), request.getPartition());
         Broker to = KnownBrokers.named(image, request.getTo());

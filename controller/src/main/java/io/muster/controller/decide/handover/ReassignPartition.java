@@ -34,11 +34,6 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
     public static final int MAX_PINNED = 10_000;
 
     @Override
-    public String name() {
-        return "reassign-partition";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         PartitionState state = KnownResources.partition(image, request.getResource(), request.getPartition());
         String what = state.name();

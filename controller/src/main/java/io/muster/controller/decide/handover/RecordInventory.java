@@ -37,11 +37,6 @@ public record RecordInventory(int id, long epoch, List<ResourceCopies> stored, b
         stored = List.copyOf(stored);
     }
 
-    @Override
-    public String name() {
-        return "record-inventory";
-    }
-
     /** True if the broker's inventory depends on its reports. */
     public static boolean mayChange(MetadataImage image, Broker broker, boolean hasOtherLogDir) {
         return Feature.FORGOTTEN_COPIES.isIn(image.formatLevel())

@@ -33,11 +33,6 @@ public record ReportLostReplicas(int id, long epoch, List<LostReplica> lost) imp
     }
 
     @Override
-    public String name() {
-        return "report-lost-replicas";
-    }
-
-    @Override
     public Decision<Long> decide(MetadataImage image, DecisionContext context) {
         KnownBrokers.current(image, id, epoch);
         PartitionTransitions transitions = new PartitionTransitions(image, context);

@@ -37,11 +37,6 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
         unready = List.copyOf(unready);
     }
 
-    @Override
-    public String name() {
-        return "report-ready";
-    }
-
     /** After a large creation there are as many as replicas; what becomes unready may be led by this broker. */
     @Override
     public boolean canWait() {

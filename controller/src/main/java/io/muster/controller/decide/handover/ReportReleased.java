@@ -36,11 +36,6 @@ public record ReportReleased(int id, long epoch, List<Released> released) implem
     }
 
     @Override
-    public String name() {
-        return "report-released";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.current(image, id, epoch);
         PartitionTransitions transitions = new PartitionTransitions(image, context);

@@ -27,11 +27,6 @@ public record ReportWritten(int id, long epoch, List<PartitionRefs> written) imp
     }
 
     @Override
-    public String name() {
-        return "report-written";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         KnownBrokers.current(image, id, epoch);
         if (!Feature.MISSING_FILES.isIn(image.formatLevel())) {

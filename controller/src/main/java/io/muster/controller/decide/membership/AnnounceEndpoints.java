@@ -30,11 +30,6 @@ public record AnnounceEndpoints(int id, long epoch, Map<String, String> endpoint
     }
 
     @Override
-    public String name() {
-        return "announce-endpoints";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.current(image, id, epoch);
         if (broker.endpoints().equals(endpoints)) {

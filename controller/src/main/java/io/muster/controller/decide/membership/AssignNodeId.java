@@ -32,11 +32,6 @@ public record AssignNodeId(AssignNodeIdRequest request, Set<Integer> voters)
     }
 
     @Override
-    public String name() {
-        return "assign-node-id";
-    }
-
-    @Override
     public Decision<AssignNodeIdReply> decide(MetadataImage image, DecisionContext context) {
         if (!request.getClusterId().equals(image.clusterId())) {
             throw new MusterException(

@@ -54,11 +54,6 @@ public record FenceBroker(
     }
 
     @Override
-    public String name() {
-        return "fence-broker";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         Broker broker = image.broker(id).orElse(null);
         if (broker == null || broker.epoch() != epoch || (lease != null && !lease.holdsIn(image))) {

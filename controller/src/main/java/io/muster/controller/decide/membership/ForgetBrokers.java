@@ -30,11 +30,6 @@ public record ForgetBrokers(List<Integer> silent, long afterMs) implements Comma
         silent = List.copyOf(silent);
     }
 
-    @Override
-    public String name() {
-        return "forget-brokers";
-    }
-
     /** The brokers that this command would remove. */
     public List<Broker> due(MetadataImage image, long clockMs) {
         List<Broker> due = silent.stream()

@@ -27,11 +27,6 @@ public record MigrateOperatorFences() implements Command<Boolean> {
     }
 
     @Override
-    public String name() {
-        return "migrate-operator-fences";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         List<Record> records = records(image);
         if (records.isEmpty()) {

@@ -18,11 +18,6 @@ import java.util.List;
  * @param dataId from its registration
  */
 public record RecordDataId(int id, long epoch, String dataId) implements Command<Boolean> {
-    @Override
-    public String name() {
-        return "record-data-id";
-    }
-
     /** True if the log can hold the data id and lacks it. */
     public boolean isNeeded(MetadataImage image) {
         return !dataId.isEmpty()

@@ -17,11 +17,6 @@ import java.util.List;
  * @param workload from its registration
  */
 public record RecordWorkload(int id, long epoch, BrokerWorkload workload) implements Command<Boolean> {
-    @Override
-    public String name() {
-        return "record-workload";
-    }
-
     /** True if the log can hold the workload and lacks it. */
     public boolean isNeeded(MetadataImage image) {
         return Feature.HANDLED_RESOURCES.isIn(image.formatLevel())

@@ -76,11 +76,6 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
         this(broker, oldHasSession, List.of(), Parking.DEFAULTS);
     }
 
-    @Override
-    public String name() {
-        return "register-broker";
-    }
-
     /**
      * The epoch of this very process if {@code image} has registered it.
      *

@@ -31,11 +31,6 @@ public record SetFence(SetBrokerFenceRequest request) implements AdminCommand<Ch
     public static final int MAX_REASON_CHARS = 500;
 
     @Override
-    public String name() {
-        return "set-fence";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.named(image, request.getId());
         return request.getFenced()

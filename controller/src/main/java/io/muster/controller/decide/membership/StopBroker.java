@@ -27,11 +27,6 @@ import java.util.List;
  */
 public record StopBroker(int id, long epoch) implements Command<Boolean> {
     @Override
-    public String name() {
-        return "stop-broker";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.current(image, id, epoch);
         if (broker.isFencing()) {

@@ -25,11 +25,6 @@ import java.util.List;
  */
 public record UnfenceBroker(int id, long epoch, String reason) implements Command<Boolean> {
     @Override
-    public String name() {
-        return "unfence-broker";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.current(image, id, epoch);
         boolean held = broker.isFencedByOperator()

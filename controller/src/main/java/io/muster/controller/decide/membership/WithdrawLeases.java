@@ -46,11 +46,6 @@ public record WithdrawLeases(List<Change> changes) implements Command<Boolean> {
     }
 
     @Override
-    public String name() {
-        return "withdraw-leases";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         List<Record> records = new ArrayList<>();
         Map<Reason, List<Integer>> byReason = new EnumMap<>(Reason.class);

@@ -15,11 +15,6 @@ import io.muster.metadata.image.MetadataImage;
  */
 public record AdvanceOperations() implements Command<Integer> {
     @Override
-    public String name() {
-        return "advance-operations";
-    }
-
-    @Override
     public boolean canWait() {
         return true;
     }

@@ -24,11 +24,6 @@ import java.util.List;
  */
 public record ChangeOperation(ChangeOperationRequest request) implements AdminCommand<OperationReply> {
     @Override
-    public String name() {
-        return "change-operation";
-    }
-
-    @Override
     public Decision<OperationReply> decide(MetadataImage image, DecisionContext context) {
         long id = request.getId();
         OperationRecord old = image.operations()

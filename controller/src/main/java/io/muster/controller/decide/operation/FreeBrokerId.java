@@ -21,11 +21,6 @@ import java.util.List;
  */
 public record FreeBrokerId(FreeBrokerIdRequest request) implements AdminCommand<ChangeReply> {
     @Override
-    public String name() {
-        return "free-broker-id";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         int id = request.getId();
         RemovedBroker removed = image.removedBroker(id)

@@ -21,11 +21,6 @@ import java.util.List;
  */
 public record SetCordon(SetBrokerCordonRequest request) implements AdminCommand<ChangeReply> {
     @Override
-    public String name() {
-        return "set-cordon";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.named(image, request.getId());
         boolean cordoned = request.getCordoned();

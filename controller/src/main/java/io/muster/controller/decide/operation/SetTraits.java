@@ -27,11 +27,6 @@ import java.util.TreeMap;
  */
 public record SetTraits(SetBrokerTraitsRequest request) implements AdminCommand<ChangeReply> {
     @Override
-    public String name() {
-        return "set-traits";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.named(image, request.getTraits().getBrokerId());
         BrokerTraitsRecord wanted = request.getTraits();

@@ -75,11 +75,6 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
     }
 
     @Override
-    public String name() {
-        return "start-operation";
-    }
-
-    @Override
     public Decision<OperationReply> decide(MetadataImage image, DecisionContext context) {
         List<Integer> ids =
                 request.getBrokersList().stream().distinct().sorted().toList();

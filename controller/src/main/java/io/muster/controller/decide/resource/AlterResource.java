@@ -31,11 +31,6 @@ public record AlterResource(AlterResourceRequest request) implements AdminComman
     }
 
     @Override
-    public String name() {
-        return "alter-resource";
-    }
-
-    @Override
     public Decision<CreateResourceReply> decide(MetadataImage image, DecisionContext context) {
         Resource old = ResourceChecks.alterable(image, request.getName());
         if (!new SetPolicy(request).isEmpty()) {

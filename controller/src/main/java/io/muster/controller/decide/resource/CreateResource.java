@@ -41,11 +41,6 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
     public static final int MAX_PARTITIONS = 1_000_000;
 
     @Override
-    public String name() {
-        return "create-resource";
-    }
-
-    @Override
     public Decision<CreateResourceReply> decide(MetadataImage image, DecisionContext context) {
         KnownResources.checkName(request.getName());
         ResourceChecks.checkTags(request.getName(), request.getRequiredTagsMap());

@@ -21,11 +21,6 @@ import java.util.List;
  */
 public record DeleteResource(DeleteResourceRequest request) implements AdminCommand<ChangeReply> {
     @Override
-    public String name() {
-        return "delete-resource";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         Resource resource = KnownResources.resource(image, request.getName());
         List<Resource> followers = AffinityChecks.followers(image, resource.id());

@@ -35,11 +35,6 @@ public record GrowResource(long id, ResourceSizeRecord plan, long decidedAt) imp
     }
 
     @Override
-    public String name() {
-        return "grow-resource";
-    }
-
-    @Override
     public Decision<CreateResourceReply> decide(MetadataImage image, DecisionContext context) {
         Resource resource = image.resource(id)
                 .filter(found -> !found.isShrinking())

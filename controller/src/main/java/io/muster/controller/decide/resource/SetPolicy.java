@@ -37,11 +37,6 @@ import java.util.stream.Collectors;
  * @param request what is wanted
  */
 public record SetPolicy(AlterResourceRequest request) implements AdminCommand<CreateResourceReply> {
-    @Override
-    public String name() {
-        return "set-policy";
-    }
-
     /** True if the request names nothing that belongs to the policy. */
     boolean isEmpty() {
         return !request.hasReplicas()

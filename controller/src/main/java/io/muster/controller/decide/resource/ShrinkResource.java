@@ -32,11 +32,6 @@ public record ShrinkResource(long id, int whole, long since) implements Command<
     }
 
     @Override
-    public String name() {
-        return "shrink-resource";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         Resource resource = image.resource(id).orElse(null);
         if (resource == null) {

@@ -24,11 +24,6 @@ import java.util.List;
  */
 public record ReleasePartition(ReleasePartitionRequest request) implements AdminCommand<ChangeReply> {
     @Override
-    public String name() {
-        return "release-partition";
-    }
-
-    @Override
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         PartitionState state = KnownResources.partition(image, request.getResource(), request.getPartition());
         String what = state.name();

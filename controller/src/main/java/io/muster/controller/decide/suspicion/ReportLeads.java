@@ -33,11 +33,6 @@ public record ReportLeads(int id, long epoch, List<LeadReport> failed, List<Lead
     }
 
     @Override
-    public String name() {
-        return "report-leads";
-    }
-
-    @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         KnownBrokers.current(image, id, epoch);
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
