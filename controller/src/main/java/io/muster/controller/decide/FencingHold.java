@@ -55,7 +55,7 @@ public record FencingHold(String extent, Set<Integer> failing, Set<Integer> sile
         Count cluster = new Count();
         Map<String, Count> racks = new TreeMap<>();
         for (Broker broker : image.brokers()) {
-            boolean isOut = broker.isFenced() || broker.isFencing();
+            boolean isOut = !broker.isLive();
             boolean isLost = failing.contains(broker.id())
                     || (isOut && broker.losses().count() > 0 && broker.losses().lastMs() >= unstableSinceMs);
             if (isLost || !isOut) {

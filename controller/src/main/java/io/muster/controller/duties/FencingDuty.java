@@ -49,11 +49,7 @@ final class FencingDuty {
 
     void load(MetadataImage image) {
         halfFenced.clear();
-        for (Broker broker : image.brokers()) {
-            if (broker.isFencing()) {
-                halfFenced.add(broker.id());
-            }
-        }
+        image.brokerStream().filter(Broker::isFencing).forEach(broker -> halfFenced.add(broker.id()));
     }
 
     void follow(ImageDelta delta) {

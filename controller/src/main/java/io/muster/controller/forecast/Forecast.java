@@ -166,9 +166,9 @@ public final class Forecast {
     }
 
     private static List<Broker> inRack(MetadataImage image, String rack) {
-        List<Broker> brokers = new ArrayList<>();
-        image.brokers().forEach(brokers::add);
-        brokers.removeIf(broker -> !broker.rack().equals(rack));
+        List<Broker> brokers = image.brokerStream()
+                .filter(broker -> broker.rack().equals(rack))
+                .toList();
         if (brokers.isEmpty()) {
             throw new MusterException(ErrorCode.NOT_FOUND, "No broker is in rack '" + rack + "'.");
         }
@@ -253,10 +253,7 @@ public final class Forecast {
     }
 
     private int nextId() {
-        int next = 1;
-        for (Broker broker : cluster.image().brokers()) {
-            next = Math.max(next, broker.id() + 1);
-        }
+        int next = cluster.image().brokerStream().mapToInt(Broker::id).max().orElse(0) + 1;
         while (before.removedBroker(next).isPresent()) {
             next++;
         }

@@ -76,17 +76,13 @@ final class ReplayedBatches {
         } else if (old == null || old.epoch() != now.epoch()) {
             register(old, now, before, clockMs);
         } else {
-            if (mayOwn(old) && !mayOwn(now)) {
+            if (old.isLive() && !now.isLive()) {
                 fence(old, now, applied);
             } else if (old.isFenced() && now.isUnfenced()) {
                 unfence(old, before, clockMs);
             }
             supposed.follow(old, now);
         }
-    }
-
-    private static boolean mayOwn(Broker broker) {
-        return !broker.isFenced() && !broker.isFencing();
     }
 
     private void fence(Broker old, Broker now, Applied applied) {

@@ -74,7 +74,9 @@ final class SettingNotes {
         List<String> notes = new ArrayList<>();
         for (SettingChange setting : settings) {
             String why = REASONS.get(setting.getKey());
-            if (why == null && AFTER_A_LOSS.contains(setting.getKey()) && !isAnyFenced(after)) {
+            if (why == null
+                    && AFTER_A_LOSS.contains(setting.getKey())
+                    && after.brokerStream().noneMatch(Broker::isFenced)) {
                 why = "no broker is down or assumed lost";
             }
             if (why != null) {
@@ -82,14 +84,5 @@ final class SettingNotes {
             }
         }
         return notes;
-    }
-
-    private static boolean isAnyFenced(MetadataImage image) {
-        for (Broker broker : image.brokers()) {
-            if (broker.isFenced()) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -82,7 +82,7 @@ final class BrokerTracks {
             // gave leases under, which the log shows; this controller's own may be shorter. A live broker need not
             // catch up first: no leased partition was taken from it
             // under an unbroken lease, and it uses a new lease only with a current image.
-            boolean isLive = !broker.isFenced() && !broker.isFencing();
+            boolean isLive = broker.isLive();
             BrokerTrack track = new BrokerTrack(broker, nowNs, inheritedLeasesOverNs, isLive ? 0 : image.nextOffset());
             byId.put(broker.id(), track);
             if (track.isLive()) {

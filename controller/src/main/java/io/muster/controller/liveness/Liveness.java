@@ -302,7 +302,7 @@ public final class Liveness {
         if (tracks.isLeading()) {
             for (Broker broker : image.brokers()) {
                 BrokerTrack track = tracks.track(broker.id(), broker.epoch());
-                if (!broker.isFenced() && !broker.isFencing() && (track == null || !track.isLive())) {
+                if (broker.isLive() && (track == null || !track.isLive())) {
                     missing.add(broker.id());
                 }
             }

@@ -15,7 +15,6 @@ import io.muster.log.v1.CauseKind;
 import io.muster.logging.FlightRecording;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.broker.Broker;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -163,7 +162,13 @@ public final class ControllerMetrics implements ControllerEvents {
         for (BrokerState state :
                 new BrokerState[] {BrokerState.FENCED, BrokerState.UNFENCED, BrokerState.STOPPING, BrokerState.FENCING
                 }) {
-            Gauge.builder("muster.brokers", controller, u -> brokers(u.image(), state))
+            Gauge.builder(
+                            "muster.brokers",
+                            controller,
+                            u -> u.image()
+                                    .brokerStream()
+                                    .filter(broker -> broker.state() == state)
+                                    .count())
                     .tag("state", lower(state))
                     .description("Registered brokers by state")
                     .register(registry);
@@ -238,16 +243,6 @@ public final class ControllerMetrics implements ControllerEvents {
         FunctionCounter.builder(name, controller, value)
                 .description(description)
                 .register(registry);
-    }
-
-    private static int brokers(MetadataImage image, BrokerState state) {
-        int count = 0;
-        for (Broker broker : image.brokers()) {
-            if (broker.state() == state) {
-                count++;
-            }
-        }
-        return count;
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.muster.controller.observed;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Affinity;
@@ -83,7 +82,7 @@ final class FirstLeadRetries {
 
     /** Any other move would copy data, or break an affinity or a pin, so it is left to balance. */
     private static boolean mayMove(MetadataImage image, PartitionState state) {
-        return state.resource().stateKind() != StateKind.STATE_DURABLE
+        return !state.resource().isDurable()
                 && state.resource().affinity().equals(Affinity.FREE)
                 && !image.sets().isPinned(state.slot());
     }

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -142,9 +141,7 @@ public final class Observation implements Evidence {
     }
 
     public int brokersUp() {
-        return (int) StreamSupport.stream(image.brokers().spliterator(), false)
-                .filter(this::isUp)
-                .count();
+        return (int) image.brokerStream().filter(this::isUp).count();
     }
 
     /** See {@link DepartedBrokers}. */
@@ -153,9 +150,7 @@ public final class Observation implements Evidence {
     }
 
     public int brokersDeparted() {
-        return (int) StreamSupport.stream(image.brokers().spliterator(), false)
-                .filter(this::hasDeparted)
-                .count();
+        return (int) image.brokerStream().filter(this::hasDeparted).count();
     }
 
     public Service service(PartitionState partition) {

@@ -1,6 +1,5 @@
 package io.muster.controller.observed;
 
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.BrokerVitals;
 import io.muster.rpc.v1.ReplicaStatus.State;
@@ -70,7 +69,7 @@ record ObservedBroker(
     }
 
     boolean deniesCopy(PartitionState partition) {
-        return (hasLostData() && partition.resource().stateKind() == StateKind.STATE_DURABLE)
+        return (hasLostData() && partition.resource().isDurable())
                 || conditionsOf(partition).lacksCopy(partition.partition());
     }
 }

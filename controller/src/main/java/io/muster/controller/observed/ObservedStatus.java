@@ -189,7 +189,7 @@ public final class ObservedStatus {
         return new ObservedBroker(
                 id,
                 report,
-                registered == null || registered.isFenced() || registered.isFencing(),
+                registered == null || !registered.isLive(),
                 hasReported && !isSilent,
                 isSilent,
                 life.hasSession(),

@@ -7,7 +7,6 @@ import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.RecentFailures.Stall;
 import io.muster.controller.placement.ReplicaId;
-import io.muster.log.v1.StateKind;
 import io.muster.logging.SafeLogger;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -182,7 +181,7 @@ final class StalledReplicas {
     /** Returns false if the replica's broker is down, or it has no serving leader to copy from. */
     private boolean observe(
             Observation observation, PartitionState partition, int broker, WatchedReplica replica, long nowNs) {
-        boolean needsLeader = !replica.isTarget || partition.resource().stateKind() == StateKind.STATE_DURABLE;
+        boolean needsLeader = !replica.isTarget || partition.resource().isDurable();
         boolean canAdvance =
                 observation.image().broker(broker).filter(observation::isUp).isPresent()
                         && (!needsLeader || observation.service(partition) == Service.SERVED);

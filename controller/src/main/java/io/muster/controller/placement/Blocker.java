@@ -1,9 +1,9 @@
 package io.muster.controller.placement;
 
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
+import io.muster.metadata.image.broker.Broker;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
@@ -23,7 +23,7 @@ public enum Blocker {
 
     /** Of a partition of {@code image}, or of its state in a decision against that image. */
     public static Blocker of(MetadataImage image, PartitionState state) {
-        if (state.leader() != PartitionState.NONE || state.resource().stateKind() != StateKind.STATE_DURABLE) {
+        if (state.leader() != PartitionState.NONE || !state.resource().isDurable()) {
             return NONE;
         }
         if (Generation.isUnconfirmed(state, image.nextOffset())) {
@@ -59,9 +59,7 @@ public enum Blocker {
 
     /** False if the broker is fenced, or is being fenced. */
     public static boolean runs(MetadataImage image, int id) {
-        return image.broker(id)
-                .filter(broker -> !broker.isFenced() && !broker.isFencing())
-                .isPresent();
+        return image.broker(id).filter(Broker::isLive).isPresent();
     }
 
     /**

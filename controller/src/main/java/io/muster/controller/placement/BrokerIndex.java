@@ -2,7 +2,6 @@ package io.muster.controller.placement;
 
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.BrokerWork;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -265,7 +264,7 @@ public final class BrokerIndex {
     /** True if a durable partition's leader cannot have its data, and another replica may. A move would replace that one with an empty copy. */
     public boolean hasLeaderWithoutData(PartitionState state) {
         return handlers.isAnyRestricted()
-                && state.resource().stateKind() == StateKind.STATE_DURABLE
+                && state.resource().isDurable()
                 && state.leader() != PartitionState.NONE
                 && !handlesById(state.leader(), state.resource())
                 && IntStream.of(state.replicas())
@@ -372,7 +371,7 @@ public final class BrokerIndex {
 
     /** True if a move to {@code wanted} puts more replicas into one rack than any rack has now. */
     public boolean crowdsRack(PartitionState state, List<Integer> wanted) {
-        List<Integer> held = IntStream.of(state.replicas()).boxed().toList();
+        List<Integer> held = state.replicaList();
         return wanted.stream().anyMatch(id -> held.stream().allMatch(own -> inRack(id, wanted) > inRack(own, held)));
     }
 

@@ -2,7 +2,6 @@ package io.muster.controller.placement;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Affinity;
@@ -141,7 +140,7 @@ public final class Colocation {
         }
         // Stateless work runs where the anchor is led. Data is not copied for a leader that is not the preferred one.
         int leader = leader(anchor);
-        if (resource.stateKind() != StateKind.STATE_DURABLE
+        if (!resource.isDurable()
                 && !chosen.contains(leader)
                 && Arrays.stream(staying).anyMatch(id -> id == leader && isUsable.test(id))) {
             chosen.set(wanted - 1, leader);

@@ -2,7 +2,6 @@ package io.muster.controller.placement;
 
 import static io.muster.metadata.image.PartitionState.NONE;
 
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.Arrays;
@@ -53,7 +52,7 @@ public final class Elections {
 
     private int best(Election.Candidates candidates, PartitionState state, int except) {
         int all = -1 >>> (32 - state.replicaCount());
-        int stateless = isDurable(state) ? 0 : all;
+        int stateless = state.resource().isDurable() ? 0 : all;
         Question lead = Question.LEAD;
         Question lastResort = Question.LEAD_AS_LAST_RESORT;
         return switch (candidates) {
@@ -64,8 +63,8 @@ public final class Elections {
             case ELIGIBLE_LAST_RESORT -> best(state, state.eligibleMask(), except, lastResort);
             case STATELESS -> best(state, stateless, except, lead);
             case STATELESS_LAST_RESORT -> best(state, stateless, except, lastResort);
-            case STATELESS_NEW_HOST -> isDurable(state) ? NONE : newHost(state, except);
-            case ADOPTER -> isDurable(state) || !mayAdopt.getAsBoolean() ? NONE : newHost(state, except);
+            case STATELESS_NEW_HOST -> state.resource().isDurable() ? NONE : newHost(state, except);
+            case ADOPTER -> state.resource().isDurable() || !mayAdopt.getAsBoolean() ? NONE : newHost(state, except);
             case STALE -> best(state, all & ~state.addingMask(), except, lead);
             case STALE_LAST_RESORT -> best(state, all & ~state.addingMask(), except, lastResort);
             case PARTIAL -> best(state, state.addingMask(), except, lead);
@@ -157,18 +156,14 @@ public final class Elections {
         }
         return state.hasReplica(target)
                 ? state.isReady(target)
-                : !isDurable(state)
+                : !state.resource().isDurable()
                         && (isExclusive(state) || best(Election.Candidates.STATELESS, state, former) == NONE)
                         && brokers.mayHost(brokers.indexOf(target), state.resource());
     }
 
-    private static boolean isDurable(PartitionState state) {
-        return state.resource().stateKind() == StateKind.STATE_DURABLE;
-    }
-
     /** True if the partition has one owner, no standby and no state. */
     public static boolean isExclusive(PartitionState state) {
-        return state.resource().replicationFactor() == 1 && !isDurable(state);
+        return state.resource().replicationFactor() == 1 && !state.resource().isDurable();
     }
 
     /**
@@ -247,7 +242,7 @@ public final class Elections {
      */
     public int incomingHost(PartitionState state) {
         int leader = state.leader();
-        if (isDurable(state) || !brokers.versions().isLeavingForGood(brokers.indexOf(leader))) {
+        if (state.resource().isDurable() || !brokers.versions().isLeavingForGood(brokers.indexOf(leader))) {
             return NONE;
         }
         return newHost(
@@ -261,7 +256,7 @@ public final class Elections {
     /** True if the leader waits for an incoming broker that is preparing to take its place. */
     public boolean awaitsIncomingHost(PartitionState state) {
         int leader = state.leader();
-        return !isDurable(state)
+        return !state.resource().isDurable()
                 && brokers.versions().isLeavingForGood(brokers.indexOf(leader))
                 && state.isRemoving(leader)
                 && Arrays.stream(state.brokersIn(state.addingMask() & ~state.readyMask()))

@@ -1,6 +1,5 @@
 package io.muster.controller.placement;
 
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.Arrays;
@@ -93,7 +92,7 @@ public final class MoveBudget {
     private static boolean isIdle(PartitionState state) {
         return state.leader() == PartitionState.NONE
                 && !state.isHandingOver()
-                && state.resource().stateKind() == StateKind.STATE_DURABLE;
+                && state.resource().isDurable();
     }
 
     /** False if no move of this partition may begin, however much room there is. */

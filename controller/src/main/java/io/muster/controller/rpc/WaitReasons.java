@@ -5,10 +5,8 @@ import io.muster.controller.placement.BrokerStanding;
 import io.muster.controller.placement.Handlers;
 import io.muster.controller.placement.PlacementRules;
 import io.muster.controller.placement.Question;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
-import io.muster.metadata.image.broker.Broker;
 import io.muster.rpc.v1.PartitionInfo;
 import io.muster.rpc.v1.WaitsFor;
 import java.util.Arrays;
@@ -27,7 +25,7 @@ final class WaitReasons {
             info.setWaitsFor(WaitsFor.RESUMPTION);
         } else if (image.isParked(state.slot())) {
             info.setWaitsFor(WaitsFor.RELEASE_BY_OPERATOR);
-        } else if (state.resource().stateKind() == StateKind.STATE_DURABLE) {
+        } else if (state.resource().isDurable()) {
             boolean hasReadyReplica = state.readyCount() > 0;
             WaitsFor withoutReady =
                     Blocker.of(image, state) == Blocker.NONE ? WaitsFor.READY_REPORT : WaitsFor.UNCLEAN_ELECTION;
@@ -46,13 +44,9 @@ final class WaitReasons {
 
     private static boolean anyBrokerMayHost(MetadataImage image, PartitionState state) {
         Handlers handlers = new Handlers(image);
-        for (Broker broker : image.brokers()) {
-            BrokerStanding standing = BrokerStanding.of(image, handlers, broker, state.resource());
-            if (PlacementRules.STANDARD.allow(Question.RECEIVE, standing)
-                    && PlacementRules.STANDARD.allow(Question.LEAD, standing)) {
-                return true;
-            }
-        }
-        return false;
+        return image.brokerStream()
+                .map(broker -> BrokerStanding.of(image, handlers, broker, state.resource()))
+                .anyMatch(standing -> PlacementRules.STANDARD.allow(Question.RECEIVE, standing)
+                        && PlacementRules.STANDARD.allow(Question.LEAD, standing));
     }
 }

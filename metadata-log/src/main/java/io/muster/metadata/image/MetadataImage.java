@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.organicdesign.fp.collections.PersistentHashMap;
 import org.organicdesign.fp.collections.PersistentTreeMap;
 import org.roaringbitmap.RoaringBitmap;
@@ -242,6 +243,11 @@ public final class MetadataImage {
     /** All registered brokers, fenced ones too, in order of id. */
     public Iterable<Broker> brokers() {
         return brokers.values();
+    }
+
+    /** The {@link #brokers}, as a stream. */
+    public Stream<Broker> brokerStream() {
+        return StreamSupport.stream(brokers().spliterator(), false);
     }
 
     /** The largest id of a registered broker; 0 without any. */

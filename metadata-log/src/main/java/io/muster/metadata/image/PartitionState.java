@@ -3,6 +3,7 @@ package io.muster.metadata.image;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /**
@@ -165,6 +166,11 @@ public sealed class PartitionState {
             }
         }
         return NONE;
+    }
+
+    /** The {@link #replicas}, as a list. */
+    public List<Integer> replicaList() {
+        return Arrays.stream(replicas()).boxed().toList();
     }
 
     public boolean hasReplica(int broker) {

@@ -22,7 +22,6 @@ import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.PinRecord;
 import io.muster.log.v1.Record;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Suspect;
@@ -248,7 +247,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
 
     /** The replica that makes room for {@code broker} without crowding a rack; a standby if possible. */
     private Optional<Integer> retrySource(PartitionState state, int broker) {
-        List<Integer> held = IntStream.of(state.replicas()).boxed().toList();
+        List<Integer> held = state.replicaList();
         return held.stream()
                 .filter(source -> !brokers.crowdsRack(
                         state,
@@ -342,7 +341,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
         RecentFailures failures = brokers.recentFailures();
         return failures.leads().entrySet().stream()
                 .anyMatch(failed -> image.isUsed(failed.getKey())
-                        && image.partitionAt(failed.getKey()).resource().stateKind() != StateKind.STATE_DURABLE
+                        && !image.partitionAt(failed.getKey()).resource().isDurable()
                         && failed.getValue().brokers().stream().anyMatch(failures::avoids));
     }
 
@@ -354,8 +353,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
     }
 
     private boolean isLostDurableReplica(PartitionState state, int id) {
-        return state.resource().stateKind() == StateKind.STATE_DURABLE
-                && !(Blocker.runs(image, id) && state.isReady(id));
+        return state.resource().isDurable() && !(Blocker.runs(image, id) && state.isReady(id));
     }
 
     int size() {

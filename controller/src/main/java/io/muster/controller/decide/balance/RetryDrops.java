@@ -7,7 +7,6 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.log.v1.CauseKind;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.PrimitiveIterator;
@@ -28,7 +27,7 @@ public record RetryDrops() implements Command<Boolean> {
         PrimitiveIterator.OfInt slots = image.sets().unsettled();
         while (slots.hasNext() && !transitions.isFull()) {
             PartitionState state = transitions.now(slots.nextInt());
-            if (state.resource().stateKind() == StateKind.STATE_DURABLE) {
+            if (state.resource().isDurable()) {
                 transitions.moves().settle(state);
             }
         }

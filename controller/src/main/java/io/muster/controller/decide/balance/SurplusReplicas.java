@@ -6,7 +6,6 @@ import io.muster.controller.placement.BrokerIndex;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +77,7 @@ final class SurplusReplicas {
         if (isConfirmed != transitions.evidence().confirmsCopy(state, other)) {
             return !isConfirmed;
         }
-        List<Integer> ids = Arrays.stream(state.replicas()).boxed().toList();
+        List<Integer> ids = state.replicaList();
         int crowding = Long.compare(brokers.inRack(id, ids), brokers.inRack(other, ids));
         if (crowding != 0) {
             return crowding > 0;

@@ -5,7 +5,6 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import io.muster.controller.decide.handover.PartitionTransitions;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Election;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -51,7 +50,7 @@ final class UnhandledReplicas {
                 || brokers.handlers().handles(broker, state.resource())) {
             return;
         }
-        boolean isDurable = state.resource().stateKind() == StateKind.STATE_DURABLE;
+        boolean isDurable = state.resource().isDurable();
         if (state.leader() == id) {
             int next = transitions.elections().elect(Election.CLEAN, state, id);
             if (next != NONE || !isDurable) {

@@ -49,14 +49,10 @@ public record TickClock(Balance balance, Flapping flapping) implements Command<B
         if (endsLater || nowMs < image.fencingLiftedUntilMs() || balance.nextDueMs(image, nowMs) != Long.MAX_VALUE) {
             return true;
         }
-        if (Rollout.of(image).isActive()) {
-            return true; // it stalls by the clock in the log
-        }
-        for (Broker broker : image.brokers()) {
-            if (broker.losses().isWaiting(nowMs) || flapping.counts(broker.losses(), nowMs)) {
-                return true;
-            }
-        }
-        return false;
+        // A rollout stalls by the clock in the log.
+        return Rollout.of(image).isActive()
+                || image.brokerStream()
+                        .map(Broker::losses)
+                        .anyMatch(losses -> losses.isWaiting(nowMs) || flapping.counts(losses, nowMs));
     }
 }

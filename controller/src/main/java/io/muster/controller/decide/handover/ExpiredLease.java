@@ -40,6 +40,6 @@ public record ExpiredLease(int broker, long epoch, boolean isWithheld, OptionalL
                     && withdrawal.isPresent()
                     && withdrawal.equals(image.leases().withdrawal(now));
         }
-        return now.epoch() == epoch && (isWithheld || now.isFenced() || now.isFencing());
+        return now.epoch() == epoch && (isWithheld || !now.isLive());
     }
 }

@@ -6,7 +6,6 @@ import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.Election;
 import io.muster.controller.placement.Elections;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
@@ -147,7 +146,7 @@ public final class Grants {
         int next = elections.elect(Election.CLEAN, s, NONE);
         if (next == NONE && (unreadyToo || noReplicaMayLead(s))) {
             // A partition that was never led has no data to lose.
-            boolean isEmpty = s.leaderEpoch() == 0 && s.resource().stateKind() == StateKind.STATE_DURABLE;
+            boolean isEmpty = s.leaderEpoch() == 0 && s.resource().isDurable();
             next = elections.elect(isEmpty ? Election.DATA_LOSS : Election.STATELESS, s, NONE);
         }
         if (next == NONE && blocker != Blocker.NONE && transitions.lostCopies().recover(s)) {
@@ -188,7 +187,7 @@ public final class Grants {
     boolean awaitsAdoption(PartitionState s) {
         return s.leader() == NONE
                 && !s.isHandingOver()
-                && s.resource().stateKind() != StateKind.STATE_DURABLE
+                && !s.resource().isDurable()
                 && !s.resource().isShrinking()
                 && !isParked(s)
                 && noReplicaMayLead(s)
@@ -217,7 +216,7 @@ public final class Grants {
     }
 
     PartitionEdit give(PartitionState s, PartitionEdit edit, int next) {
-        if (s.resource().stateKind() == StateKind.STATE_DURABLE && !s.isComplete(next)) {
+        if (s.resource().isDurable() && !s.isComplete(next)) {
             if (s.leaderEpoch() > 0) { // otherwise nothing was written
                 tally.unclean(s);
             }

@@ -3,7 +3,6 @@ package io.muster.controller.decide.handover;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.placement.Blocker;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.DataIds;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -110,7 +109,7 @@ record LastComplete(List<Integer> intact, List<Integer> unflushed) {
     private static boolean applies(MetadataImage image, PartitionState state) {
         return state.leader() == NONE
                 && state.leaderEpoch() > 0
-                && state.resource().stateKind() == StateKind.STATE_DURABLE
+                && state.resource().isDurable()
                 && Blocker.of(image, state) != Blocker.UNCONFIRMED;
     }
 }

@@ -5,7 +5,6 @@ import static io.muster.metadata.image.PartitionState.NONE;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.Handlers;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
@@ -21,7 +20,7 @@ final class LastCopy {
 
     /** Returns {@code after}, without the parts of the change that would forget the last complete copy or leave too few confirmed ones. */
     static PartitionState protect(MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
-        if (before.resource().stateKind() != StateKind.STATE_DURABLE) {
+        if (!before.resource().isDurable()) {
             return after;
         }
         if (Blocker.of(image, before) == Blocker.UNCONFIRMED
@@ -54,7 +53,7 @@ final class LastCopy {
 
     /** True if {@code after} has enough confirmed copies to do without the replicas that only {@code before} has. */
     static boolean allowsDrops(MetadataImage image, Evidence evidence, PartitionState before, PartitionState after) {
-        if (before.resource().stateKind() != StateKind.STATE_DURABLE || before.leaderEpoch() == 0) {
+        if (!before.resource().isDurable() || before.leaderEpoch() == 0) {
             return true;
         }
         int needed = 0;

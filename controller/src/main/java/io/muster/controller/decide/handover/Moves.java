@@ -6,7 +6,6 @@ import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.FinalReplicas;
 import io.muster.controller.placement.MoveBudget;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionEdit;
 import io.muster.metadata.image.PartitionState;
@@ -75,8 +74,7 @@ public final class Moves {
 
     /** Starts the move to the {@code wanted} brokers, preferred first. Each source stands where its destination is wanted. */
     void startUnlimited(PartitionState state, List<Integer> wanted) {
-        Deque<Integer> sources =
-                new ArrayDeque<>(Arrays.stream(state.replicas()).boxed().toList());
+        Deque<Integer> sources = new ArrayDeque<>(state.replicaList());
         sources.removeAll(wanted);
         List<Integer> order = new ArrayList<>();
         for (int id : wanted) {
@@ -227,7 +225,7 @@ public final class Moves {
 
     /** A partial copy of durable data is kept for the replacement delay, unless an operator has fenced its broker. */
     private boolean isExpectedBack(PartitionState s, int id) {
-        return s.resource().stateKind() == StateKind.STATE_DURABLE
+        return s.resource().isDurable()
                 && !brokers.isLost(s, id)
                 && !brokers.broker(brokers.indexOf(id)).isFencedByOperator();
     }

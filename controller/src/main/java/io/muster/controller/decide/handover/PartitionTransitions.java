@@ -15,7 +15,6 @@ import io.muster.controller.placement.Neighbours;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.PassedOverRecord;
 import io.muster.log.v1.Record;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionChanges;
 import io.muster.metadata.image.PartitionEdit;
@@ -164,7 +163,7 @@ public final class PartitionTransitions {
     private PartitionState withoutUnhandledCopies(PartitionState before, PartitionState after) {
         int writer = after.leader() == NONE ? before.leader() : after.leader();
         if (!brokers.handlers().isAnyRestricted()
-                || after.resource().stateKind() != StateKind.STATE_DURABLE
+                || !after.resource().isDurable()
                 || writer == NONE
                 || !brokers.handlesById(writer, after.resource())) {
             return after;

@@ -45,7 +45,7 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
                     : OperatorDecision.nothing(what + " is not pinned");
         }
         Blocker blocker = Blocker.of(image, state);
-        if (blocker != Blocker.UNCONFIRMED && isPinned && wanted.equals(ids(state.replicas()))) {
+        if (blocker != Blocker.UNCONFIRMED && isPinned && wanted.equals(state.replicaList())) {
             return OperatorDecision.nothing(what + " is already pinned to these brokers");
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
@@ -123,7 +123,7 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
                     "it would have too many replicas during the move; change a few brokers at a time");
         }
         boolean leavesHolder =
-                ids(state.replicas()).stream().anyMatch(id -> !wanted.contains(id) && state.mayOnlyBeOn(id));
+                state.replicaList().stream().anyMatch(id -> !wanted.contains(id) && state.mayOnlyBeOn(id));
         if (leavesHolder && blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED) {
             throw refused(ErrorCode.FAILED_PRECONDITION, what, blocker.explain(state));
         }
@@ -139,10 +139,6 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
                         transitions.brokers().objection(Question.RECEIVE, index, state.resource()));
             }
         }
-    }
-
-    private static List<Integer> ids(int[] brokers) {
-        return java.util.Arrays.stream(brokers).boxed().toList();
     }
 
     private static Record pin(PartitionState state, List<Integer> brokers) {

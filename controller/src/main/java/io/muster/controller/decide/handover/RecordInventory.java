@@ -10,7 +10,6 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Inventory;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceCopies;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
@@ -89,7 +88,7 @@ public record RecordInventory(int id, long epoch, List<ResourceCopies> stored, b
     /** An application may declare caches as stored. */
     private static boolean isStateless(MetadataImage image, ResourceCopies copies) {
         return image.resource(copies.getResource())
-                .filter(resource -> resource.stateKind() != StateKind.STATE_DURABLE)
+                .filter(resource -> !resource.isDurable())
                 .isPresent();
     }
 

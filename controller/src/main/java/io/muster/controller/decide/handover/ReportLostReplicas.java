@@ -8,7 +8,6 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.Sentences;
 import io.muster.log.v1.CauseKind;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.rpc.v1.LostReplica;
@@ -41,7 +40,7 @@ public record ReportLostReplicas(int id, long epoch, List<LostReplica> lost) imp
         for (; done < lost.size() && !transitions.isFull(); done++) {
             LostReplica report = lost.get(done);
             PartitionState state = transitions.partition(report.getResourceId(), report.getPartition());
-            if (state != null && state.hasReplica(id) && state.resource().stateKind() == StateKind.STATE_DURABLE) {
+            if (state != null && state.hasReplica(id) && state.resource().isDurable()) {
                 forget(transitions, state);
                 names.add(state.name() + " (" + OneLine.of(report.getReason(), REASON_CHARS_MAX) + ")");
             }

@@ -10,7 +10,6 @@ import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.Blocker;
 import io.muster.log.v1.Cause;
 import io.muster.log.v1.CauseKind;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -46,7 +45,7 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.current(image, id, epoch);
-        if (broker.isFenced() || broker.isFencing()) {
+        if (!broker.isLive()) {
             return Decision.nothing(false);
         }
         PartitionTransitions transitions = new PartitionTransitions(image, context);
@@ -77,7 +76,7 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
         if (state.leader() != id) {
             return state.isReady(id);
         }
-        if (state.resource().stateKind() != StateKind.STATE_DURABLE) {
+        if (!state.resource().isDurable()) {
             return transitions.elections().mayRetryElsewhere(state);
         }
         return Integer.bitCount(state.readyMask() | state.eligibleMask()) > 1
@@ -91,7 +90,7 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
                 .filter(ref -> !ref.hasAppliedOffset()
                         || ref.getAppliedOffset() >= validFrom
                         || image.resource(ref.getResourceId())
-                                .filter(resource -> resource.stateKind() == StateKind.STATE_DURABLE)
+                                .filter(Resource::isDurable)
                                 .isEmpty())
                 .toList();
     }
@@ -142,7 +141,7 @@ public record ReportReady(int id, long epoch, List<PartitionRefs> ready, List<Pa
         if (state.resource().isReplicated() && state.leaderEpoch() > 0) {
             return false; // only its leader knows
         }
-        return state.resource().stateKind() != StateKind.STATE_DURABLE
+        return !state.resource().isDurable()
                 || (preparedAt == state.leaderEpoch() && Blocker.of(image, state) == Blocker.NONE);
     }
 }

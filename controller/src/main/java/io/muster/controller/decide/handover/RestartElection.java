@@ -10,7 +10,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 
 /**
  * Decides which replica may lead without consent after the {@link LastComplete} ones have restarted. Only an unclean stop explains a shorter
@@ -35,8 +34,8 @@ final class RestartElection {
         this.image = image;
         this.reports = context.copies();
         this.clockMs = context.clockMs();
-        this.isAnyBrokerDown = !StreamSupport.stream(image.brokers().spliterator(), false)
-                .allMatch(broker -> context.evidence().isResponding(broker.id()));
+        this.isAnyBrokerDown =
+                !image.brokerStream().allMatch(broker -> context.evidence().isResponding(broker.id()));
     }
 
     Winners of(PartitionState state, LastComplete last) {

@@ -2,7 +2,6 @@ package io.muster.controller.decide.handover;
 
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import java.util.HashMap;
@@ -96,7 +95,7 @@ final class StandbyEviction {
         }
 
         private boolean isExpendable(PartitionState state) {
-            return state.resource().stateKind() != StateKind.STATE_DURABLE
+            return !state.resource().isDurable()
                     && state.leader() != id
                     && state.hasReplica(id)
                     && brokers.isLiveId(state.leader())

@@ -7,8 +7,6 @@ import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Duty;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
-import io.muster.metadata.image.broker.Broker;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -42,14 +40,11 @@ public record MigrateOperatorFences() implements Command<Boolean> {
     }
 
     private static List<Record> records(MetadataImage image) {
-        List<Record> records = new ArrayList<>();
-        for (Broker broker : image.brokers()) {
-            if (broker.isFenced()
-                    && !broker.isFencedByOperator()
-                    && broker.reason().startsWith(STORED_PREFIX)) {
-                records.add(StateRecords.of(broker, broker.state(), broker.reason(), Duty.HELD, broker.losses()));
-            }
-        }
-        return records;
+        return image.brokerStream()
+                .filter(broker -> broker.isFenced()
+                        && !broker.isFencedByOperator()
+                        && broker.reason().startsWith(STORED_PREFIX))
+                .map(broker -> StateRecords.of(broker, broker.state(), broker.reason(), Duty.HELD, broker.losses()))
+                .toList();
     }
 }

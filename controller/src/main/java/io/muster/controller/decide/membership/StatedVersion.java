@@ -18,7 +18,10 @@ final class StatedVersion {
         if (old != null && old.version().getName().equals(name)) {
             return Optional.of(old).filter(Broker::hasVersion).map(Broker::version);
         }
-        if (!Feature.APPLICATION_VERSIONS.isIn(image.formatLevel()) || (name.isEmpty() && !isAnyStated(image))) {
+        if (!Feature.APPLICATION_VERSIONS.isIn(image.formatLevel())
+                || (name.isEmpty()
+                        && image.brokerStream()
+                                .allMatch(other -> other.version().getName().isEmpty()))) {
             return Optional.empty();
         }
         return Optional.of(BrokerVersion.newBuilder()
@@ -26,14 +29,5 @@ final class StatedVersion {
                 .setSinceClockMs(clockMs)
                 .setInPlace(old != null)
                 .build());
-    }
-
-    private static boolean isAnyStated(MetadataImage image) {
-        for (Broker broker : image.brokers()) {
-            if (!broker.version().getName().isEmpty()) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -27,8 +27,10 @@ public record UnfenceBroker(int id, long epoch, String reason) implements Comman
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.current(image, id, epoch);
+        // A broker that flaps is better than none.
         boolean held = broker.isFencedByOperator()
-                || (broker.losses().isWaiting(context.clockMs()) && anotherIsUnfenced(image));
+                || (broker.losses().isWaiting(context.clockMs())
+                        && image.brokerStream().anyMatch(Broker::isUnfenced));
         if (!broker.isUnfenced() && (!broker.isFenced() || held)) {
             return Decision.nothing(false);
         }
@@ -50,15 +52,5 @@ public record UnfenceBroker(int id, long epoch, String reason) implements Comman
                 records,
                 offset -> true,
                 done ? null : this);
-    }
-
-    /** A broker that flaps is better than none. */
-    private static boolean anotherIsUnfenced(MetadataImage image) {
-        for (Broker other : image.brokers()) {
-            if (other.isUnfenced()) {
-                return true;
-            }
-        }
-        return false;
     }
 }

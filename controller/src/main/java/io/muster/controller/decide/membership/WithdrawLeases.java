@@ -73,7 +73,7 @@ public record WithdrawLeases(List<Change> changes) implements Command<Boolean> {
 
     private static boolean isNeeded(Change change, MetadataImage image) {
         return image.broker(change.broker())
-                .filter(broker -> broker.epoch() == change.epoch() && !broker.isFenced() && !broker.isFencing())
+                .filter(broker -> broker.epoch() == change.epoch() && broker.isLive())
                 .filter(broker -> image.leases().withdrawal(broker).isPresent()
                         != change.reason().withdraws())
                 .isPresent();

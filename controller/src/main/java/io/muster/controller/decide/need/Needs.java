@@ -198,7 +198,7 @@ public final class Needs {
 
     private @Nullable Need colocation(PartitionState state) {
         PartitionState anchor = neighbours.anchor(state);
-        List<Integer> held = ids(state);
+        List<Integer> held = state.replicaList();
         List<Integer> besideAnchor = anchor == null ? held : Colocation.replicas(state, anchor, brokers);
         if (besideAnchor.equals(held)) {
             return null;
@@ -219,7 +219,7 @@ public final class Needs {
 
     /** A partition that should stay only gets its missing replicas, unless a broker is lost or leaving. */
     private List<Integer> nextStep(PartitionState state, List<Integer> wanted) {
-        List<Integer> held = ids(state);
+        List<Integer> held = state.replicaList();
         if (ownWait(state) == Wait.NOTHING
                 || held.stream().anyMatch(id -> brokers.isLeaving(id) || brokers.isLost(state, id))) {
             return wanted;
@@ -227,10 +227,6 @@ public final class Needs {
         Stream<Integer> others = wanted.stream().filter(id -> !held.contains(id));
         return Stream.concat(held.stream(), others.limit(Math.max(0, wanted.size() - held.size())))
                 .toList();
-    }
-
-    private static List<Integer> ids(PartitionState state) {
-        return Arrays.stream(state.replicas()).boxed().toList();
     }
 
     /** A hand-over to a broker that is tried again, to the leader of the anchor, or else to the preferred replica. */

@@ -2,7 +2,6 @@ package io.muster.controller.decide.operation;
 
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.Evidence;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -21,7 +20,7 @@ final class OnlyCopies {
         List<Integer> ids = brokers.stream().map(Broker::id).toList();
         List<String> names = ids.stream()
                 .flatMap(image::partitionsOn)
-                .filter(state -> state.resource().stateKind() == StateKind.STATE_DURABLE)
+                .filter(state -> state.resource().isDurable())
                 .filter(state -> Arrays.stream(state.readyBrokers())
                         .noneMatch(id -> !ids.contains(id) && evidence.isCopy(image, state, id)))
                 .map(PartitionState::name)

@@ -9,7 +9,6 @@ import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.Evidence;
 import io.muster.error.MusterException;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
@@ -135,7 +134,7 @@ public final class StopCheck {
             object(name + " would have " + Sentences.count(ready, "ready replica") + ", and it needs " + least
                     + (unconfirmed.isEmpty() ? "" : "; no copy is confirmed by " + Sentences.brokers(unconfirmed)));
         } else if (ready == 0
-                && state.resource().stateKind() != StateKind.STATE_DURABLE
+                && !state.resource().isDurable()
                 && !state.resource().isPaused()
                 && unconfirmed.stream().noneMatch(evidence::isResponding)
                 && !reserveAnotherLeader(state)) {

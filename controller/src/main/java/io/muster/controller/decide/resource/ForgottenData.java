@@ -4,7 +4,6 @@ import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.Sentences;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
@@ -25,7 +24,7 @@ final class ForgottenData {
      */
     static void check(
             MetadataImage image, DecisionContext context, Resource resource, int from, UnaryOperator<String> refused) {
-        if (resource.stateKind() != StateKind.STATE_DURABLE) {
+        if (!resource.isDurable()) {
             return;
         }
         List<Integer> holders = new ArrayList<>(context.copies().storing(resource.name(), from));

@@ -3,7 +3,6 @@ package io.muster.controller.decide.suspicion;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.log.v1.Record;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.Suspect;
@@ -86,7 +85,7 @@ public final class Suspicions {
     }
 
     private static boolean hasAlternative(PartitionState state, int owner, BrokerIndex brokers) {
-        boolean isDurable = state.resource().stateKind() == StateKind.STATE_DURABLE;
+        boolean isDurable = state.resource().isDurable();
         IntStream replicas = Arrays.stream(state.replicas())
                 .filter(id -> (!isDurable || state.isComplete(id)) && brokers.mayLeadAsLastResort(state, id));
         IntStream hosts =

@@ -9,7 +9,6 @@ import io.muster.metadata.log.Leadership;
 import io.muster.metadata.log.LogListener;
 import io.muster.rpc.v1.PartitionTrouble.Kind;
 import io.muster.rpc.v1.TimelineSample;
-import java.util.stream.StreamSupport;
 
 /** Collects peaks and events between two samples of the timeline, so that a short outage is not missed. Thread-safe. */
 public final class ClusterSampler implements LogListener {
@@ -61,8 +60,9 @@ public final class ClusterSampler implements LogListener {
             interval.setBrokersUp(
                     controller.isActive()
                             ? controller.observe(controller.image()).brokersUp()
-                            : (int) StreamSupport.stream(
-                                            controller.image().brokers().spliterator(), false)
+                            : (int) controller
+                                    .image()
+                                    .brokerStream()
                                     .filter(Broker::isUnfenced)
                                     .count());
         }

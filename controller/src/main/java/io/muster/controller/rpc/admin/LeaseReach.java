@@ -19,7 +19,6 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 
 /** Delays a change of who renews the leases until the live brokers are connected to a majority of those voters. Blocks; thread-safe. */
 final class LeaseReach {
@@ -68,7 +67,9 @@ final class LeaseReach {
     }
 
     private Set<Integer> unfenced() {
-        return StreamSupport.stream(controller.image().brokers().spliterator(), false)
+        return controller
+                .image()
+                .brokerStream()
                 .filter(broker -> !broker.isFenced())
                 .map(Broker::id)
                 .collect(Collectors.toSet());

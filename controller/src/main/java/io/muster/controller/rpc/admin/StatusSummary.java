@@ -15,7 +15,6 @@ import io.muster.controller.rpc.View;
 import io.muster.controller.rpc.history.RecentChanges;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.log.v1.OperationRecord;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.Operations;
@@ -162,7 +161,7 @@ public final class StatusSummary implements LogListener {
         MetadataImage image = observation.image();
         status.setPartitions((int) image.partitionCount()).setResourceCount(image.resourceCount());
         image.resourceIndex().paused().stream()
-                .filter(resource -> resource.stateKind() == StateKind.STATE_DURABLE)
+                .filter(Resource::isDurable)
                 .limit(RESOURCES_SHOWN)
                 .forEach(resource -> status.addPausedDurableResources(resource.name()));
         int[] brokers =
@@ -241,8 +240,7 @@ public final class StatusSummary implements LogListener {
         for (ServiceHistory.Trouble trouble : controller.observed().troubles(observation)) {
             if (trouble.kind() != Kind.UNDER_REPLICATED) {
                 status.addObservedTroubles(PartitionProblems.describe(observation, trouble));
-            } else if (observation.image().resourcesAt(trouble.slots()).stream()
-                    .anyMatch(resource -> resource.stateKind() == StateKind.STATE_DURABLE)) {
+            } else if (observation.image().resourcesAt(trouble.slots()).stream().anyMatch(Resource::isDurable)) {
                 // A missing stateless standby risks no data; NOT_READY reports it if it lasts.
                 // The list stays in the order of the kinds.
                 status.addTroubles(

@@ -279,6 +279,11 @@ public record Broker(
         return isFenced() && absence.isRequested();
     }
 
+    /** True unless the broker is fenced, or is being fenced. */
+    public boolean isLive() {
+        return !isFenced() && !isFencing();
+    }
+
     /** True while its partitions are taken away in several batches, the last of which fences it. */
     public boolean isFencing() {
         return state == BrokerState.FENCING;

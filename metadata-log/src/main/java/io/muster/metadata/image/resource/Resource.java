@@ -72,6 +72,10 @@ public record Resource(
         return ownership() == OwnershipMode.TOKEN_FENCED && policy.failures().getServeWithoutQuorum();
     }
 
+    public boolean isDurable() {
+        return stateKind == StateKind.STATE_DURABLE;
+    }
+
     /** True if the leaders of its partitions keep their ready sets. */
     public boolean isReplicated() {
         return policy.failures().getReplicated();
@@ -82,7 +86,7 @@ public record Resource(
         if (policy.failures().hasMinReady()) {
             return policy.failures().getMinReady();
         }
-        return stateKind == StateKind.STATE_DURABLE ? defaultMinReady(replicationFactor()) : 0;
+        return isDurable() ? defaultMinReady(replicationFactor()) : 0;
     }
 
     /** Of durable state one replica may be missing, but not a second one. */
