@@ -3,6 +3,7 @@ package io.muster.controller.decide.handover;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownResources;
+import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.FinalReplicas;
@@ -58,7 +59,6 @@ public record ElectLeader(ElectLeaderRequest request, List<ReplicaPosition> posi
     }
 
     static MusterException refused(PartitionState state, String why) {
-        return new MusterException(
-                ErrorCode.FAILED_PRECONDITION, "No leader of " + state.name() + " was elected: " + why + ".");
+        return new Refusal("No leader of " + state.name() + " was elected").conflict(why);
     }
 }

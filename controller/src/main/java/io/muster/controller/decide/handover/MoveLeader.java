@@ -6,13 +6,12 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.KnownResources;
+import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.decide.request.OperatorDecision;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.Question;
-import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -36,47 +35,38 @@ public record MoveLeader(MovePartitionRequest request) implements AdminCommand<C
         if (before.leader() == to.id()) {
             return OperatorDecision.nothing("Broker " + to.id() + " already leads " + what);
         }
-        check(
-                !before.resource().isPaused(),
-                what,
-                to,
-                "its resource is paused; 'muster resources resume "
-                        + before.resource().name() + "' resumes it");
-        check(
-                !image.isParked(before.slot()),
-                what,
-                to,
-                "it is parked; see why with 'muster partitions list --parked', then 'muster partitions release " + what
-                        + "'");
+        Refusal refusal = new Refusal("Leadership of " + what + " cannot go to broker " + to.id());
+        if (before.resource().isPaused()) {
+            throw refusal.conflict("its resource is paused; 'muster resources resume "
+                    + before.resource().name() + "' resumes it");
+        }
+        if (image.isParked(before.slot())) {
+            throw refusal.conflict(
+                    "it is parked; see why with 'muster partitions list --parked', then 'muster partitions release "
+                            + what + "'");
+        }
         PartitionState anchor = Colocation.anchor(image, before);
-        check(
-                anchor == null,
-                what,
-                to,
-                anchor == null
-                        ? ""
-                        : "its leader follows " + anchor.name() + ", its co-located partition; move that one");
-        check(
-                before.hasReplica(to.id()),
-                what,
-                to,
-                "it has no replica of it; its replicas are on the brokers " + Arrays.toString(before.replicas()));
+        if (anchor != null) {
+            throw refusal.conflict("its leader follows " + anchor.name() + ", its co-located partition; move that one");
+        }
+        if (!before.hasReplica(to.id())) {
+            throw refusal.conflict("it has no replica of it; its replicas are on the brokers " + before.replicaList());
+        }
         PartitionTransitions transitions = new PartitionTransitions(image, context.inOnePiece());
         int index = transitions.brokers().indexOf(to.id());
-        check(
-                transitions.brokers().mayLead(index, before.resource()),
-                what,
-                to,
-                transitions.brokers().objection(Question.LEAD, index, before.resource()));
-        Blocker blocker = Blocker.of(image, before);
-        check(
-                before.isReady(to.id()),
-                what,
-                to,
-                blocker == Blocker.NONE
-                        ? "its replica is not ready yet; try again when it is"
-                        : blocker.explain(before));
-        check(!before.isRemoving(to.id()), what, to, "its replica is about to be removed");
+        if (!transitions.brokers().mayLead(index, before.resource())) {
+            throw refusal.conflict(transitions.brokers().objection(Question.LEAD, index, before.resource()));
+        }
+        if (!before.isReady(to.id())) {
+            Blocker blocker = Blocker.of(image, before);
+            throw refusal.conflict(
+                    blocker == Blocker.NONE
+                            ? "its replica is not ready yet; try again when it is"
+                            : blocker.explain(before));
+        }
+        if (before.isRemoving(to.id())) {
+            throw refusal.conflict("its replica is about to be removed");
+        }
         transitions.moves().reorder(before, inFront(before.replicas(), to.id()));
         String sentence = handOver(transitions, transitions.now(before.slot()), to.id(), what);
         return OperatorDecision.of(sentence, transitions.records());
@@ -99,13 +89,5 @@ public record MoveLeader(MovePartitionRequest request) implements AdminCommand<C
     private static int[] inFront(int[] replicas, int id) {
         return IntStream.concat(IntStream.of(id), Arrays.stream(replicas).filter(r -> r != id))
                 .toArray();
-    }
-
-    private static void check(boolean holds, String what, Broker to, String otherwise) {
-        if (!holds) {
-            throw new MusterException(
-                    ErrorCode.FAILED_PRECONDITION,
-                    "Leadership of " + what + " cannot go to broker " + to.id() + ": " + otherwise + ".");
-        }
     }
 }

@@ -4,14 +4,13 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.KnownResources;
+import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.decide.request.OperatorDecision;
 import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.Colocation;
 import io.muster.controller.placement.Question;
-import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import io.muster.log.v1.PinRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
@@ -71,10 +70,8 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
         NewestCopy newest = transitions.newestCopy();
         boolean isChosen = state.target() == holder && state.isReady(holder);
         newest.riskOf(state, holder, wanted).filter(risk -> !isChosen).ifPresent(risk -> {
-            throw refused(
-                    ErrorCode.FAILED_PRECONDITION,
-                    state.name(),
-                    "it would continue from broker " + holder + ", but " + risk
+            throw refusal(state)
+                    .conflict("it would continue from broker " + holder + ", but " + risk
                             + "; name the broker with the newest copy first, or confirm this one with 'muster partitions elect "
                             + state.name() + " --unclean --to " + holder + "' and retry");
         });
@@ -91,41 +88,33 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
     }
 
     private void check(MetadataImage image, PartitionTransitions transitions, PartitionState state, Blocker blocker) {
-        String what = state.name();
+        Refusal refusal = refusal(state);
         List<Integer> wanted = request.getReplicasList();
         int factor = state.resource().replicationFactor();
         if (wanted.size() != factor || new HashSet<>(wanted).size() != factor) {
-            throw refused(
-                    ErrorCode.INVALID_ARGUMENT,
-                    what,
-                    "it has " + Sentences.count(factor, "replica") + ", so name " + Sentences.count(factor, "broker")
-                            + (factor == 1 ? "" : ", each once"));
+            throw refusal.invalid("it has " + Sentences.count(factor, "replica") + ", so name "
+                    + Sentences.count(factor, "broker") + (factor == 1 ? "" : ", each once"));
         }
         PartitionState anchor = Colocation.anchor(image, state);
         if (anchor != null) {
-            throw refused(
-                    ErrorCode.FAILED_PRECONDITION,
-                    what,
+            throw refusal.conflict(
                     "its placement follows " + anchor.name() + ", its co-located partition; place that one");
         }
         if (blocker != Blocker.UNCONFIRMED && (state.isMoving() || state.isHandingOver())) {
             String why = blocker == Blocker.NONE ? "a move is in progress; retry shortly" : blocker.explain(state);
-            throw refused(ErrorCode.FAILED_PRECONDITION, what, why);
+            throw refusal.conflict(why);
         }
         if (!image.sets().isPinned(state.slot()) && image.sets().pinnedCount() >= MAX_PINNED) {
-            throw refused(ErrorCode.FAILED_PRECONDITION, what, MAX_PINNED + " partitions are pinned, the limit");
+            throw refusal.conflict(MAX_PINNED + " partitions are pinned, the limit");
         }
         long coming = wanted.stream().filter(id -> !state.hasReplica(id)).count();
         if (state.replicaCount() + coming > PartitionState.MAX_REPLICAS_IN_A_MOVE) {
-            throw refused(
-                    ErrorCode.FAILED_PRECONDITION,
-                    what,
-                    "it would have too many replicas during the move; change a few brokers at a time");
+            throw refusal.conflict("it would have too many replicas during the move; change a few brokers at a time");
         }
         boolean leavesHolder =
                 state.replicaList().stream().anyMatch(id -> !wanted.contains(id) && state.mayOnlyBeOn(id));
         if (leavesHolder && blocker != Blocker.NONE && blocker != Blocker.UNCONFIRMED) {
-            throw refused(ErrorCode.FAILED_PRECONDITION, what, blocker.explain(state));
+            throw refusal.conflict(blocker.explain(state));
         }
         for (int id : wanted) {
             KnownBrokers.named(image, id);
@@ -133,10 +122,7 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
             // After a restore the operator states where the data is, and a cordon or a drain does not change that.
             boolean holds = state.hasReplica(id) || (blocker == Blocker.UNCONFIRMED && id == wanted.get(0));
             if (!holds && !transitions.brokers().mayReceive(index, state.resource())) {
-                throw refused(
-                        ErrorCode.FAILED_PRECONDITION,
-                        what,
-                        transitions.brokers().objection(Question.RECEIVE, index, state.resource()));
+                throw refusal.conflict(transitions.brokers().objection(Question.RECEIVE, index, state.resource()));
             }
         }
     }
@@ -147,7 +133,7 @@ public record ReassignPartition(ReassignPartitionRequest request) implements Adm
                 .build();
     }
 
-    private static MusterException refused(ErrorCode code, String what, String why) {
-        return new MusterException(code, what + " was not placed: " + why + ".");
+    private static Refusal refusal(PartitionState state) {
+        return new Refusal(state.name() + " was not placed");
     }
 }

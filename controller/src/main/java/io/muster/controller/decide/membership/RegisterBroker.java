@@ -3,6 +3,7 @@ package io.muster.controller.decide.membership;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.Departure;
 import io.muster.controller.decide.handover.FormerOwner;
@@ -330,9 +331,8 @@ public record RegisterBroker(Registration broker, boolean oldHasSession, List<Le
 
     private void require(boolean holds, String otherwise) {
         if (!holds) {
-            throw new MusterException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "The registration of broker " + broker.getBrokerId() + " was rejected: " + otherwise + ".");
+            throw new Refusal("The registration of broker " + broker.getBrokerId() + " was rejected")
+                    .invalid(otherwise);
         }
     }
 

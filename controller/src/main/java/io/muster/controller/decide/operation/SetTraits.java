@@ -3,11 +3,10 @@ package io.muster.controller.decide.operation;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
+import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.decide.request.OperatorDecision;
-import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
@@ -30,7 +29,8 @@ public record SetTraits(SetBrokerTraitsRequest request) implements AdminCommand<
     public Decision<ChangeReply> decide(MetadataImage image, DecisionContext context) {
         Broker broker = KnownBrokers.named(image, request.getTraits().getBrokerId());
         BrokerTraitsRecord wanted = request.getTraits();
-        check(broker, wanted);
+        Refusal refusal = new Refusal("Broker " + broker.id() + " cannot be changed");
+        check(wanted, refusal);
         BrokerTraitsRecord.Builder traits =
                 request.getReset() ? BrokerTraitsRecord.newBuilder() : broker.orderedTraits().toBuilder();
         if (wanted.hasTags()) {
@@ -39,10 +39,8 @@ public record SetTraits(SetBrokerTraitsRequest request) implements AdminCommand<
         BrokerTraitsRecord now =
                 traits.mergeFrom(wanted).setBrokerId(broker.id()).build();
         if (now.getSerializedSize() > BrokerLimits.REGISTRATION_BYTES_MAX) {
-            throw refused(
-                    broker,
-                    "its rack and tags take " + now.getSerializedSize() + " bytes and the limit is "
-                            + BrokerLimits.REGISTRATION_BYTES_MAX);
+            throw refusal.invalid("its rack and tags take " + now.getSerializedSize() + " bytes and the limit is "
+                    + BrokerLimits.REGISTRATION_BYTES_MAX);
         }
         // A broker without orders has an empty record, which names no broker.
         BrokerTraitsRecord before =
@@ -50,8 +48,7 @@ public record SetTraits(SetBrokerTraitsRequest request) implements AdminCommand<
         if (now.equals(before)) {
             return OperatorDecision.nothing("Nothing changes for broker " + broker.id());
         }
-        context.quota()
-                .check(image, MetadataSize.of(now) - MetadataSize.of(before), clause -> unchanged(broker, clause));
+        context.quota().check(image, MetadataSize.of(now) - MetadataSize.of(before), refusal::message);
         String why = Sentences.clause(request.getReason());
         String sentence =
                 "Broker " + broker.id() + " now uses " + Sentences.labels(words(now)) + Sentences.because(why);
@@ -59,22 +56,14 @@ public record SetTraits(SetBrokerTraitsRequest request) implements AdminCommand<
                 sentence, List.of(Record.newBuilder().setBrokerTraits(now).build()));
     }
 
-    private void check(Broker broker, BrokerTraitsRecord wanted) {
+    private void check(BrokerTraitsRecord wanted, Refusal refusal) {
         boolean isEmpty = !wanted.hasRack() && !wanted.hasTags() && !wanted.hasCapacity();
         if (isEmpty && !request.getReset()) {
-            throw refused(broker, "the request names nothing to set");
+            throw refusal.invalid("the request names nothing to set");
         }
         if (wanted.hasCapacity() && (wanted.getCapacity() < 1 || wanted.getCapacity() > BrokerLimits.CAPACITY_MAX)) {
-            throw refused(broker, "capacity " + wanted.getCapacity() + " is outside 1 to " + BrokerLimits.CAPACITY_MAX);
+            throw refusal.invalid("capacity " + wanted.getCapacity() + " is outside 1 to " + BrokerLimits.CAPACITY_MAX);
         }
-    }
-
-    private static MusterException refused(Broker broker, String why) {
-        return new MusterException(ErrorCode.INVALID_ARGUMENT, unchanged(broker, why));
-    }
-
-    private static String unchanged(Broker broker, String why) {
-        return "Broker " + broker.id() + " cannot be changed: " + why + ".";
     }
 
     private static String words(BrokerTraitsRecord traits) {

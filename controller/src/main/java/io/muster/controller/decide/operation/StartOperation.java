@@ -4,14 +4,13 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
 import io.muster.controller.decide.OperationNames;
+import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.Evidence;
-import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
@@ -43,6 +42,8 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
 
     /** The most characters of a reason. */
     private static final int MAX_REASON_CHARS = 500;
+
+    private static final Refusal REFUSAL = new Refusal("The operation was not started");
 
     /** For brokers that are no voters. */
     public StartOperation(StartOperationRequest request) {
@@ -79,7 +80,7 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         List<Integer> ids =
                 request.getBrokersList().stream().distinct().sorted().toList();
         if (ids.isEmpty()) {
-            throw refused(ErrorCode.INVALID_ARGUMENT, "at least one broker is required");
+            throw REFUSAL.invalid("at least one broker is required");
         }
         List<Broker> brokers =
                 ids.stream().map(id -> KnownBrokers.named(image, id)).toList();
@@ -139,13 +140,11 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
 
     private void checkKind(MetadataImage image, List<Broker> brokers, DecisionContext context) {
         if (request.getReason().length() > MAX_REASON_CHARS) {
-            throw refused(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "its reason has " + request.getReason().length() + " characters and the limit is "
-                            + MAX_REASON_CHARS);
+            throw REFUSAL.invalid("its reason has " + request.getReason().length() + " characters and the limit is "
+                    + MAX_REASON_CHARS);
         }
         if (request.getAcceptsLoss() && request.getKind() != OperationKind.REMOVE) {
-            throw refused(ErrorCode.INVALID_ARGUMENT, "only the removal of dead brokers may lose data");
+            throw REFUSAL.invalid("only the removal of dead brokers may lose data");
         }
         switch (request.getKind()) {
             case DRAIN, DECOMMISSION -> checkRoom(image, brokers, context.brokers(image));
@@ -169,14 +168,13 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
             }
             case MAINTENANCE -> {
                 if (request.getDurationMs() <= 0 || request.getDurationMs() > MAX_DURATION_MS) {
-                    throw refused(
-                            ErrorCode.INVALID_ARGUMENT,
+                    throw REFUSAL.invalid(
                             "it would last " + request.getDurationMs() + " ms; choose more than 0 and at most 30 days");
                 }
             }
             case DRAIN_LEADERS -> {}
             case OPERATION_KIND_UNSPECIFIED, UNRECOGNIZED ->
-                throw refused(ErrorCode.INVALID_ARGUMENT, "its kind is not known to this version");
+                throw REFUSAL.invalid("its kind is not known to this version");
         }
     }
 
@@ -186,22 +184,18 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         }
         Set<Integer> nodes = nodesTakenAway(request, image);
         voters.objectionToLosing(nodes).ifPresent(objection -> {
-            throw refused(
-                    ErrorCode.FAILED_PRECONDITION,
-                    "without the voters on " + Sentences.brokers(voters.among(nodes)) + ", " + objection
-                            + ". Start the voters that are down, or replace these voters first with 'muster quorum replace-voter'. To "
-                            + "empty the brokers and keep the nodes, use 'muster brokers drain'");
+            throw REFUSAL.conflict("without the voters on " + Sentences.brokers(voters.among(nodes)) + ", " + objection
+                    + ". Start the voters that are down, or replace these voters first with 'muster quorum replace-voter'. To "
+                    + "empty the brokers and keep the nodes, use 'muster brokers drain'");
         });
     }
 
     private static void checkFree(MetadataImage image, int id) {
         image.operations().openOn(id).ifPresent(other -> {
-            throw refused(
-                    ErrorCode.FAILED_PRECONDITION,
-                    "broker " + id + " is part of operation " + other.getOperationId() + ", the "
-                            + OperationNames.of(other)
-                            + "; wait for it to finish, or cancel it with 'muster operations cancel "
-                            + other.getOperationId() + "'");
+            throw REFUSAL.conflict("broker " + id + " is part of operation " + other.getOperationId() + ", the "
+                    + OperationNames.of(other)
+                    + "; wait for it to finish, or cancel it with 'muster operations cancel "
+                    + other.getOperationId() + "'");
         });
     }
 
@@ -209,11 +203,9 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
     private static void checkDead(List<Broker> brokers, String instead) {
         for (Broker broker : brokers) {
             if (!broker.isFenced()) {
-                throw refused(
-                        ErrorCode.FAILED_PRECONDITION,
-                        "broker " + broker.id() + " is " + broker.state()
-                                + ", not dead; use 'muster brokers " + instead + " " + broker.id()
-                                + "', which moves its partitions first");
+                throw REFUSAL.conflict("broker " + broker.id() + " is " + broker.state()
+                        + ", not dead; use 'muster brokers " + instead + " " + broker.id()
+                        + "', which moves its partitions first");
             }
         }
     }
@@ -221,10 +213,8 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
     private void checkLoss(MetadataImage image, Evidence evidence, List<Broker> brokers) {
         Optional<String> lost = OnlyCopies.describe(image, evidence, brokers);
         if (lost.isPresent() && !request.getAcceptsLoss()) {
-            throw refused(
-                    ErrorCode.FAILED_PRECONDITION,
-                    "no other broker has a ready replica of " + lost.get()
-                            + "; start the broker again to save the data, or accept the loss with '--accept-loss'");
+            throw REFUSAL.conflict("no other broker has a ready replica of " + lost.get()
+                    + "; start the broker again to save the data, or accept the loss with '--accept-loss'");
         }
     }
 
@@ -234,19 +224,18 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         }
         Optional<String> problem = RoomElsewhere.problem(image, index, brokers);
         if (problem.isPresent()) {
-            throw refused(
-                    ErrorCode.FAILED_PRECONDITION,
+            throw REFUSAL.conflict(
                     problem.get() + "; add brokers, or allow a partial move with '--as-far-as-possible'");
         }
     }
 
     private void checkReplacement(MetadataImage image, List<Broker> brokers, BrokerIndex index) {
         if (brokers.size() != 1 || !request.hasReplacement()) {
-            throw refused(ErrorCode.INVALID_ARGUMENT, "exactly one broker and its replacement are required");
+            throw REFUSAL.invalid("exactly one broker and its replacement are required");
         }
         Broker old = brokers.get(0);
         if (request.getReplacement() == old.id()) {
-            throw refused(ErrorCode.INVALID_ARGUMENT, "broker " + old.id() + " cannot replace itself");
+            throw REFUSAL.invalid("broker " + old.id() + " cannot replace itself");
         }
         checkFree(image, request.getReplacement());
         if (request.getReplacementMayJoinLater()
@@ -255,24 +244,16 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         }
         Broker to = KnownBrokers.named(image, request.getReplacement());
         if (!to.isUnfenced()) {
-            throw refused(
-                    ErrorCode.FAILED_PRECONDITION,
+            throw REFUSAL.conflict(
                     "broker " + to.id() + " is " + to.state() + " (" + Sentences.clause(to.reason()) + ")");
         }
         if (!to.rack().equals(old.rack())) {
-            throw refused(
-                    ErrorCode.FAILED_PRECONDITION,
+            throw REFUSAL.conflict(
                     "broker " + to.id() + " is in rack '" + to.rack() + "' and broker " + old.id() + " in rack '"
                             + old.rack()
                             + "', so replicas would not be spread over racks as before; use 'muster brokers"
                             + " drain " + old.id() + "'");
         }
-        RoomElsewhere.missingTags(image, index, old, to).ifPresent(problem -> {
-            throw refused(ErrorCode.FAILED_PRECONDITION, problem);
-        });
-    }
-
-    private static MusterException refused(ErrorCode code, String why) {
-        return new MusterException(code, "The operation was not started: " + why + ".");
+        RoomElsewhere.missingTags(image, index, old, to).ifPresent(REFUSAL::throwConflict);
     }
 }

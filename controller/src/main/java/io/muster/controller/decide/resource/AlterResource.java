@@ -3,10 +3,9 @@ package io.muster.controller.decide.resource;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.PieceLimits;
+import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.ResourceSizeRecord;
@@ -34,43 +33,35 @@ public record AlterResource(AlterResourceRequest request) implements AdminComman
     public Decision<CreateResourceReply> decide(MetadataImage image, DecisionContext context) {
         Resource old = ResourceChecks.alterable(image, request.getName());
         if (!new SetPolicy(request).isEmpty()) {
-            throw new MusterException(
-                    ErrorCode.INVALID_ARGUMENT, refused("changing the partition count requires a separate request"));
+            throw refusal().invalid("changing the partition count requires a separate request");
         }
         if (old.isPaused()) {
-            throw new MusterException(
-                    ErrorCode.FAILED_PRECONDITION,
-                    refused("it is paused, and new partitions get a leader immediately; resume it first"));
+            throw refusal().conflict("it is paused, and new partitions get a leader immediately; resume it first");
         }
         int wanted = request.getPartitions();
         if (wanted == old.partitions()) {
             return Decision.nothing(CreateResource.reply(image, old, -1));
         }
         checkCount(old, wanted);
-        ForgottenData.check(image, context, old, old.partitions(), this::refused);
-        AffinityChecks.problem(image, old.withPartitions(wanted)).ifPresent(problem -> {
-            throw new MusterException(ErrorCode.FAILED_PRECONDITION, refused(problem));
-        });
+        ForgottenData.check(image, context, old, old.partitions(), refusal());
+        AffinityChecks.problem(image, old.withPartitions(wanted)).ifPresent(refusal()::throwConflict);
         int more = wanted - old.partitions();
         ClusterRoom.problem(old, more, (long) more * old.replicationFactor(), image)
-                .ifPresent(problem -> {
-                    throw new MusterException(ErrorCode.FAILED_PRECONDITION, refused(problem));
-                });
-        context.quota().check(image, MetadataSize.of(old.withPartitions(wanted)) - MetadataSize.of(old), this::refused);
+                .ifPresent(refusal()::throwConflict);
+        context.quota()
+                .check(image, MetadataSize.of(old.withPartitions(wanted)) - MetadataSize.of(old), refusal()::message);
         return grow(image, context, old, wanted);
     }
 
     private void checkCount(Resource old, int wanted) {
         if (wanted < old.partitions()) {
-            throw new MusterException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    refused("it has " + old.partitions()
-                            + " partitions, and the count cannot decrease; create another resource with fewer"));
+            throw refusal()
+                    .invalid("it has " + old.partitions()
+                            + " partitions, and the count cannot decrease; create another resource with fewer");
         }
         if (wanted > CreateResource.MAX_PARTITIONS) {
-            throw new MusterException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    refused(wanted + " partitions are more than " + CreateResource.MAX_PARTITIONS + ", the limit"));
+            throw refusal()
+                    .invalid(wanted + " partitions are more than " + CreateResource.MAX_PARTITIONS + ", the limit");
         }
     }
 
@@ -78,19 +69,16 @@ public record AlterResource(AlterResourceRequest request) implements AdminComman
         int from = old.partitions();
         int slot = image.allocateSlots(old, wanted - from);
         if (slot != old.slotOf(from - 1) + 1 && old.slots().later().size() >= SlotRuns.MAX_LATER) {
-            throw new MusterException(
-                    ErrorCode.FAILED_PRECONDITION,
-                    refused("it has grown " + SlotRuns.MAX_LATER
+            throw refusal()
+                    .conflict("it has grown " + SlotRuns.MAX_LATER
                             + " times after other resources were created or grown, the limit; create another resource with more "
-                            + "partitions from the start"));
+                            + "partitions from the start");
         }
         // It has as many partitions as planned from the first step on; the step says which exist.
         Resource planned = old.withPartitions(wanted);
         BrokerIndex brokers = context.brokers(image);
         ResourceSizeRecord plan = NewPartitions.plan(image, planned, from, brokers)
-                .orElseThrow(() -> new MusterException(
-                        ErrorCode.FAILED_PRECONDITION,
-                        refused(NewPartitions.whyNot(planned, brokers) + "; start more brokers")));
+                .orElseThrow(() -> refusal().conflict(NewPartitions.whyNot(planned, brokers) + "; start more brokers"));
         int to = Math.min(wanted, from + PieceLimits.partitions(context.pieceBytes(), old.replicationFactor()));
         ResourceSizeRecord.Builder step =
                 NewPartitions.step(planned, from, to, plan, brokers).toBuilder().setPlannedPartitions(wanted);
@@ -117,7 +105,7 @@ public record AlterResource(AlterResourceRequest request) implements AdminComman
         CreateResource.checkComplete(request.getName(), image);
     }
 
-    private String refused(String why) {
-        return ResourceChecks.unchanged(request.getName(), why);
+    private Refusal refusal() {
+        return ResourceChecks.refusal(request.getName());
     }
 }

@@ -4,6 +4,7 @@ import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.PieceLimits;
+import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.placement.BrokerIndex;
@@ -43,16 +44,17 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
     @Override
     public Decision<CreateResourceReply> decide(MetadataImage image, DecisionContext context) {
         KnownResources.checkName(request.getName());
+        Refusal refusal = new Refusal("Resource " + request.getName() + " cannot be created");
         ResourceChecks.checkTags(request.getName(), request.getRequiredTagsMap());
         ResourceChecks.checkProperties(request.getName(), request.getPropertiesMap(), image.formatLevel());
-        check(
-                request.getPartitions() >= 1 && request.getPartitions() <= MAX_PARTITIONS,
-                request.getPartitions() + " partitions are outside 1 to " + MAX_PARTITIONS
-                        + "; choose a number in that range");
+        if (request.getPartitions() < 1 || request.getPartitions() > MAX_PARTITIONS) {
+            throw refusal.invalid(request.getPartitions() + " partitions are outside 1 to " + MAX_PARTITIONS
+                    + "; choose a number in that range");
+        }
         ResourceChecks.policyProblem(
                         request.getReplicas(),
                         request.getWeight() == 0 ? ResourcePolicy.NORMAL_WEIGHT : request.getWeight())
-                .ifPresent(problem -> check(false, problem));
+                .ifPresent(refusal::throwInvalid);
         checkNameIsFree(image);
         Resource resource = resource(image);
         FailurePolicies.problem(
@@ -60,24 +62,20 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                         resource.replicationFactor(),
                         resource.stateKind(),
                         resource.ownership())
-                .ifPresent(problem -> check(false, problem));
+                .ifPresent(refusal::throwInvalid);
         Feature.requireFor(resource.policy().failures(), image.formatLevel());
-        AffinityChecks.problem(image, resource).ifPresent(problem -> {
-            throw new MusterException(ErrorCode.FAILED_PRECONDITION, refused(problem));
-        });
-        ForgottenData.check(image, context, resource, 0, this::refused);
+        AffinityChecks.problem(image, resource).ifPresent(refusal::throwConflict);
+        ForgottenData.check(image, context, resource, 0, refusal);
         long replicas = (long) resource.planned() * resource.replicationFactor();
         ClusterRoom.problemWithOneMore(image.resourceCount())
                 .or(() -> ClusterRoom.problem(resource, resource.planned(), replicas, image))
-                .ifPresent(problem -> {
-                    throw new MusterException(ErrorCode.FAILED_PRECONDITION, refused(problem));
-                });
-        context.quota().check(image, MetadataSize.of(resource), this::refused);
+                .ifPresent(refusal::throwConflict);
+        context.quota().check(image, MetadataSize.of(resource), refusal::message);
         BrokerIndex brokers = context.brokers(image);
         ResourceSizeRecord plan = NewPartitions.plan(image, resource, 0, brokers)
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.FAILED_PRECONDITION,
-                        refused(NewPartitions.whyNot(resource, brokers)
+                        refusal.message(NewPartitions.whyNot(resource, brokers)
                                 + "; request fewer replicas, or start more brokers"),
                         new BrokerShortage()));
         int first = Math.min(
@@ -195,15 +193,5 @@ public record CreateResource(CreateResourceRequest request) implements AdminComm
                 .setApartFrom(AffinityChecks.name(image, resource.affinity().apartFrom()))
                 .putAllRequiredTags(new TreeMap<>(resource.requiredTags()))
                 .putAllProperties(new TreeMap<>(resource.policy().properties()));
-    }
-
-    private String refused(String why) {
-        return "Resource " + request.getName() + " cannot be created: " + why + ".";
-    }
-
-    private void check(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new MusterException(ErrorCode.INVALID_ARGUMENT, refused(otherwise));
-        }
     }
 }

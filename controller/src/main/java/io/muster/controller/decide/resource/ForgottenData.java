@@ -1,6 +1,7 @@
 package io.muster.controller.decide.resource;
 
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
@@ -11,7 +12,6 @@ import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.Feature;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /** Keeps new durable partitions from starting empty in the place of partitions that a restore has forgotten. Stateless. */
 final class ForgottenData {
@@ -19,11 +19,9 @@ final class ForgottenData {
 
     /**
      * @param from the number of the first new partition
-     * @param refused makes a message of a clause
      * @throws MusterException FAILED_PRECONDITION if a running broker has such data; OVERLOADED until the brokers that may have it report
      */
-    static void check(
-            MetadataImage image, DecisionContext context, Resource resource, int from, UnaryOperator<String> refused) {
+    static void check(MetadataImage image, DecisionContext context, Resource resource, int from, Refusal refusal) {
         if (!resource.isDurable()) {
             return;
         }
@@ -38,17 +36,15 @@ final class ForgottenData {
             holders.retainAll(awaited); // the others have orphans of a resource that was deleted
         }
         if (!holders.isEmpty()) {
-            throw new MusterException(
-                    ErrorCode.FAILED_PRECONDITION,
-                    refused.apply(
-                            "the metadata does not list earlier partitions of this name, and new ones would overwrite their data on "
-                                    + Sentences.brokers(holders)
-                                    + "; stop each of these brokers, move that data away, and start it again"));
+            throw refusal.conflict(
+                    "the metadata does not list earlier partitions of this name, and new ones would overwrite their data on "
+                            + Sentences.brokers(holders)
+                            + "; stop each of these brokers, move that data away, and start it again");
         }
         if (!awaited.isEmpty()) {
             throw new MusterException(
                     ErrorCode.OVERLOADED,
-                    refused.apply("data that the metadata has lost may be on " + Sentences.brokers(awaited)
+                    refusal.message("data that the metadata has lost may be on " + Sentences.brokers(awaited)
                             + "; retry when each has started, or remove it with 'muster brokers remove'"));
         }
     }

@@ -1,6 +1,7 @@
 package io.muster.controller.decide.resource;
 
 import io.muster.controller.decide.KnownResources;
+import io.muster.controller.decide.Refusal;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
@@ -30,14 +31,13 @@ public final class ResourceChecks {
         Resource resource = KnownResources.resource(image, name);
         CreateResource.checkComplete(name, image);
         if (resource.isShrinking()) {
-            throw new MusterException(ErrorCode.FAILED_PRECONDITION, unchanged(name, "it is being deleted"));
+            throw refusal(name).conflict("it is being deleted");
         }
         return resource;
     }
 
-    /** The refusal of a change. */
-    static String unchanged(String name, String why) {
-        return "Resource " + name + " cannot be changed: " + why + ".";
+    static Refusal refusal(String name) {
+        return new Refusal("Resource " + name + " cannot be changed");
     }
 
     /** What is wrong with these parts of a policy, a clause that says what to do; empty if nothing is. */

@@ -2,12 +2,11 @@ package io.muster.controller.decide.resource;
 
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.handover.ResumeChoices;
 import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.placement.BrokerIndex;
-import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.PinRecord;
@@ -57,26 +56,20 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
         Resource old = ResourceChecks.alterable(image, request.getName());
         boolean resumes = request.hasPaused() && !request.getPaused();
         if (request.getAcceptLoss() && !resumes) {
-            throw refused(ErrorCode.INVALID_ARGUMENT, "only a resume can accept data loss");
+            throw refusal().invalid("only a resume can accept data loss");
         }
         if (isEmpty()) {
-            throw refused(ErrorCode.INVALID_ARGUMENT, "the request names nothing to change");
+            throw refusal().invalid("the request names nothing to change");
         }
         int weight = request.hasWeight() ? request.getWeight() : old.policy().weight();
         int replicas = request.hasReplicas() ? request.getReplicas() : old.replicationFactor();
-        ResourceChecks.policyProblem(replicas, weight).ifPresent(problem -> {
-            throw refused(ErrorCode.INVALID_ARGUMENT, problem);
-        });
+        ResourceChecks.policyProblem(replicas, weight).ifPresent(refusal()::throwInvalid);
         FailurePolicy failures = FailurePolicies.changed(old.policy().failures(), request.getFailures(), replicas);
         if (failures.getReplicated() != old.isReplicated()) {
-            throw refused(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "whether a resource is replicated is fixed when it is created; create another one");
+            throw refusal().invalid("whether a resource is replicated is fixed when it is created; create another one");
         }
         FailurePolicies.problem(failures, replicas, old.stateKind(), old.ownership())
-                .ifPresent(problem -> {
-                    throw refused(ErrorCode.INVALID_ARGUMENT, problem);
-                });
+                .ifPresent(refusal()::throwInvalid);
         Feature.requireFor(failures, image.formatLevel());
         Resource altered = old.with(new ResourcePolicy(
                 replicas,
@@ -101,11 +94,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
             return Decision.nothing(reply(image, altered, -1, "Nothing changes for resource " + old.name()));
         }
         check(old, altered, image, context);
-        context.quota()
-                .check(
-                        image,
-                        MetadataSize.of(altered) - MetadataSize.of(old),
-                        why -> ResourceChecks.unchanged(old.name(), why));
+        context.quota().check(image, MetadataSize.of(altered) - MetadataSize.of(old), refusal()::message);
         String sentence = Sentences.join(
                 "Resource " + old.name() + " " + words(image, old.policy(), altered.policy()),
                 effectOnWrites(image, old, altered));
@@ -141,9 +130,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
 
     /** The policy changes with the last piece, so the resource stays paused until every choice is in the log. */
     private Decision<CreateResourceReply> withChoices(Decision<CreateResourceReply> resume, ResumeChoices choices) {
-        choices.objection().filter(objection -> !request.getAcceptLoss()).ifPresent(objection -> {
-            throw refused(ErrorCode.FAILED_PRECONDITION, objection);
-        });
+        choices.objection().filter(objection -> !request.getAcceptLoss()).ifPresent(refusal()::throwConflict);
         if (choices.lines().isEmpty()) {
             return resume;
         }
@@ -172,9 +159,9 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
         Map<String, String> properties = new HashMap<>(old);
         for (String removed : request.getRemovedPropertiesList()) {
             if (properties.remove(removed) == null) {
-                throw refused(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "it has no property " + removed + "; 'muster resources describe' lists its properties");
+                throw refusal()
+                        .invalid(
+                                "it has no property " + removed + "; 'muster resources describe' lists its properties");
             }
         }
         properties.putAll(request.getPropertiesMap());
@@ -201,17 +188,14 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
         int replicas = altered.replicationFactor();
         ResourceChecks.checkTags(old.name(), altered.requiredTags());
         ResourceChecks.checkProperties(old.name(), altered.policy().properties(), image.formatLevel());
-        AffinityChecks.problem(image, altered).ifPresent(problem -> {
-            throw refused(ErrorCode.FAILED_PRECONDITION, problem);
-        });
+        AffinityChecks.problem(image, altered).ifPresent(refusal()::throwConflict);
         boolean isColocatedNow =
                 altered.affinity().isColocated() && !old.affinity().isColocated();
         if (replicas != old.replicationFactor() || isColocatedNow) {
             for (PinRecord pin : image.sets().pins()) {
                 if (old.partitionAt(pin.getSlot()) >= 0) {
-                    throw refused(
-                            ErrorCode.FAILED_PRECONDITION,
-                            "partition " + old.partitionAt(pin.getSlot()) + " is pinned to "
+                    throw refusal()
+                            .conflict("partition " + old.partitionAt(pin.getSlot()) + " is pinned to "
                                     + Sentences.brokers(pin.getReplicasList())
                                     + "; 'muster partitions unpin' lets it get other replicas");
                 }
@@ -221,15 +205,13 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
                 replicas > old.replicationFactor() || !altered.requiredTags().equals(old.requiredTags());
         BrokerIndex brokers = context.brokers(image);
         if (asksMore && !NewPartitions.isPossible(altered, brokers)) {
-            throw refused(
-                    ErrorCode.FAILED_PRECONDITION,
-                    NewPartitions.whyNot(altered, brokers) + "; request fewer replicas, or start more brokers");
+            throw refusal()
+                    .conflict(
+                            NewPartitions.whyNot(altered, brokers) + "; request fewer replicas, or start more brokers");
         }
         long more = (long) (replicas - old.replicationFactor()) * old.partitions();
         if (more > 0) {
-            ClusterRoom.problem(altered, 0, more, image).ifPresent(problem -> {
-                throw refused(ErrorCode.FAILED_PRECONDITION, problem);
-            });
+            ClusterRoom.problem(altered, 0, more, image).ifPresent(refusal()::throwConflict);
         }
     }
 
@@ -300,7 +282,7 @@ public record SetPolicy(AlterResourceRequest request) implements AdminCommand<Cr
                         .collect(Collectors.joining(",")));
     }
 
-    private MusterException refused(ErrorCode code, String why) {
-        return new MusterException(code, ResourceChecks.unchanged(request.getName(), why));
+    private Refusal refusal() {
+        return ResourceChecks.refusal(request.getName());
     }
 }
