@@ -37,6 +37,11 @@ public record Decision<R>(
         this(cause, records, reply, null);
     }
 
+    /** A whole decision whose reply is true. */
+    public static Decision<Boolean> of(CauseKind kind, String actor, String sentence, List<Record> records) {
+        return new Decision<>(cause(kind, actor, sentence), records, offset -> true);
+    }
+
     /** This as a piece, if there is a rest: {@code next} decides it. */
     public Decision<R> withRest(boolean hasRest, Command<R> next) {
         return new Decision<>(cause, records, reply, hasRest ? next : null);

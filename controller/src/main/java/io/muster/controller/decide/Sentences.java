@@ -53,6 +53,11 @@ public final class Sentences {
         return String.join(", ", named) + (more > 0 ? " and " + more + " more" : "");
     }
 
+    /** As {@link #some}, naming at most {@code limit} of {@code all}. */
+    public static String first(int limit, Collection<?> all) {
+        return some(all.stream().limit(limit).map(String::valueOf).toList(), all.size());
+    }
+
     /** The first line of an application's error, truncated. */
     public static String brief(String reason) {
         String line = OneLine.of(reason.lines().findFirst().orElse("no reason given"));

@@ -55,15 +55,13 @@ public final class DataProblems {
         }
         return brokers.isEmpty()
                 ? ""
-                : "Data of " + Sentences.some(names.stream().limit(NAMED).toList(), names.size()) + " on "
+                : "Data of " + Sentences.first(NAMED, names) + " on "
                         + named(brokers)
                         + " is from lost history or another metadata log. Muster neither uses nor overwrites it; each broker's log lists the"
                         + " partitions. Stop the broker, move that data away, and start it again.";
     }
 
     private static String named(Set<Integer> brokers) {
-        return (brokers.size() == 1 ? "broker " : "brokers ")
-                + Sentences.some(
-                        brokers.stream().limit(NAMED).map(String::valueOf).toList(), brokers.size());
+        return (brokers.size() == 1 ? "broker " : "brokers ") + Sentences.first(NAMED, brokers);
     }
 }

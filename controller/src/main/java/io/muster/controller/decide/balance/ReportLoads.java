@@ -67,10 +67,7 @@ public record ReportLoads(int id, long epoch, List<LoadReport> loads) implements
         changed.forEach((load, slots) -> records.add(Record.newBuilder()
                 .setPartitionLoad(PartitionLoads.record(load, slots))
                 .build()));
-        return new Decision<>(
-                Decision.cause(CauseKind.LOAD_CHANGE, Decision.actor(id), sentence(heavier, lighter)),
-                records,
-                offset -> true);
+        return Decision.of(CauseKind.LOAD_CHANGE, Decision.actor(id), sentence(heavier, lighter), records);
     }
 
     private String sentence(int heavier, int lighter) {

@@ -21,13 +21,11 @@ public record BeginGeneration() implements Command<Boolean> {
             return Decision.nothing(false);
         }
         Instant last = Instant.ofEpochMilli(image.timestampMs()).truncatedTo(ChronoUnit.SECONDS);
-        return new Decision<>(
-                Decision.cause(
-                        CauseKind.QUORUM_CHANGE,
-                        Decision.CONTROLLER,
-                        "The quorum was recovered as generation " + Generation.of(image.nextOffset())
-                                + "; the last recovered change is from " + last + ", later ones may be lost"),
-                List.of(),
-                offset -> true);
+        return Decision.of(
+                CauseKind.QUORUM_CHANGE,
+                Decision.CONTROLLER,
+                "The quorum was recovered as generation " + Generation.of(image.nextOffset())
+                        + "; the last recovered change is from " + last + ", later ones may be lost",
+                List.of());
     }
 }

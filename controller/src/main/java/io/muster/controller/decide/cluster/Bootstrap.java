@@ -53,10 +53,8 @@ public record Bootstrap(
             if (terms != null && Feature.MAJORITY_LEASES.isIn(formatLevel)) {
                 records.add(Record.newBuilder().setLeaseTerms(terms).build());
             }
-            return new Decision<>(
-                    Decision.cause(CauseKind.BOOTSTRAP, Decision.CONTROLLER, "Cluster " + clusterId + " was created"),
-                    records,
-                    offset -> true);
+            return Decision.of(
+                    CauseKind.BOOTSTRAP, Decision.CONTROLLER, "Cluster " + clusterId + " was created", records);
         }
         if (!image.clusterId().equals(clusterId)) {
             throw new MusterException(

@@ -14,9 +14,6 @@ import java.util.List;
 public record EndHold() implements Command<Boolean> {
     @Override
     public Decision<Boolean> decide(MetadataImage image, DecisionContext context) {
-        return new Decision<>(
-                Decision.cause(CauseKind.CLOCK, Decision.CONTROLLER, "The fencing hold has ended"),
-                List.of(),
-                offset -> true);
+        return Decision.of(CauseKind.CLOCK, Decision.CONTROLLER, "The fencing hold has ended", List.of());
     }
 }

@@ -41,10 +41,7 @@ public record RecordTiming(long sessionTimeoutMs, LeaseTermsRecord terms, Option
         if (records.isEmpty()) {
             return Decision.nothing(false);
         }
-        return new Decision<>(
-                Decision.cause(CauseKind.TIMING, Decision.CONTROLLER, String.join(". ", sentences)),
-                records,
-                offset -> true);
+        return Decision.of(CauseKind.TIMING, Decision.CONTROLLER, String.join(". ", sentences), records);
     }
 
     /** Whether the log must say something else. */

@@ -28,13 +28,11 @@ public record TickClock(Balance balance, Flapping flapping) implements Command<B
         if (context.clockMs() < dueMs(image)) {
             return Decision.nothing(false);
         }
-        return new Decision<>(
-                Decision.cause(
-                        CauseKind.CLOCK,
-                        Decision.CONTROLLER,
-                        "The cluster's clock was recorded because a delay is running"),
-                List.of(),
-                offset -> true);
+        return Decision.of(
+                CauseKind.CLOCK,
+                Decision.CONTROLLER,
+                "The cluster's clock was recorded because a delay is running",
+                List.of());
     }
 
     /** When the log should show the clock again, on that clock; {@link Long#MAX_VALUE} while no delay runs. */

@@ -51,9 +51,6 @@ public record CancelHandOver(long resourceId, int partition, long leaderEpoch) i
         transitions.moves().settle(kept);
         String sentence = "The move of " + state.name() + " was cancelled, because a guarded action on broker " + owner
                 + " has not returned; that broker leads it again";
-        return new Decision<>(
-                Decision.cause(CauseKind.HAND_OVER, Decision.CONTROLLER, sentence),
-                transitions.records(),
-                offset -> true);
+        return Decision.of(CauseKind.HAND_OVER, Decision.CONTROLLER, sentence, transitions.records());
     }
 }

@@ -73,16 +73,11 @@ public record CorrectReplicas(int id, long epoch, List<CopyReport> reports) impl
         String sentence = Sentences.join(
                 clause("is not ready, because it has no files of", missing),
                 clause("is a replica again, because it stores", found));
-        return new Decision<>(
-                Decision.cause(CauseKind.READY_CHANGE, Decision.actor(id), Sentences.begin(sentence)),
-                transitions.records(),
-                offset -> true);
+        return Decision.of(
+                CauseKind.READY_CHANGE, Decision.actor(id), Sentences.begin(sentence), transitions.records());
     }
 
     private String clause(String predicate, List<String> names) {
-        return names.isEmpty()
-                ? ""
-                : "broker " + id + " " + predicate + " "
-                        + Sentences.some(names.stream().limit(NAMED).toList(), names.size());
+        return names.isEmpty() ? "" : "broker " + id + " " + predicate + " " + Sentences.first(NAMED, names);
     }
 }

@@ -70,9 +70,6 @@ public record ElectByPosition(List<ReplicaPosition> positions) implements Comman
             return Decision.nothing(false);
         }
         String sentence = Sentences.join(Sentences.begin(transitions.summary()), candidates.describe(elected));
-        return new Decision<>(
-                Decision.cause(CauseKind.HAND_OVER, Decision.CONTROLLER, sentence),
-                transitions.records(),
-                offset -> true);
+        return Decision.of(CauseKind.HAND_OVER, Decision.CONTROLLER, sentence, transitions.records());
     }
 }

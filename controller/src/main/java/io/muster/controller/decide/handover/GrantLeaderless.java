@@ -22,10 +22,7 @@ public record GrantLeaderless() implements Command<Boolean> {
         }
         String sentence = Sentences.join(
                 "Partitions without a leader were assigned", Sentences.join(transitions.summary(), eviction.summary()));
-        return new Decision<>(
-                        Decision.cause(CauseKind.HAND_OVER, Decision.CONTROLLER, sentence),
-                        transitions.records(),
-                        offset -> true)
+        return Decision.of(CauseKind.HAND_OVER, Decision.CONTROLLER, sentence, transitions.records())
                 .withRest(!done, this);
     }
 }

@@ -228,8 +228,7 @@ public final class PartitionTransitions {
     public Decision<Boolean> decision(CauseKind kind, String actor, String head) {
         return isEmpty()
                 ? Decision.nothing(false)
-                : new Decision<>(
-                        Decision.cause(kind, actor, Sentences.join(head, summary())), records(), offset -> true);
+                : Decision.of(kind, actor, Sentences.join(head, summary()), records());
     }
 
     /** What happened to leaderships, for a sentence: "100 partitions moved to 2 brokers"; empty if nothing did. */

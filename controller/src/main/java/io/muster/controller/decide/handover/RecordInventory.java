@@ -110,9 +110,6 @@ public record RecordInventory(int id, long epoch, List<ResourceCopies> stored, b
                 .build();
         String sentence = "Broker " + id + " keeps "
                 + (count == 0 ? "no forgotten copies" : "forgotten copies of " + Sentences.count(count, "partition"));
-        return new Decision<>(
-                Decision.cause(CauseKind.BROKER_REGISTERED, Decision.actor(id), sentence),
-                List.of(record),
-                offset -> true);
+        return Decision.of(CauseKind.BROKER_REGISTERED, Decision.actor(id), sentence, List.of(record));
     }
 }

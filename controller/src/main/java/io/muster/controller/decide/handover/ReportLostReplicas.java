@@ -48,8 +48,7 @@ public record ReportLostReplicas(int id, long epoch, List<LostReplica> lost) imp
         if (transitions.isEmpty()) {
             return Decision.nothing(image.nextOffset());
         }
-        String head = "Broker " + id + " lost its data of "
-                + Sentences.some(names.stream().limit(NAMED).toList(), names.size());
+        String head = "Broker " + id + " lost its data of " + Sentences.first(NAMED, names);
         return new Decision<>(
                         Decision.cause(
                                 CauseKind.READY_CHANGE,

@@ -48,12 +48,10 @@ public record AnnounceEndpoints(int id, long epoch, Map<String, String> endpoint
                     "The endpoints of broker " + id + " take " + record.getSerializedSize() + " bytes and the limit is "
                             + BrokerLimits.REGISTRATION_BYTES_MAX + ".");
         }
-        return new Decision<>(
-                Decision.cause(
-                        CauseKind.BROKER_REGISTERED,
-                        Decision.actor(id),
-                        "The application on broker " + id + " announced new endpoints"),
-                List.of(Record.newBuilder().setBrokerEndpoints(record).build()),
-                offset -> true);
+        return Decision.of(
+                CauseKind.BROKER_REGISTERED,
+                Decision.actor(id),
+                "The application on broker " + id + " announced new endpoints",
+                List.of(Record.newBuilder().setBrokerEndpoints(record).build()));
     }
 }

@@ -104,7 +104,6 @@ public record FenceBroker(
         records.addAll(transitions.records());
         String verb = done ? " was fenced: " : " is being fenced: ";
         String sentence = Sentences.join("Broker " + id + verb + Sentences.clause(reason), transitions.summary());
-        return new Decision<>(
-                Decision.cause(kind, Decision.CONTROLLER, sentence), records, offset -> true, done ? null : this);
+        return Decision.of(kind, Decision.CONTROLLER, sentence, records).withRest(!done, this);
     }
 }

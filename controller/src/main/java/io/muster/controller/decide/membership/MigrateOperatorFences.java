@@ -30,13 +30,11 @@ public record MigrateOperatorFences() implements Command<Boolean> {
         if (records.isEmpty()) {
             return Decision.nothing(false);
         }
-        return new Decision<>(
-                Decision.cause(
-                        CauseKind.OPERATOR,
-                        Decision.CONTROLLER,
-                        "Operator fences from before the upgrade remain in effect"),
-                records,
-                offset -> true);
+        return Decision.of(
+                CauseKind.OPERATOR,
+                Decision.CONTROLLER,
+                "Operator fences from before the upgrade remain in effect",
+                records);
     }
 
     private static List<Record> records(MetadataImage image) {

@@ -39,10 +39,10 @@ public record RecordDataId(int id, long epoch, String dataId) implements Command
                         .setBrokerEpoch(epoch)
                         .setDataId(dataId))
                 .build();
-        return new Decision<>(
-                Decision.cause(
-                        CauseKind.BROKER_REGISTERED, Decision.actor(id), "Broker " + id + " has the data id " + dataId),
-                List.of(record),
-                offset -> true);
+        return Decision.of(
+                CauseKind.BROKER_REGISTERED,
+                Decision.actor(id),
+                "Broker " + id + " has the data id " + dataId,
+                List.of(record));
     }
 }

@@ -38,9 +38,6 @@ public record RecordWorkload(int id, long epoch, BrokerWorkload workload) implem
                         .setWorkload(workload))
                 .build();
         String sentence = "Broker " + id + (workload.getNone() ? " runs no application" : " runs an application");
-        return new Decision<>(
-                Decision.cause(CauseKind.BROKER_REGISTERED, Decision.actor(id), sentence),
-                List.of(record),
-                offset -> true);
+        return Decision.of(CauseKind.BROKER_REGISTERED, Decision.actor(id), sentence, List.of(record));
     }
 }

@@ -11,7 +11,6 @@ import io.muster.controller.decide.request.OperatorDecision;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Duty;
-import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.broker.Losses;
@@ -54,32 +53,32 @@ public record SetFence(SetBrokerFenceRequest request) implements AdminCommand<Ch
                     offset -> OperatorDecision.reply(offset, done.cause().getSentence()),
                     done.rest() == null ? null : this);
         }
-        return only(
-                StateRecords.of(broker, BrokerState.FENCED, held, Duty.HELD, broker.losses()),
-                "Broker " + broker.id() + " stays fenced: " + reason);
+        return OperatorDecision.of(
+                "Broker " + broker.id() + " stays fenced: " + reason,
+                List.of(StateRecords.of(broker, BrokerState.FENCED, held, Duty.HELD, broker.losses())));
     }
 
     private Decision<ChangeReply> removeFence(Broker broker, long clockMs) {
         if (broker.isFencedByOperator()) {
-            return only(
-                    // While it is FENCING it stays so, and then is fenced like any other.
-                    StateRecords.of(
-                            broker, broker.state(), "The operator's fence was removed", Duty.ACTIVE, Losses.NONE),
+            // While it is FENCING it stays so, and then is fenced like any other.
+            return OperatorDecision.of(
                     "The operator's fence of broker " + broker.id()
-                            + " was removed; the broker rejoins when it is ready");
+                            + " was removed; the broker rejoins when it is ready",
+                    List.of(StateRecords.of(
+                            broker, broker.state(), "The operator's fence was removed", Duty.ACTIVE, Losses.NONE)));
         }
         if (broker.isFenced() && broker.losses().isWaiting(clockMs)) {
-            return only(
-                    StateRecords.of(
-                            broker, BrokerState.FENCED, "An operator cleared its backoff", broker.duty(), Losses.NONE),
-                    "The backoff of broker " + broker.id() + " was cleared; the broker rejoins when it is ready");
+            return OperatorDecision.of(
+                    "The backoff of broker " + broker.id() + " was cleared; the broker rejoins when it is ready",
+                    List.of(StateRecords.of(
+                            broker,
+                            BrokerState.FENCED,
+                            "An operator cleared its backoff",
+                            broker.duty(),
+                            Losses.NONE)));
         }
         return OperatorDecision.nothing(
                 "Broker " + broker.id() + " is neither fenced by an operator nor backing off after failures");
-    }
-
-    private static Decision<ChangeReply> only(Record record, String sentence) {
-        return OperatorDecision.of(sentence, List.of(record));
     }
 
     private String why() {

@@ -47,10 +47,7 @@ public record UnfenceBroker(int id, long epoch, String reason) implements Comman
         }
         String sentence =
                 Sentences.join("Broker " + id + " was unfenced: " + Sentences.clause(reason), transitions.summary());
-        return new Decision<>(
-                Decision.cause(CauseKind.BROKER_UNFENCED, Decision.actor(id), sentence),
-                records,
-                offset -> true,
-                done ? null : this);
+        return Decision.of(CauseKind.BROKER_UNFENCED, Decision.actor(id), sentence, records)
+                .withRest(!done, this);
     }
 }

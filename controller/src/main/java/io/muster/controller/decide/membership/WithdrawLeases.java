@@ -3,6 +3,7 @@ package io.muster.controller.decide.membership;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Sentences;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.LeaseWithdrawalRecord;
 import io.muster.log.v1.Record;
@@ -67,8 +68,7 @@ public record WithdrawLeases(List<Change> changes) implements Command<Boolean> {
         String sentence = byReason.entrySet().stream()
                 .map(entry -> entry.getKey().template.formatted(describe(entry.getValue())))
                 .collect(Collectors.joining(". "));
-        return new Decision<>(
-                Decision.cause(CauseKind.LEASE_WITHDRAWAL, Decision.CONTROLLER, sentence), records, offset -> true);
+        return Decision.of(CauseKind.LEASE_WITHDRAWAL, Decision.CONTROLLER, sentence, records);
     }
 
     private static boolean isNeeded(Change change, MetadataImage image) {
@@ -80,12 +80,8 @@ public record WithdrawLeases(List<Change> changes) implements Command<Boolean> {
     }
 
     private static String describe(List<Integer> brokers) {
-        if (brokers.size() > NAMED_MAX) {
-            return brokers.size() + " brokers";
-        }
-        return brokers.stream()
-                .sorted()
-                .map(String::valueOf)
-                .collect(Collectors.joining(", ", brokers.size() == 1 ? "broker " : "brokers ", ""));
+        return brokers.size() > NAMED_MAX
+                ? brokers.size() + " brokers"
+                : Sentences.brokers(brokers.stream().sorted().toList());
     }
 }

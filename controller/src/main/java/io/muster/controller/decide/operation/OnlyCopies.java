@@ -26,8 +26,6 @@ final class OnlyCopies {
                 .map(PartitionState::name)
                 .distinct()
                 .toList();
-        return names.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Sentences.some(names.stream().limit(NAMED).toList(), names.size()));
+        return names.isEmpty() ? Optional.empty() : Optional.of(Sentences.first(NAMED, names));
     }
 }

@@ -60,8 +60,7 @@ public record ReportLeads(int id, long epoch, List<LeadReport> failed, List<Lead
         List<Record> records = new ArrayList<>(transitions.records());
         records.addAll(suspicions.records());
         String sentence = Sentences.join(Sentences.join(head, suspicions.summary()), transitions.summary());
-        return new Decision<>(
-                Decision.cause(CauseKind.LEAD_FAILED, Decision.actor(id), sentence), records, offset -> true);
+        return Decision.of(CauseKind.LEAD_FAILED, Decision.actor(id), sentence, records);
     }
 
     private @Nullable PartitionState meant(PartitionTransitions transitions, LeadReport report) {

@@ -1,5 +1,6 @@
 package io.muster.controller.rpc.admin;
 
+import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.cluster.FinalizeLevel;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.error.ErrorCode;
@@ -126,9 +127,6 @@ final class LeaseReach {
     }
 
     private static String named(String noun, Set<Integer> ids) {
-        return noun
-                + (ids.size() == 1 ? " " : "s ")
-                + ids.stream().limit(NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "))
-                + (ids.size() > NAMED_MAX ? " and " + (ids.size() - NAMED_MAX) + " more" : "");
+        return noun + (ids.size() == 1 ? " " : "s ") + Sentences.first(NAMED_MAX, ids);
     }
 }
