@@ -1,8 +1,6 @@
 package io.muster.controller.metrics;
 
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.muster.controller.decide.UncleanElections;
@@ -10,11 +8,9 @@ import io.muster.controller.duties.HandOverEnd;
 import io.muster.controller.runtime.ControllerEvents;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.error.ErrorCode;
-import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
 import io.muster.logging.FlightRecording;
 import io.muster.metadata.image.Applied;
-import io.muster.metadata.image.MetadataImage;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -22,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToDoubleFunction;
 
 /**
  * The controller's meters, all with the prefix {@code muster_}. Make it before the {@link ControllerRuntime}, which it hears as
@@ -99,150 +94,7 @@ public final class ControllerMetrics implements ControllerEvents {
 
     /** Adds the meters that are read from the controller. Call once. */
     public void watch(ControllerRuntime controller) {
-        gauge("muster.controller.active", "1 while this node is the controller", controller, u -> u.isActive() ? 1 : 0);
-        gauge(
-                "muster.controller.epoch",
-                "Epoch in which this node is the controller; 0 when it is not",
-                controller,
-                u -> {
-                    return (double) u.epoch();
-                });
-        gauge("muster.event.queue.size", "Commands queued for a decision", controller, u -> {
-            return u.queueSize();
-        });
-        gauge("muster.metadata.offset", "Next offset of this node's committed image", controller, u -> {
-            return (double) u.image().nextOffset();
-        });
-        gauge(
-                "muster.fencing.held",
-                "1 during a fencing hold: too many brokers failed at once, so new copies wait until the others are stable",
-                controller,
-                u -> u.liveness().failures().hold().isActive() ? 1 : 0);
-        gauge(
-                "muster.fencing.held.brokers",
-                "Brokers that look dead and are not fenced yet during a fencing hold",
-                controller,
-                u -> u.liveness().failures().hold().failing().size());
-        gauge(
-                "muster.brokers.unreachable",
-                "Brokers with a session that the controller cannot reach at their advertised address; alert on it: "
-                        + "detecting their death takes the full session timeout",
-                controller,
-                u -> u.liveness().unreachableAddresses());
-        gauge(
-                "muster.commit.wait.seconds",
-                "How long the oldest uncommitted log entry has waited; 0 except on the controller",
-                controller,
-                u -> u.commitWaitNs(System.nanoTime()) / 1e9);
-        gauge(
-                "muster.lease.links.broken",
-                "Pairs of a running broker and a running voter that its lease requests do not reach; 0 except on the controller",
-                controller,
-                u -> u.liveness().brokenLinks(System.nanoTime()).size());
-        gauge(
-                "muster.lease.reports.missing",
-                "Running voters whose lease reports do not reach the controller; 0 except on the controller",
-                controller,
-                u -> u.runningVotersWithoutReport(System.nanoTime()).size());
-        counter(
-                "muster.heartbeats",
-                "Heartbeats received",
-                controller,
-                u -> u.liveness().heartbeats());
-        counter(
-                "muster.lease.renewals",
-                "Lease requests that this voter granted; below format level 6, only the controller grants them",
-                controller,
-                u -> u.liveness().leaseRenewals());
-        counter(
-                "muster.barriers",
-                "Barriers appended to the log",
-                controller,
-                u -> u.liveness().barriers());
-        for (BrokerState state :
-                new BrokerState[] {BrokerState.FENCED, BrokerState.UNFENCED, BrokerState.STOPPING, BrokerState.FENCING
-                }) {
-            Gauge.builder(
-                            "muster.brokers",
-                            controller,
-                            u -> u.image()
-                                    .brokerStream()
-                                    .filter(broker -> broker.state() == state)
-                                    .count())
-                    .tag("state", lower(state))
-                    .description("Registered brokers by state")
-                    .register(registry);
-        }
-        partitions(controller, "all", i -> i.partitionCount());
-        partitions(controller, "leaderless", i -> i.sets().leaderlessCount() - i.pausedLeaderlessCount());
-        partitions(controller, "paused", MetadataImage::pausedLeaderlessCount);
-        partitions(controller, "unsettled", i -> i.sets().unsettledCount());
-        partitions(controller, "not_preferred", i -> i.sets().notPreferredCount());
-        partitions(controller, "not_ready", i -> i.sets().notReadyCount());
-        ScrapedCounts observed = new ScrapedCounts(controller, registry.config().clock());
-        partitions(controller, "unserved", i -> observed.of(i).getUnserved());
-        partitions(controller, "unknown", i -> observed.of(i).getUnknown());
-        partitions(controller, "failing", i -> observed.of(i).getFailing());
-        partitions(controller, "stuck", i -> observed.of(i).getStuck());
-        partitions(controller, "under_replicated", i -> observed.of(i).getUnderReplicated());
-        partitions(controller, "below_min_ready", i -> i.sets().belowMinReadyCount());
-        partitions(controller, "parked", i -> i.parkedCount());
-        partitions(controller, "suspected", i -> i.suspectCount());
-        counter(
-                "muster.unserved.partition.seconds",
-                "Time that partitions were unserved, summed over partitions; sum it over all voters",
-                controller,
-                u -> u.unservedTime().partitionSeconds());
-        gauge(
-                "muster.brokers.up",
-                "Unfenced brokers that have sent this controller a heartbeat within the lease duration",
-                controller,
-                u -> u.observe(u.image()).brokersUp());
-        gauge(
-                "muster.brokers.departed",
-                "Fenced brokers that have stopped gracefully and will be forgotten; no partition waits for their data",
-                controller,
-                u -> u.observe(u.image()).brokersDeparted());
-        gauge(
-                "muster.brokers.refused",
-                "Brokers whose registration this controller has rejected within the last minute",
-                controller,
-                u -> u.observed().refusedBrokers(System.nanoTime()).size());
-        gauge(
-                "muster.metadata.size.bytes",
-                "Estimated heap that resources and brokers take on each voter",
-                controller,
-                u -> (double) u.image().sizeBytes());
-        gauge(
-                "muster.metadata.quota.bytes",
-                "Size beyond which metadata growth is rejected; it follows from the smallest voter's heap",
-                controller,
-                u -> (double) u.quota().bytes());
-        gauge("muster.resources", "Resources", controller, u -> u.image().resourceCount());
-    }
-
-    private void partitions(ControllerRuntime controller, String state, ToDoubleFunction<MetadataImage> count) {
-        Gauge.builder("muster.partitions", controller, u -> count.applyAsDouble(u.image()))
-                .tag("state", state)
-                .description(
-                        "Partitions: all; leaderless; leaderless because their resource is paused; in a hand-over or move; not on "
-                                + "the preferred leader; with an unready replica; under-replicated; with too few ready replicas for a write;"
-                                + " parked, because successive owners failed or died leading them (alert on it: they are unserved until "
-                                + "'muster partitions release'); suspected of causing such failures, including parked ones;"
-                                + " unserved; not known to be served; with a failing replica; with a stuck replica. Only the controller has the brokers' reports")
-                .register(registry);
-    }
-
-    private void gauge(
-            String name, String description, ControllerRuntime controller, ToDoubleFunction<ControllerRuntime> value) {
-        Gauge.builder(name, controller, value).description(description).register(registry);
-    }
-
-    private void counter(
-            String name, String description, ControllerRuntime controller, ToDoubleFunction<ControllerRuntime> value) {
-        FunctionCounter.builder(name, controller, value)
-                .description(description)
-                .register(registry);
+        new PolledMeters(registry, controller).register();
     }
 
     @Override
@@ -317,7 +169,7 @@ public final class ControllerMetrics implements ControllerEvents {
         }
     }
 
-    private static String lower(Enum<?> value) {
+    static String lower(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -15,10 +15,9 @@ import io.muster.controller.submit.Errors;
 import io.muster.controller.submit.Submitter;
 import io.muster.error.ErrorCode;
 import io.muster.logging.SafeLogger;
+import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LeadReport;
-import io.muster.rpc.v1.LoadReport;
 import io.muster.rpc.v1.LossesRecorded;
-import io.muster.rpc.v1.LostReplica;
 import io.muster.rpc.v1.PartitionRefs;
 import io.muster.rpc.v1.ReadyChange;
 import io.muster.rpc.v1.Released;
@@ -28,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,46 +66,26 @@ final class ReportQueue {
         this.budget = budget;
     }
 
-    /** False if too many wait. */
-    boolean ready(List<PartitionRefs> ready, List<PartitionRefs> unready) {
-        return (ready.isEmpty() && unready.isEmpty())
-                || add(new ReportReady(broker, epoch, ready, unready), size(ready) + size(unready));
+    /** Queues the reports of a heartbeat, and the elections that its positions make due. Returns false if too many reports wait. */
+    boolean add(Heartbeat heartbeat, List<ReplicaPosition> candidates) {
+        List<PartitionRefs> ready = heartbeat.getBecameReadyList();
+        List<PartitionRefs> unready = heartbeat.getBecameUnreadyList();
+        List<LeadReport> failed = heartbeat.getFailedLeadsList();
+        List<LeadReport> led = heartbeat.getLedList();
+        return add(heartbeat.getLostReplicasList(), lost -> new ReportLostReplicas(broker, epoch, lost))
+                && add(heartbeat.getWrittenList(), written -> new ReportWritten(broker, epoch, written))
+                && add(heartbeat.getReadyChangesList(), changes -> new ChangeReadySets(broker, epoch, changes))
+                && add(candidates, ElectByPosition::new)
+                && ((ready.isEmpty() && unready.isEmpty())
+                        || add(new ReportReady(broker, epoch, ready, unready), size(ready) + size(unready)))
+                && add(heartbeat.getReleasedList(), released -> new ReportReleased(broker, epoch, released))
+                && ((failed.isEmpty() && led.isEmpty())
+                        || add(new ReportLeads(broker, epoch, failed, led, parking.get()), size(failed) + size(led)))
+                && add(heartbeat.getLoadsList(), loads -> new ReportLoads(broker, epoch, loads));
     }
 
-    /** False if too many wait. */
-    boolean released(List<Released> released) {
-        return released.isEmpty() || add(new ReportReleased(broker, epoch, released), size(released));
-    }
-
-    /** False if too many wait. */
-    boolean leads(List<LeadReport> failed, List<LeadReport> led) {
-        return (failed.isEmpty() && led.isEmpty())
-                || add(new ReportLeads(broker, epoch, failed, led, parking.get()), size(failed) + size(led));
-    }
-
-    /** False if too many wait. */
-    boolean loads(List<LoadReport> loads) {
-        return loads.isEmpty() || add(new ReportLoads(broker, epoch, loads), size(loads));
-    }
-
-    /** False if too many wait. */
-    boolean readyChanges(List<ReadyChange> changes) {
-        return changes.isEmpty() || add(new ChangeReadySets(broker, epoch, changes), size(changes));
-    }
-
-    /** False if too many wait. */
-    boolean elect(List<ReplicaPosition> candidates) {
-        return candidates.isEmpty() || add(new ElectByPosition(candidates), size(candidates));
-    }
-
-    /** False if too many wait. */
-    boolean lost(List<LostReplica> lost) {
-        return lost.isEmpty() || add(new ReportLostReplicas(broker, epoch, lost), size(lost));
-    }
-
-    /** False if too many wait. */
-    boolean written(List<PartitionRefs> written) {
-        return written.isEmpty() || add(new ReportWritten(broker, epoch, written), size(written));
+    private <T extends MessageLite> boolean add(List<T> parts, Function<List<T>, Command<?>> command) {
+        return parts.isEmpty() || add(command.apply(parts), size(parts));
     }
 
     /** Null until the first report of lost replicas is committed. */

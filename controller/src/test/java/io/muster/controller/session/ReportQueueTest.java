@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.suspicion.Parking;
 import io.muster.controller.submit.Submitter;
+import io.muster.rpc.v1.Heartbeat;
 import io.muster.rpc.v1.LossesRecorded;
 import io.muster.rpc.v1.LostReplica;
 import io.muster.rpc.v1.PartitionRefs;
@@ -40,7 +41,7 @@ class ReportQueueTest {
     }
 
     private static boolean tell(ReportQueue reports) {
-        boolean taken = reports.ready(List.of(MUCH), List.of());
+        boolean taken = reports.add(Heartbeat.newBuilder().addBecameReady(MUCH).build(), List.of());
         reports.bring();
         return taken;
     }
@@ -85,7 +86,11 @@ class ReportQueueTest {
     @Test
     void aLossIsRetriedUntilItIsCommittedAndOnlyThenAcknowledged() {
         ReportQueue reports = reports();
-        reports.lost(List.of(LostReplica.newBuilder().setReportId(4).build()));
+        reports.add(
+                Heartbeat.newBuilder()
+                        .addLostReplicas(LostReplica.newBuilder().setReportId(4))
+                        .build(),
+                List.of());
         reports.bring();
         asked.get(0).completeExceptionally(new IllegalStateException("failed"));
         reports.bring();

@@ -4,12 +4,15 @@ import com.google.protobuf.Message;
 import io.grpc.stub.StreamObserver;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.request.AdminChange;
+import io.muster.controller.decide.request.AdminCommand;
 import io.muster.controller.rpc.Replies;
 import io.muster.controller.rpc.RpcLimits;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.controller.submit.Errors;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
+import io.muster.rpc.v1.ChangeOptions;
+import io.muster.rpc.v1.ChangeReply;
 import io.muster.security.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +27,10 @@ final class AdminChanges {
     AdminChanges(ControllerRuntime controller, Replies replies) {
         this.controller = controller;
         this.replies = replies;
+    }
+
+    void change(AdminCommand<ChangeReply> command, ChangeOptions options, StreamObserver<ChangeReply> reply) {
+        change(new AdminChange<>(command, options, ChangeReply.class), reply);
     }
 
     /** Has a change decided, and answers when it is committed. The history names the holder of the caller's certificate, if it has one. */

@@ -154,41 +154,38 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     public void deleteResource(DeleteResourceRequest request, StreamObserver<ChangeReply> reply) {
         reads.withImage(false, reply, image -> {
             NodeRights.checkManagesResources(image, controller.settings().node());
-            changes.change(
-                    new AdminChange<>(new DeleteResource(request), request.getOptions(), ChangeReply.class), reply);
+            changes.change(new DeleteResource(request), request.getOptions(), reply);
         });
     }
 
     @Override
     public void movePartition(MovePartitionRequest request, StreamObserver<ChangeReply> reply) {
-        changes.change(new AdminChange<>(new MoveLeader(request), request.getOptions(), ChangeReply.class), reply);
+        changes.change(new MoveLeader(request), request.getOptions(), reply);
     }
 
     @Override
     public void electLeader(ElectLeaderRequest request, StreamObserver<ChangeReply> reply) {
-        changes.change(new AdminChange<>(controller.election(request), request.getOptions(), ChangeReply.class), reply);
+        changes.change(controller.election(request), request.getOptions(), reply);
     }
 
     @Override
     public void reassignPartition(ReassignPartitionRequest request, StreamObserver<ChangeReply> reply) {
-        changes.change(
-                new AdminChange<>(new ReassignPartition(request), request.getOptions(), ChangeReply.class), reply);
+        changes.change(new ReassignPartition(request), request.getOptions(), reply);
     }
 
     @Override
     public void releasePartition(ReleasePartitionRequest request, StreamObserver<ChangeReply> reply) {
-        changes.change(
-                new AdminChange<>(new ReleasePartition(request), request.getOptions(), ChangeReply.class), reply);
+        changes.change(new ReleasePartition(request), request.getOptions(), reply);
     }
 
     @Override
     public void setBrokerFence(SetBrokerFenceRequest request, StreamObserver<ChangeReply> reply) {
-        changes.change(new AdminChange<>(new SetFence(request), request.getOptions(), ChangeReply.class), reply);
+        changes.change(new SetFence(request), request.getOptions(), reply);
     }
 
     @Override
     public void liftFencingHold(LiftFencingHoldRequest request, StreamObserver<ChangeReply> reply) {
-        changes.change(new AdminChange<>(new LiftHold(request), request.getOptions(), ChangeReply.class), reply);
+        changes.change(new LiftHold(request), request.getOptions(), reply);
     }
 
     @Override
@@ -198,13 +195,13 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
                 .build();
         reads.withImage(false, reply, image -> {
             NodeRights.check(request);
-            changes.change(new AdminChange<>(new SetCordon(request), request.getOptions(), ChangeReply.class), reply);
+            changes.change(new SetCordon(request), request.getOptions(), reply);
         });
     }
 
     @Override
     public void setBrokerTraits(SetBrokerTraitsRequest request, StreamObserver<ChangeReply> reply) {
-        changes.change(new AdminChange<>(new SetTraits(request), request.getOptions(), ChangeReply.class), reply);
+        changes.change(new SetTraits(request), request.getOptions(), reply);
     }
 
     @Override
@@ -218,7 +215,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void freeBrokerId(FreeBrokerIdRequest request, StreamObserver<ChangeReply> reply) {
-        changes.change(new AdminChange<>(new FreeBrokerId(request), request.getOptions(), ChangeReply.class), reply);
+        changes.change(new FreeBrokerId(request), request.getOptions(), reply);
     }
 
     @Override
@@ -252,14 +249,13 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void pauseBalance(PauseBalanceRequest request, StreamObserver<ChangeReply> reply) {
-        changes.change(new AdminChange<>(new PauseBalance(request), request.getOptions(), ChangeReply.class), reply);
+        changes.change(new PauseBalance(request), request.getOptions(), reply);
     }
 
     @Override
     public void setSettings(SetSettingsRequest request, StreamObserver<ChangeReply> reply) {
         Settings node = controller.settings().node();
-        changes.change(
-                new AdminChange<>(new SetSettings(request, node), request.getOptions(), ChangeReply.class), reply);
+        changes.change(new SetSettings(request, node), request.getOptions(), reply);
     }
 
     @Override
@@ -267,7 +263,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         reads.blockingChange(reply, image -> {
             FinalizeLevel change = new FinalizeLevel(request, cluster.software());
             leaseReach.awaitForLevel(change);
-            changes.change(new AdminChange<>(change, request.getOptions(), ChangeReply.class), reply);
+            changes.change(change, request.getOptions(), reply);
         });
     }
 
@@ -294,10 +290,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
                 image -> reads.withVoters(
                         SetRevocation.nodesTakenAway(request, image, reads.voters()),
                         reply,
-                        now -> changes.change(
-                                new AdminChange<>(
-                                        new SetRevocation(request, now), request.getOptions(), ChangeReply.class),
-                                reply)));
+                        now -> changes.change(new SetRevocation(request, now), request.getOptions(), reply)));
     }
 
     // ---- reads

@@ -8,7 +8,6 @@ import io.muster.controller.duties.DutySettings;
 import io.muster.controller.explain.BlockedPartitions;
 import io.muster.controller.forecast.Forecast;
 import io.muster.controller.observed.Observation;
-import io.muster.controller.placement.CopyReports;
 import io.muster.controller.rpc.View;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.error.ErrorCode;
@@ -131,19 +130,12 @@ final class ClusterQueries {
     void describeBalance(DescribeBalanceRequest request, StreamObserver<DescribeBalanceReply> reply) {
         DutySettings duties = controller.settings().duties();
         reads.answerSlowly(request.getStrict(), reply, image -> {
-            long clockMs = reads.context(image).clockMs();
             Observation observation = controller.observe(image);
-            FencingHold hold = controller.liveness().failures().hold();
-            int changes = duties.balance()
-                    .decide(
-                            image,
-                            DecisionContext.at(clockMs)
-                                    .withReports(observation, CopyReports.ASSUMED)
-                                    .withHold(hold))
-                    .reply()
-                    .apply(image.nextOffset());
+            DecisionContext context = controller.context(observation);
+            FencingHold hold = context.hold();
+            int changes = duties.balance().decide(image, context).reply().apply(image.nextOffset());
             return DescribeBalanceReply.newBuilder()
-                    .setPausedMs(Math.max(0, image.balancePausedUntilMs() - clockMs))
+                    .setPausedMs(Math.max(0, image.balancePausedUntilMs() - context.clockMs()))
                     .setMoving(image.sets().unsettledCount())
                     .addAllWaiting(hold.isActive() ? List.of(hold.description()) : List.of())
                     .addAllWaiting(BlockedPartitions.describe(image, observation.recentFailures()))
