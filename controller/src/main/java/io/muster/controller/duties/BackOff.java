@@ -34,8 +34,4 @@ final class BackOff<K> {
     void succeeded(K key) {
         pauses.remove(key);
     }
-
-    void clear() {
-        pauses.clear();
-    }
 }

@@ -53,10 +53,6 @@ final class ScratchCluster {
         return image;
     }
 
-    long clockMs() {
-        return clockMs;
-    }
-
     /** Sets the clock; the image never shows an earlier time than before. */
     void setClock(long ms) {
         clockMs = ms;

@@ -196,7 +196,6 @@ public final class DecisionLoop implements Submitter, DutyQueue {
                 dutiesFactory.create(this, image, nowNs),
                 new PiecePace(settings.bytesPerPieceMax()));
         LOG.info("This node is the controller in epoch {}, from offset {}.", epoch, image.nextOffset());
-        events.onActive(true);
     }
 
     public void onNotLeading(String why) {
@@ -211,7 +210,6 @@ public final class DecisionLoop implements Submitter, DutyQueue {
                 .abandon(null, AppendOutcome.UNKNOWN, "this node lost the leadership of the quorum")
                 .forEach(p -> fail(p, notController()));
         queue.removeAll().forEach(p -> fail(p, notController()));
-        events.onActive(false);
     }
 
     /** A batch was applied on this voter, whoever decided it. */

@@ -5,9 +5,6 @@ import io.muster.metadata.image.Applied;
 
 /** Hears what the decision loop does, for meters. Called on the loop's thread; must be quick and never throw. */
 public interface LoopEvents {
-    /** This voter is the controller now, or no longer. */
-    default void onActive(boolean active) {}
-
     /** A command was decided: how long it waited and how long the decision took, whatever came of it. */
     default void onDecided(String command, long waitNs, long processingNs) {}
 

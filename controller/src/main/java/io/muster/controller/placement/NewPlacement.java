@@ -21,21 +21,12 @@ public final class NewPlacement {
     private final long seed;
 
     /**
-     * Chooses the replicas of a new resource.
+     * Chooses the replicas of new partitions.
      *
-     * @param resource what is to be placed
+     * @param resource as if it had only the new partitions
+     * @param first the number of the first new one
      * @param image the other resources
      * @param eligible brokers that may get it; at least as many as it wants replicas, and with room for all of them
-     */
-    public static ReplicaTable place(MetadataImage image, Resource resource, BrokerIndex brokers, boolean[] eligible) {
-        return place(image, resource, 0, brokers, eligible);
-    }
-
-    /**
-     * As {@link #place(MetadataImage, Resource, BrokerIndex, boolean[])}, for partitions of a resource that has some already.
-     *
-     * @param resource as if it had only the new ones
-     * @param first the number of the first new one
      */
     public static ReplicaTable place(
             MetadataImage image, Resource resource, int first, BrokerIndex brokers, boolean[] eligible) {

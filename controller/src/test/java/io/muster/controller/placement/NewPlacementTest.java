@@ -99,7 +99,7 @@ class NewPlacementTest {
                         FailurePolicy.getDefaultInstance(),
                         Affinity.FREE,
                         Map.of()));
-        return NewPlacement.place(MetadataImage.EMPTY, resource, brokers, all(brokers));
+        return NewPlacement.place(MetadataImage.EMPTY, resource, 0, brokers, all(brokers));
     }
 
     private static boolean[] all(BrokerIndex brokers) {

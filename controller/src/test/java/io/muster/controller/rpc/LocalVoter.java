@@ -37,7 +37,7 @@ public final class LocalVoter implements AutoCloseable {
         String name = UUID.randomUUID().toString();
         server = InProcessServerBuilder.forName(name)
                 .addService(new SessionService(rig.controller, () -> rig.nowNs))
-                .addService(new AdminService(rig.controller, () -> rig.nowNs))
+                .addService(new AdminService(rig.controller, () -> rig.nowNs, new NoOtherNodes()))
                 .addService(feed)
                 .build()
                 .start();

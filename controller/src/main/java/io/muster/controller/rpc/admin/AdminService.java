@@ -106,11 +106,6 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final VoterChangeHandler voters;
     private final LeaseReach leaseReach;
 
-    /** For a node that cannot query other nodes. */
-    public AdminService(ControllerRuntime controller, LongSupplier nanoClock) {
-        this(controller, nanoClock, OtherNodes.UNKNOWN);
-    }
-
     /**
      * @param nanoClock the clock that the controller was given
      * @param others queries other nodes

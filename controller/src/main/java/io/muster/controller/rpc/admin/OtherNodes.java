@@ -6,34 +6,6 @@ import java.util.Optional;
 
 /** What this node finds out about others beside the log. Thread-safe. */
 public interface OtherNodes {
-    /** Nothing is known. */
-    OtherNodes UNKNOWN = new OtherNodes() {
-        @Override
-        public List<String> differences() {
-            return List.of();
-        }
-
-        @Override
-        public List<DescribeNodeReply> voters() {
-            return List.of();
-        }
-
-        @Override
-        public Optional<DescribeNodeReply> ask(String listener) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Runnable announce(String listener, DescribeNodeReply candidate) {
-            return () -> {};
-        }
-
-        @Override
-        public List<DescribeNodeReply> leaseSilence() {
-            return List.of();
-        }
-    };
-
     /** Facts that stand in two places and differ, one sentence each. Does not block. */
     List<String> differences();
 

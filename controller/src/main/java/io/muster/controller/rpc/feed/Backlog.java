@@ -35,8 +35,4 @@ final class Backlog {
     Optional<Watcher> tooMuch() {
         return bytes <= maxBytes ? Optional.empty() : waiting.keySet().stream().findFirst();
     }
-
-    long bytes() {
-        return bytes;
-    }
 }

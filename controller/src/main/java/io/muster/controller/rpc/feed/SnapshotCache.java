@@ -143,8 +143,4 @@ final class SnapshotCache {
         entries.forEach(entry -> entry.readers.remove(watcher));
         entries.removeIf(entry -> entry.readers.isEmpty());
     }
-
-    int size() {
-        return entries.size();
-    }
 }
