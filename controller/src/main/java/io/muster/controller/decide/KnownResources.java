@@ -67,12 +67,15 @@ public final class KnownResources {
      * @throws MusterException NOT_FOUND with what to do
      */
     public static PartitionState partition(MetadataImage image, String resource, int partition) {
-        checkName(resource);
-        return image.resource(resource)
-                .flatMap(found -> image.partition(found.id(), partition))
+        return partition(image, resource(image, resource), partition);
+    }
+
+    /** @throws MusterException NOT_FOUND if the resource has no partition of this number */
+    public static PartitionState partition(MetadataImage image, Resource resource, int partition) {
+        return image.partition(resource.id(), partition)
                 .orElseThrow(() -> new MusterException(
                         ErrorCode.NOT_FOUND,
-                        "There is no partition " + partition + " of resource " + resource
-                                + "; 'muster resources list' shows the resources and their partitions."));
+                        "There is no partition " + resource.name() + "/" + partition + "; " + resource.name()
+                                + " has partitions 0 to " + (resource.partitions() - 1) + "."));
     }
 }

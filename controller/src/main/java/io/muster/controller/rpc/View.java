@@ -6,8 +6,6 @@ import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.liveness.BrokerLiveness;
 import io.muster.controller.observed.Observation;
-import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import io.muster.log.v1.OperationRecord;
 import io.muster.metadata.image.BrokerWork;
 import io.muster.metadata.image.Generation;
@@ -109,16 +107,6 @@ public final class View {
                         .setWaitsFor(info.getWaitsFor() + "; preparing " + Sentences.count(count, "replica") + ", "
                                 + percent + " % done")
                         .build();
-    }
-
-    /** @throws MusterException NOT_FOUND if the resource has no partition of this number */
-    public static void checkPartition(Resource resource, int partition) {
-        if (partition < 0 || partition >= resource.partitions()) {
-            throw new MusterException(
-                    ErrorCode.NOT_FOUND,
-                    "There is no partition " + resource.name() + "/" + partition + "; " + resource.name()
-                            + " has partitions 0 to " + (resource.partitions() - 1) + ".");
-        }
     }
 
     public static PartitionInfo partition(Observation observation, PartitionState state) {

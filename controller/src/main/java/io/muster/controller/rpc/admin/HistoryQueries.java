@@ -42,8 +42,7 @@ final class HistoryQueries {
                 .build();
         reading(request.getStrict(), reply, last, image -> {
             Resource resource = KnownResources.resource(image, request.getResource());
-            View.checkPartition(resource, request.getPartition());
-            PartitionState state = image.partitionAt(resource.slotOf(request.getPartition()));
+            PartitionState state = KnownResources.partition(image, resource, request.getPartition());
             Observation observation = controller.observe(image);
             DescribePartitionReply.Builder described = DescribePartitionReply.newBuilder()
                     .setPartition(View.partition(observation, state))

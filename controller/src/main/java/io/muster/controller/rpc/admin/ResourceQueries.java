@@ -103,9 +103,7 @@ final class ResourceQueries {
 
     void explainPartition(ExplainPartitionRequest request, StreamObserver<ExplainPartitionReply> reply) {
         reads.read(request.getStrict(), reply, image -> {
-            Resource resource = KnownResources.resource(image, request.getResource());
-            View.checkPartition(resource, request.getPartition());
-            PartitionState state = image.partitionAt(resource.slotOf(request.getPartition()));
+            PartitionState state = KnownResources.partition(image, request.getResource(), request.getPartition());
             Observation observation = controller.observe(image);
             PartitionExplanation explanation = new PartitionExplanation(image, state, controller.context(observation));
             ExplainPartitionReply.Builder explained =

@@ -2,11 +2,11 @@ package io.muster.controller.rpc.history;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.muster.controller.decide.KnownResources;
 import io.muster.controller.decide.MetadataQuota;
 import io.muster.controller.rpc.Replies;
 import io.muster.controller.rpc.RpcLimits;
 import io.muster.controller.rpc.SerialExecutor;
-import io.muster.controller.rpc.View;
 import io.muster.error.ErrorCode;
 import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
@@ -128,7 +128,7 @@ public final class HistoryHandler {
                             "There is no resource '" + request.getResource() + "'" + reach
                                     + "'muster resources list' shows all."));
             if (request.hasPartition()) {
-                View.checkPartition(resource, request.getPartition());
+                KnownResources.partition(image, resource, request.getPartition());
             }
         }
     }

@@ -162,7 +162,11 @@ class ReassignPartitionTest {
         assertRefused(decider, place("orders", 3, 1, 2), ErrorCode.INVALID_ARGUMENT, "so name 3 brokers, each once");
         assertRefused(decider, place("orders", 3, 1, 2, 2), ErrorCode.INVALID_ARGUMENT, "so name 3 brokers, each once");
         assertRefused(decider, place("orders", 3, 1, 2, 9), ErrorCode.NOT_FOUND, "There is no broker 9");
-        assertRefused(decider, place("orders", 30, 1, 2, 3), ErrorCode.NOT_FOUND, "There is no partition 30");
+        assertRefused(
+                decider,
+                place("orders", 30, 1, 2, 3),
+                ErrorCode.NOT_FOUND,
+                "There is no partition orders/30; orders has partitions 0 to");
         long offset = decider.image().nextOffset();
         decider.run(place("orders", 3));
         assertThat(decider.image().nextOffset()).isEqualTo(offset);
