@@ -17,6 +17,13 @@ public final class Sentences {
         return n + " " + noun + (n == 1 ? "" : "s");
     }
 
+    /** Adds "3 partitions {@code what}", unless there are none. */
+    public static void addCount(List<String> clauses, int n, String noun, String what) {
+        if (n > 0) {
+            clauses.add(count(n, noun) + " " + what);
+        }
+    }
+
     /** {@code text} without a full stop at its end, to go on with. */
     public static String clause(String text) {
         String trimmed = text.strip();

@@ -8,9 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.StatusRuntimeException;
-import io.muster.client.transport.ErrorStatus;
 import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import java.util.Objects;
 
 /**
@@ -38,13 +36,11 @@ public final class MalformedRequests implements ServerInterceptor {
                     super.onMessage(message);
                 } catch (StatusRuntimeException malformed) {
                     rejected = true;
-                    StatusRuntimeException error = ErrorStatus.of(
-                            new MusterException(
-                                    ErrorCode.INVALID_ARGUMENT,
-                                    "Malformed request: it is not a valid protobuf message for "
-                                            + call.getMethodDescriptor().getFullMethodName()
-                                            + ", or a string in it is not UTF-8."),
-                            "");
+                    StatusRuntimeException error = ErrorMapper.toStatus(
+                            ErrorCode.INVALID_ARGUMENT,
+                            "Malformed request: it is not a valid protobuf message for "
+                                    + call.getMethodDescriptor().getFullMethodName()
+                                    + ", or a string in it is not UTF-8.");
                     call.close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
                 }
             }

@@ -1,5 +1,6 @@
 package io.muster.controller.decide.balance;
 
+import static io.muster.controller.decide.Sentences.addCount;
 import static io.muster.metadata.image.PartitionState.NONE;
 
 import io.muster.controller.decide.Attribution;
@@ -377,26 +378,20 @@ final class BalanceRound implements ClusterPlan.Proposals {
         if (!review.summary().isEmpty()) {
             parts.add(review.summary());
         }
-        add(parts, replaced, "replica", "replaced");
-        add(parts, added, "replica", "added");
-        add(parts, surplus.dropped(), "replica", "dropped");
-        add(parts, unhandled.taken(), "partition", "taken from brokers that cannot run them");
-        add(parts, paused, "partition", "paused");
-        add(parts, moved, "replica", "started to move");
-        add(parts, transitions.tally().finishedMoves(), "move", "finished");
-        add(parts, followed, "partition", "following their co-located partitions");
-        add(parts, returns.count(), "leadership", "moving to the preferred broker");
-        add(parts, transitions.tally().grants(), "partition", "given a leader");
-        add(parts, reordered, "preferred leader", "changed");
-        add(parts, cleared.size(), "partition", "no longer suspected");
+        addCount(parts, replaced, "replica", "replaced");
+        addCount(parts, added, "replica", "added");
+        addCount(parts, surplus.dropped(), "replica", "dropped");
+        addCount(parts, unhandled.taken(), "partition", "taken from brokers that cannot run them");
+        addCount(parts, paused, "partition", "paused");
+        addCount(parts, moved, "replica", "started to move");
+        addCount(parts, transitions.tally().finishedMoves(), "move", "finished");
+        addCount(parts, followed, "partition", "following their co-located partitions");
+        addCount(parts, returns.count(), "leadership", "moving to the preferred broker");
+        addCount(parts, transitions.tally().grants(), "partition", "given a leader");
+        addCount(parts, reordered, "preferred leader", "changed");
+        addCount(parts, cleared.size(), "partition", "no longer suspected");
         return Sentences.join(
                 parts.isEmpty() ? "moves continued" : String.join(", ", parts),
                 Sentences.join(transitions.tally().uncleanElections(), transitions.passedOver()));
-    }
-
-    private static void add(List<String> parts, int count, String noun, String what) {
-        if (count > 0) {
-            parts.add(Sentences.count(count, noun) + " " + what);
-        }
     }
 }

@@ -1,10 +1,11 @@
 package io.muster.controller.decide.balance;
 
+import static io.muster.controller.decide.Sentences.addCount;
+
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
 import io.muster.controller.decide.KnownBrokers;
-import io.muster.controller.decide.Sentences;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.Record;
 import io.muster.metadata.image.MetadataImage;
@@ -72,12 +73,8 @@ public record ReportLoads(int id, long epoch, List<LoadReport> loads) implements
 
     private String sentence(int heavier, int lighter) {
         List<String> parts = new ArrayList<>();
-        if (heavier > 0) {
-            parts.add(Sentences.count(heavier, "partition") + " became heavier");
-        }
-        if (lighter > 0) {
-            parts.add(Sentences.count(lighter, "partition") + " became lighter");
-        }
+        addCount(parts, heavier, "partition", "became heavier");
+        addCount(parts, lighter, "partition", "became lighter");
         return String.join(", ", parts) + ", as broker " + id + " reported";
     }
 }

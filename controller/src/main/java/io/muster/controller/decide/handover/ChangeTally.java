@@ -1,5 +1,7 @@
 package io.muster.controller.decide.handover;
 
+import static io.muster.controller.decide.Sentences.addCount;
+
 import io.muster.controller.decide.Sentences;
 import io.muster.log.v1.Record;
 import io.muster.log.v1.UncleanElectionRecord;
@@ -102,23 +104,15 @@ public final class ChangeTally {
     /** "100 partitions moved to 2 brokers"; empty if no leadership changed. */
     String summary() {
         List<String> parts = new ArrayList<>();
-        if (granted > 0) {
-            parts.add(Sentences.count(granted, "partition") + " moved to "
-                    + Sentences.count(receivers.cardinality(), "broker"));
-        }
-        if (revoked > 0) {
-            parts.add(Sentences.count(revoked, "partition") + " being handed over");
-        }
-        if (preparing > 0) {
-            parts.add(Sentences.count(preparing, "partition") + " being prepared on another broker first");
-        }
-        if (ownerless > 0) {
-            parts.add(Sentences.count(ownerless, "partition") + " left without a leader");
-        }
-        if (withoutFiles > 0) {
-            parts.add(Sentences.count(withoutFiles, "partition")
-                    + " resumed without listed files, with possible loss of all data if the lists are complete");
-        }
+        addCount(parts, granted, "partition", "moved to " + Sentences.count(receivers.cardinality(), "broker"));
+        addCount(parts, revoked, "partition", "being handed over");
+        addCount(parts, preparing, "partition", "being prepared on another broker first");
+        addCount(parts, ownerless, "partition", "left without a leader");
+        addCount(
+                parts,
+                withoutFiles,
+                "partition",
+                "resumed without listed files, with possible loss of all data if the lists are complete");
         String recoveries = recovered == 0
                 ? ""
                 : "the newest copy was elected for " + Sentences.count(recovered, "partition")

@@ -8,7 +8,6 @@ import io.muster.controller.rpc.Replies;
 import io.muster.controller.rpc.RpcLimits;
 import io.muster.controller.rpc.View;
 import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
@@ -100,11 +99,9 @@ final class PartitionListing {
         if (!done && !Replies.isCancelled(reply)) {
             done = true;
             reply.onError(ErrorMapper.toStatus(
-                    new MusterException(
-                            ErrorCode.OVERLOADED,
-                            "Too many listings are blocked by slow readers, and this one was idle longest. Read faster, or use a "
-                                    + "filter."),
-                    ""));
+                    ErrorCode.OVERLOADED,
+                    "Too many listings are blocked by slow readers, and this one was idle longest. Read faster, or use a "
+                            + "filter."));
         }
     }
 

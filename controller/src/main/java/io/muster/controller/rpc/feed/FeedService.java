@@ -70,31 +70,9 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
 
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchReply> replies) {
-        if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {
-            replies.onError(ErrorMapper.toStatus(
-                    new MusterException(
-                            ErrorCode.FAILED_PRECONDITION,
-                            "The watcher " + request.getWatcher() + " belongs to cluster " + request.getClusterId()
-                                    + " and this is cluster " + clusterId + "; check the address that it connects to."),
-                    ""));
-            return;
-        }
-        if (request.getFromOffset() < 0 || watchers.size() >= MAX_WATCHERS) {
-            boolean full = request.getFromOffset() >= 0;
-            replies.onError(ErrorMapper.toStatus(
-                    full
-                            ? new MusterException(
-                                    ErrorCode.OVERLOADED,
-                                    "This voter has " + MAX_WATCHERS + " watchers, its limit; use another voter.")
-                            : new MusterException(
-                                    ErrorCode.INVALID_ARGUMENT,
-                                    "from_offset is " + request.getFromOffset() + "; it must be 0 or more."),
-                    ""));
-            return;
-        }
         WatchFormat format;
         try {
-            CheckedFields.check(request);
+            check(request);
             format = WatchFormat.of(request);
         } catch (MusterException e) {
             replies.onError(ErrorMapper.toStatus(e, ""));
@@ -119,6 +97,26 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
         watchers.add(watcher);
         LOG.debug("{} is watching from offset {}.", name, request.getFromOffset());
         run(watcher::start);
+    }
+
+    private void check(WatchRequest request) {
+        if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {
+            throw new MusterException(
+                    ErrorCode.FAILED_PRECONDITION,
+                    "The watcher " + request.getWatcher() + " belongs to cluster " + request.getClusterId()
+                            + " and this is cluster " + clusterId + "; check the address that it connects to.");
+        }
+        if (request.getFromOffset() < 0) {
+            throw new MusterException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "from_offset is " + request.getFromOffset() + "; it must be 0 or more.");
+        }
+        if (watchers.size() >= MAX_WATCHERS) {
+            throw new MusterException(
+                    ErrorCode.OVERLOADED,
+                    "This voter has " + MAX_WATCHERS + " watchers, its limit; use another voter.");
+        }
+        CheckedFields.check(request);
     }
 
     /** Watchers connected now. */

@@ -3,7 +3,6 @@ package io.muster.controller.rpc.history;
 import io.muster.controller.decide.Attribution;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.resource.SetPolicy;
-import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.Record;
@@ -102,34 +101,15 @@ final class HistoryFilter {
                         record.getLeaseWithdrawal().getWithdrawn() ? "lease renewal stopped" : "lease renewal resumed");
             }
         }
-        int led = 0;
-        int lost = 0;
-        int held = 0;
-        int dropped = 0;
-        int ready = 0;
-        int unready = 0;
-        for (PartitionChange change : applied.delta().partitions()) {
-            PartitionState old = change.before();
-            PartitionState now = change.after();
-            led += leads(now, id) && !leads(old, id) ? 1 : 0;
-            lost += leads(old, id) && !leads(now, id) ? 1 : 0;
-            held += holds(now, id) && !holds(old, id) ? 1 : 0;
-            dropped += holds(old, id) && !holds(now, id) ? 1 : 0;
-            ready += isReady(now, id) && !isReady(old, id) ? 1 : 0;
-            unready += isReady(old, id) && !isReady(now, id) ? 1 : 0;
-        }
-        count(effects, "leads", led, "more");
-        count(effects, "leads", lost, "fewer");
-        count(effects, "holds replicas of", held, "more");
-        count(effects, "holds replicas of", dropped, "fewer");
-        count(effects, "is ready for", ready, "more");
-        count(effects, "is ready for", unready, "fewer");
+        count(effects, "leads", applied, state -> state.leader() == id);
+        count(effects, "holds replicas of", applied, state -> state.hasReplica(id));
+        count(effects, "is ready for", applied, state -> state.isReady(id));
         return effects.size() > before;
     }
 
     private static String registration(@Nullable Broker old, Broker now) {
         if (old == null || old.epoch() != now.epoch()) {
-            return "registered with broker epoch " + now.epoch() + ", " + state(now.state());
+            return "registered with broker epoch " + now.epoch() + ", " + now.state();
         }
         if (old.isCordoned() != now.isCordoned()) {
             return now.isCordoned() ? "is cordoned" : "is no longer cordoned";
@@ -137,30 +117,24 @@ final class HistoryFilter {
         if (!old.orderedTraits().equals(now.orderedTraits())) {
             return "has capacity " + now.capacity() + (now.rack().isEmpty() ? "" : " in rack " + now.rack());
         }
-        return old.state() == now.state()
-                ? state(now.state()) + ": " + now.reason()
-                : state(old.state()) + " -> " + state(now.state());
+        return old.state() == now.state() ? now.state() + ": " + now.reason() : old.state() + " -> " + now.state();
     }
 
-    private static String state(BrokerState state) {
-        return state.name();
-    }
-
-    private static boolean leads(@Nullable PartitionState state, int id) {
-        return state != null && state.leader() == id;
-    }
-
-    private static boolean holds(@Nullable PartitionState state, int id) {
-        return state != null && state.hasReplica(id);
-    }
-
-    private static boolean isReady(@Nullable PartitionState state, int id) {
-        return state != null && state.isReady(id);
-    }
-
-    private static void count(List<String> effects, String does, int n, String how) {
-        if (n > 0) {
-            effects.add(does + " " + n + " " + how + (n == 1 ? " partition" : " partitions"));
+    /** Adds for how many partitions the batch makes {@code holds} true, and for how many false. */
+    private static void count(List<String> effects, String verb, Applied applied, Predicate<PartitionState> holds) {
+        int more = 0;
+        int fewer = 0;
+        for (PartitionChange change : applied.delta().partitions()) {
+            boolean before = change.before() != null && holds.test(change.before());
+            boolean after = change.after() != null && holds.test(change.after());
+            more += after && !before ? 1 : 0;
+            fewer += before && !after ? 1 : 0;
+        }
+        if (more > 0) {
+            effects.add(verb + " " + Sentences.count(more, "more partition"));
+        }
+        if (fewer > 0) {
+            effects.add(verb + " " + Sentences.count(fewer, "fewer partition"));
         }
     }
 

@@ -172,7 +172,7 @@ public final class HistoryHandler {
         }
 
         void complete() {
-            if (!(reply instanceof ServerCallStreamObserver<ReadHistoryReply> call) || !call.isCancelled()) {
+            if (!Replies.isCancelled(reply)) {
                 reply.onCompleted();
             }
         }

@@ -1,12 +1,10 @@
 package io.muster.controller.rpc.session;
 
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.muster.client.transport.ErrorStatus;
 import io.muster.controller.lease.Promises;
+import io.muster.controller.rpc.ErrorMapper;
 import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import io.muster.rpc.v1.LeasePromise;
 import io.muster.rpc.v1.LeaseRequest;
 import io.muster.rpc.v1.LeaseServiceGrpc;
@@ -55,9 +53,10 @@ public final class LeaseService extends LeaseServiceGrpc.LeaseServiceImplBase {
     @Override
     public void reportPromises(PromiseReportRequest request, StreamObserver<PromiseReport> reply) {
         if (Caller.current().isPresent() && voters.get().stream().noneMatch(Caller::maySpeakForVoter)) {
-            reply.onError(refusal(ErrorCode.PERMISSION_DENIED, "Only a voter may ask for a report of promises."));
+            reply.onError(ErrorMapper.toStatus(
+                    ErrorCode.PERMISSION_DENIED, "Only a voter may ask for a report of promises."));
         } else if (!request.getClusterId().equals(greeting.getClusterId())) {
-            reply.onError(refusal(
+            reply.onError(ErrorMapper.toStatus(
                     ErrorCode.FAILED_PRECONDITION,
                     "This voter reports only to voters of cluster " + greeting.getClusterId() + "."));
         } else {
@@ -77,10 +76,6 @@ public final class LeaseService extends LeaseServiceGrpc.LeaseServiceImplBase {
             }
         }
         return silence;
-    }
-
-    private static StatusRuntimeException refusal(ErrorCode code, String problem) {
-        return ErrorStatus.of(new MusterException(code, problem), "");
     }
 
     /** One broker's stream. */
@@ -103,7 +98,7 @@ public final class LeaseService extends LeaseServiceGrpc.LeaseServiceImplBase {
                 broker = id;
                 stream.onRequest(request);
             } else if (end()) {
-                call.onError(refusal(
+                call.onError(ErrorMapper.toStatus(
                         ErrorCode.PERMISSION_DENIED,
                         "Broker " + id + " can renew its lease only with the certificate of node/" + id + "."));
             }

@@ -3,15 +3,15 @@ package io.muster.controller.rpc.session;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.muster.client.transport.ErrorStatus;
 import io.muster.client.transport.SocketPair;
 import io.muster.controller.liveness.SessionEnd;
+import io.muster.controller.rpc.ErrorMapper;
+import io.muster.controller.rpc.Replies;
 import io.muster.controller.runtime.ControllerRuntime;
 import io.muster.controller.session.BrokerSession;
 import io.muster.controller.session.ControllerWatchers;
 import io.muster.controller.session.SessionPeer;
 import io.muster.error.ErrorCode;
-import io.muster.error.MusterException;
 import io.muster.rpc.v1.ConfirmDeathReply;
 import io.muster.rpc.v1.ConfirmDeathRequest;
 import io.muster.rpc.v1.ConnectionPath;
@@ -98,7 +98,7 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
         }
         if (!request.getClusterId().equals(controller.clusterId()) || request.getSerializedSize() > WATCH_BYTES_MAX) {
             String problem = "This voter accepts watches only from brokers of cluster " + controller.clusterId() + ".";
-            notices.onError(ErrorStatus.of(new MusterException(ErrorCode.FAILED_PRECONDITION, problem), ""));
+            notices.onError(ErrorMapper.toStatus(ErrorCode.FAILED_PRECONDITION, problem));
             return;
         }
         SessionStream stream = SessionStream.CURRENT.get();
@@ -132,16 +132,14 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
             return Optional.empty();
         }
         String problem = "Only a voter may relay a session, and the caller is not voter " + voter + ".";
-        return Optional.of(ErrorStatus.of(new MusterException(ErrorCode.PERMISSION_DENIED, problem), ""));
+        return Optional.of(ErrorMapper.toStatus(ErrorCode.PERMISSION_DENIED, problem));
     }
 
     /** A certificate is good for the session of its own node only; otherwise any node could take the place of another. */
     private static StatusRuntimeException notOwn(int broker) {
-        return ErrorStatus.of(
-                new MusterException(
-                        ErrorCode.PERMISSION_DENIED,
-                        "Broker " + broker + " can register only with the certificate of node/" + broker + "."),
-                "");
+        return ErrorMapper.toStatus(
+                ErrorCode.PERMISSION_DENIED,
+                "Broker " + broker + " can register only with the certificate of node/" + broker + ".");
     }
 
     /** Answers come from several threads; a gRPC stream takes one at a time. */
@@ -164,7 +162,7 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
         public void send(SessionDown message) {
             synchronized (down) {
                 boolean mayWait = message.getMessageCase() != SessionDown.MessageCase.RENEWAL;
-                if (!ended && !isCancelled() && (mayWait || isReady())) {
+                if (!ended && !Replies.isCancelled(down) && (mayWait || isReady())) {
                     down.onNext(message);
                 }
             }
@@ -184,7 +182,7 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
             synchronized (down) {
                 if (!ended) {
                     ended = true;
-                    if (!isCancelled()) {
+                    if (!Replies.isCancelled(down)) {
                         down.onCompleted();
                     }
                 }
@@ -194,10 +192,6 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
         /** A renewal that its broker does not read grants nothing, so it is dropped and not kept. */
         private boolean isReady() {
             return !(down instanceof ServerCallStreamObserver<SessionDown> call) || call.isReady();
-        }
-
-        private boolean isCancelled() {
-            return down instanceof ServerCallStreamObserver<SessionDown> call && call.isCancelled();
         }
     }
 }
