@@ -36,7 +36,7 @@ public final class LocalVoter implements AutoCloseable {
         rig.extra = ring;
         String name = UUID.randomUUID().toString();
         server = InProcessServerBuilder.forName(name)
-                .addService(new SessionService(rig.controller, () -> rig.nowNs))
+                .addService(new SessionService(rig.controller, () -> rig.nowNs, register -> {}))
                 .addService(new AdminService(rig.controller, () -> rig.nowNs, new NoOtherNodes()))
                 .addService(feed)
                 .build()

@@ -28,11 +28,6 @@ public record SetRevocation(SetRevocationRequest request, Voters voters) impleme
     /** Every node keeps them all, and compares each new connection with them. */
     static final int REVOCATIONS_MAX = 1_000;
 
-    /** For a subject that is no voter. */
-    public SetRevocation(SetRevocationRequest request) {
-        this(request, Voters.NONE);
-    }
-
     /** The voters that are locked out after this request; empty unless it revokes all certificates of one. */
     public static List<Integer> nodesTakenAway(SetRevocationRequest request, MetadataImage image, Set<Integer> voters) {
         String subject = request.getRevoked() ? subject(request) : "";

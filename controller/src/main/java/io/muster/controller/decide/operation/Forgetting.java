@@ -20,7 +20,7 @@ public final class Forgetting {
         return !hasOrders(broker)
                 && image.operations()
                         .openOn(broker.id())
-                        .map(OwnLeave::is)
+                        .map(OwnDrain::isLeave)
                         .orElse(afterMs > 0 && Feature.FORGET.isIn(image.formatLevel()));
     }
 

@@ -105,7 +105,7 @@ public final class OperationProgress {
 
     /** Partitions that a broker goes on leading because nobody else can, or the replicas that a leaving broker cannot give away. */
     private static int staying(MetadataImage image, OperationRecord operation, DecisionContext context) {
-        if (OwnLeave.is(operation)) {
+        if (OwnDrain.isLeave(operation)) {
             BrokerIndex brokers = context.brokers(image);
             return count(
                     image,
@@ -143,7 +143,7 @@ public final class OperationProgress {
                 return "Waiting for " + unconfirmed.get().name() + ": "
                         + Blocker.UNCONFIRMED.explain(unconfirmed.get());
             }
-            if (OwnLeave.is(operation)) {
+            if (OwnDrain.isLeave(operation)) {
                 return "Waiting for broker " + operation.getBrokers(0) + " to stop";
             }
             return operation.getKind() == OperationKind.MAINTENANCE

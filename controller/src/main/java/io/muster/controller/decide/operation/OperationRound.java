@@ -69,7 +69,7 @@ final class OperationRound {
             }
             case REPLACE_NOW -> replaceNow(operation);
             case DECOMMISSION, REMOVE -> {
-                if (isEmpty(operation) && OwnLeave.is(operation)) {
+                if (isEmpty(operation) && OwnDrain.isLeave(operation)) {
                     image.broker(operation.getBrokers(0)).ifPresent(broker -> forgetOnceStopped(operation, broker));
                 } else if (isEmpty(operation)) {
                     remove(operation);

@@ -1,6 +1,7 @@
 package io.muster.controller.decide.operation;
 
 import io.muster.log.v1.CordonRecord;
+import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
 import io.muster.log.v1.OperationState;
 import io.muster.log.v1.Record;
@@ -19,6 +20,14 @@ public final class OwnDrain {
     /** True if a change with these options counts as the broker's own. */
     static boolean isAsked(ChangeOptions options, MetadataImage image) {
         return options.getByBroker() && Feature.OWN_DRAIN.isIn(image.formatLevel());
+    }
+
+    /**
+     * True for a decommission that a broker requests for itself. Unlike an operator's, it ends only after the process has stopped, and the
+     * broker is forgotten, not removed: its directory can join again. A restart cancels it, like a drain.
+     */
+    public static boolean isLeave(OperationRecord operation) {
+        return operation.getKind() == OperationKind.DECOMMISSION && operation.getByBroker();
     }
 
     static Record cordon(int broker, boolean cordoned, boolean byBroker) {

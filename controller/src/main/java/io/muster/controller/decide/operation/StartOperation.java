@@ -8,6 +8,7 @@ import io.muster.controller.decide.Refusal;
 import io.muster.controller.decide.Sentences;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.request.AdminCommand;
+import io.muster.controller.decide.request.OperatorDecision;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.BrokerUse;
 import io.muster.controller.placement.Evidence;
@@ -39,9 +40,6 @@ import java.util.TreeSet;
 public record StartOperation(StartOperationRequest request, Voters voters) implements AdminCommand<OperationReply> {
     /** The longest maintenance. What takes longer is a decommission. */
     public static final long MAX_DURATION_MS = 30L * 24 * 3600 * 1000;
-
-    /** The most characters of a reason. */
-    private static final int MAX_REASON_CHARS = 500;
 
     private static final Refusal REFUSAL = new Refusal("The operation was not started");
 
@@ -139,10 +137,7 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
     }
 
     private void checkKind(MetadataImage image, List<Broker> brokers, DecisionContext context) {
-        if (request.getReason().length() > MAX_REASON_CHARS) {
-            throw REFUSAL.invalid("its reason has " + request.getReason().length() + " characters and the limit is "
-                    + MAX_REASON_CHARS);
-        }
+        OperatorDecision.checkReason(request.getReason());
         if (request.getAcceptsLoss() && request.getKind() != OperationKind.REMOVE) {
             throw REFUSAL.invalid("only the removal of dead brokers may lose data");
         }

@@ -38,12 +38,10 @@ public final class SessionService extends SessionServiceGrpc.SessionServiceImplB
     private final LongSupplier nanoClock;
     private final Consumer<Register> onRegister;
 
-    /** @param nanoClock the clock that the controller was given */
-    public SessionService(ControllerRuntime controller, LongSupplier nanoClock) {
-        this(controller, nanoClock, register -> {});
-    }
-
-    /** @param onRegister sees each registration whose sender may speak for that broker, also while this voter does not lead */
+    /**
+     * @param nanoClock the clock that the controller was given
+     * @param onRegister sees each registration whose sender may speak for that broker, also while this voter does not lead
+     */
     public SessionService(ControllerRuntime controller, LongSupplier nanoClock, Consumer<Register> onRegister) {
         this.onRegister = onRegister;
         this.controller = controller;

@@ -7,6 +7,7 @@ import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.membership.AssignNodeId;
 import io.muster.controller.decide.membership.ForgetBrokers;
 import io.muster.controller.decide.membership.RecordDataId;
@@ -188,10 +189,12 @@ class FinalizeLevelTest {
 
     @Test
     void whatTheLevelBringsMustWaitForIt() {
-        SetRevocation revocation = new SetRevocation(SetRevocationRequest.newBuilder()
-                .setSubject("operator/eve")
-                .setRevoked(true)
-                .build());
+        SetRevocation revocation = new SetRevocation(
+                SetRevocationRequest.newBuilder()
+                        .setSubject("operator/eve")
+                        .setRevoked(true)
+                        .build(),
+                Voters.NONE);
         assertRefused(decider, revocation, ErrorCode.FAILED_PRECONDITION, "needs format level 2");
         decider.run(to(2, voter(1, 2), voter(2, 2), voter(3, 2)));
         assertThat(decider.run(revocation).getMessage()).isEqualTo("All certificates of operator/eve are revoked");

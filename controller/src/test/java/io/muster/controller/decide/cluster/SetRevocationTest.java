@@ -4,6 +4,7 @@ import static io.muster.controller.decide.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.muster.controller.decide.Decider;
+import io.muster.controller.decide.Voters;
 import io.muster.error.ErrorCode;
 import io.muster.rpc.v1.SetRevocationRequest;
 import org.junit.jupiter.api.Test;
@@ -12,11 +13,13 @@ class SetRevocationTest {
     private final Decider decider = Decider.cluster(1);
 
     private static SetRevocation change(String subject, boolean revoked) {
-        return new SetRevocation(SetRevocationRequest.newBuilder()
-                .setSubject(subject)
-                .setRevoked(revoked)
-                .setReason("has left.")
-                .build());
+        return new SetRevocation(
+                SetRevocationRequest.newBuilder()
+                        .setSubject(subject)
+                        .setRevoked(revoked)
+                        .setReason("has left.")
+                        .build(),
+                Voters.NONE);
     }
 
     @Test

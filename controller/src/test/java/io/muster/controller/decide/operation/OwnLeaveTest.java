@@ -148,7 +148,7 @@ class OwnLeaveTest {
 
         start(OperationKind.DRAIN_LEADERS, 1, true);
         leave(1);
-        assertThat(decider.reloaded().operations().open()).singleElement().matches(OwnLeave::is);
+        assertThat(decider.reloaded().operations().open()).singleElement().matches(OwnDrain::isLeave);
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.muster.testkit.sim.run;
 
-import io.muster.controller.decide.operation.OwnLeave;
+import io.muster.controller.decide.operation.OwnDrain;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.OperationRecord;
@@ -45,7 +45,7 @@ final class LeavingBrokers {
 
     private void onApplied(Applied applied) {
         for (OperationRecord operation : applied.after().operations().open()) {
-            if (OwnLeave.is(operation) && operation.getOperationId() == applied.offset()) {
+            if (OwnDrain.isLeave(operation) && operation.getOperationId() == applied.offset()) {
                 stopOnceEmpty(operation.getBrokers(0), random.nextInt(POLLS_MAX));
             }
         }
