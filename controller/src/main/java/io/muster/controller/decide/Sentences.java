@@ -60,6 +60,11 @@ public final class Sentences {
         return String.join(", ", named) + (more > 0 ? " and " + more + " more" : "");
     }
 
+    /** "broker 4", "brokers 4, 5 and 3 more". */
+    public static String first(int limit, String noun, Collection<Integer> ids) {
+        return noun + (ids.size() == 1 ? " " : "s ") + first(limit, ids);
+    }
+
     /** As {@link #some}, naming at most {@code limit} of {@code all}. */
     public static String first(int limit, Collection<?> all) {
         return some(all.stream().limit(limit).map(String::valueOf).toList(), all.size());

@@ -38,7 +38,8 @@ public final class DataProblems {
         }
         return count == 0
                 ? ""
-                : "The files of " + Sentences.some(names, count) + " are missing on " + named(brokers)
+                : "The files of " + Sentences.some(names, count) + " are missing on "
+                        + Sentences.first(NAMED, "broker", brokers)
                         + ", where the last complete replicas were. Check the data paths and mounts there, and restart. Start the brokers that are"
                         + " down, or remove those that are retired. Service then resumes automatically; if the files are lost, run an unclean election.";
     }
@@ -56,12 +57,8 @@ public final class DataProblems {
         return brokers.isEmpty()
                 ? ""
                 : "Data of " + Sentences.first(NAMED, names) + " on "
-                        + named(brokers)
+                        + Sentences.first(NAMED, "broker", brokers)
                         + " is from lost history or another metadata log. Muster neither uses nor overwrites it; each broker's log lists the"
                         + " partitions. Stop the broker, move that data away, and start it again.";
-    }
-
-    private static String named(Set<Integer> brokers) {
-        return (brokers.size() == 1 ? "broker " : "brokers ") + Sentences.first(NAMED, brokers);
     }
 }

@@ -69,14 +69,6 @@ public final class LeaderOrder {
         return shares[broker];
     }
 
-    int floor(int broker) {
-        return floor[broker];
-    }
-
-    int ceil(int broker) {
-        return ceil[broker];
-    }
-
     /** True if a partition that prefers {@code from} may prefer {@code to} instead, without anybody leaving its band. */
     boolean mayShift(int from, int to) {
         return canGive(from) && hasRoom(to);

@@ -121,12 +121,8 @@ final class LeaseReach {
         }
         return losing.isEmpty()
                 ? Optional.empty()
-                : Optional.of(named("broker", losing)
+                : Optional.of(Sentences.first(NAMED_MAX, "broker", losing)
                         + " would not reach a majority of the voters, and would stop serving. Make sure that every broker can connect to the listener of "
-                        + named("node", unreached) + ", and retry.");
-    }
-
-    private static String named(String noun, Set<Integer> ids) {
-        return noun + (ids.size() == 1 ? " " : "s ") + Sentences.first(NAMED_MAX, ids);
+                        + Sentences.first(NAMED_MAX, "node", unreached) + ", and retry.");
     }
 }
