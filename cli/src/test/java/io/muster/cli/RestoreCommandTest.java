@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -217,6 +218,25 @@ class RestoreCommandTest {
 
         Files.writeString(backup, "damaged");
         assertThat(Outcome.muster("backup", "verify", backup.toString()).out()).isEmpty();
+    }
+
+    @Test
+    void aRecoveryIsRefusedWhileANodeNamesAControllerThatIsUnreachableFromHere() throws IOException {
+        restore();
+        long before = generation();
+        try (FakeNode follower = new FakeNode(2, 3)) {
+            follower.clusterId = CLUSTER;
+            follower.controller = "127.0.0.1:1";
+            Files.writeString(
+                    config(), "\ncontroller.quorum.bootstrap.servers=" + follower.address(), StandardOpenOption.APPEND);
+
+            Outcome outcome = Outcome.muster(
+                    "quorum", "recover", "-c", config().toString(), "--i-accept-that-changes-may-be-lost");
+
+            assertThat(outcome.code()).isNotZero();
+            assertThat(outcome.err()).contains("The quorum may be available. Nothing was changed.");
+            assertThat(generation()).isEqualTo(before);
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.muster.client.transport.ErrorStatus;
 import io.muster.config.NodeKeys;
 import io.muster.error.ErrorCode;
 import io.muster.net.HostPort;
+import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.text.OneLine;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -109,7 +110,11 @@ final class CallFailure {
     /** Why an address cannot be used, to be printed after "127.0.0.1:9090: ". */
     static String why(StatusRuntimeException e, ManagedChannel channel) {
         if (description(e.getStatus()).startsWith(UNKNOWN_METHOD)) {
-            return "a gRPC server, but not a node's listener" + listenerBeside(channel.authority());
+            // Every release has this method.
+            return description(e.getStatus())
+                            .endsWith(NodeServiceGrpc.getDescribeNodeMethod().getFullMethodName())
+                    ? "a gRPC server, but not a node's listener" + listenerBeside(channel.authority())
+                    : "its release does not support this request";
         }
         if (isStranger(e)) {
             return "not a Muster node, or a node's http.listener";

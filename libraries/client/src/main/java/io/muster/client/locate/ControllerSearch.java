@@ -46,8 +46,8 @@ final class ControllerSearch {
     private final Map<HostPort, Long> timeoutsMs = new HashMap<>();
     /** The controller that each node named in its latest reply. */
     private final Map<HostPort, HostPort> hints = new LinkedHashMap<>();
-    /** The nodes to which the latest connection failed. */
-    private final Set<HostPort> unreachable = new HashSet<>();
+    /** The nodes to which the latest connection failed; true if it was not even established, unlike after a failed TLS handshake. */
+    private final Map<HostPort, Boolean> unreachable = new HashMap<>();
 
     private final Set<HostPort> open = new HashSet<>();
     private final BlockingQueue<Question> completed = new LinkedBlockingQueue<>();
@@ -147,7 +147,7 @@ final class ControllerSearch {
             failures.put(question.node(), CallFailure.why(e, question.channel()));
             hints.remove(question.node());
             if (CallFailure.isUnreachable(e, question.channel())) {
-                unreachable.add(question.node());
+                unreachable.put(question.node(), CallFailure.isConnectFailure(e, question.channel()));
             } else {
                 unreachable.remove(question.node());
             }
@@ -182,7 +182,7 @@ final class ControllerSearch {
     /** The error for a caller that gives up. */
     MusterException giveUp(Duration timeout) {
         for (Map.Entry<HostPort, HostPort> hint : hints.entrySet()) {
-            if (unreachable.contains(hint.getValue())) {
+            if (unreachable.containsKey(hint.getValue())) {
                 return unreachableController(hint.getKey(), hint.getValue());
             }
         }
@@ -216,11 +216,12 @@ final class ControllerSearch {
     private MusterException unreachableController(HostPort node, HostPort controller) {
         String problem = "The node at " + node + " responded, but the controller that it reports, " + controller
                 + ", cannot be reached from here: " + failures.get(controller) + ".";
+        String advice = unreachable.getOrDefault(controller, false)
+                ? " Connect from inside the cluster's network, or forward a port to that address and use it as --bootstrap."
+                : " Check that node's log and its security settings.";
         return new MusterException(
                 ErrorCode.NOT_CONTROLLER,
-                problem
-                        + " Connect from inside the cluster's network, or forward a port to that address and use it as --bootstrap."
-                        + " If the controller has just failed, retry.",
+                problem + advice + " If the controller has just failed, retry.",
                 new UnreachableController(problem));
     }
 }

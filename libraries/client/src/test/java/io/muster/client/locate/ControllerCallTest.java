@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.BindableService;
+import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.muster.client.MusterAdmin;
@@ -16,17 +18,21 @@ import io.muster.net.HostPort;
 import io.muster.rpc.v1.ChangeOptions;
 import io.muster.rpc.v1.DescribeNodeReply;
 import io.muster.rpc.v1.DescribeNodeRequest;
+import io.muster.rpc.v1.DumpNodeRequest;
 import io.muster.rpc.v1.Finding;
 import io.muster.rpc.v1.InspectionServiceGrpc;
 import io.muster.rpc.v1.NodeServiceGrpc;
 import io.muster.rpc.v1.StatusReport;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -92,6 +98,53 @@ class ControllerCallTest {
             follower.repliesUntilItKnowsNoController.set(2);
             assertThat(new StatusWatch(admin).whole().getHealth()).isEqualTo(Finding.Severity.CRITICAL);
         } finally {
+            node.shutdownNow().awaitTermination();
+        }
+    }
+
+    @Test
+    void aControllerThatAcceptsTheConnectionNeedsNoPortForward() throws Exception {
+        try (ServerSocket closing = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<Void> unused =
+                    CompletableFuture.runAsync(() -> closeEachConnection(closing), task -> new Thread(task).start());
+            Follower follower = new Follower();
+            follower.controller = "127.0.0.1:" + closing.getLocalPort();
+            Server node = serve(follower);
+            try (KnownCluster cluster = KnownCluster.of("127.0.0.1:" + node.getPort(), Channels.plain())) {
+                assertThatThrownBy(() -> new ControllerCall(cluster, Duration.ofSeconds(2)).ask(admin -> "unreached"))
+                        .hasCauseInstanceOf(UnreachableController.class)
+                        .hasMessageContaining("security settings")
+                        .hasMessageNotContaining("forward a port");
+            } finally {
+                node.shutdownNow().awaitTermination();
+            }
+        }
+    }
+
+    private static void closeEachConnection(ServerSocket listener) {
+        try {
+            while (true) {
+                listener.accept().close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void aNodeThatLacksOneMethodIsNoRaftPort() throws Exception {
+        Server node = serve(new OnlyController());
+        ManagedChannel channel =
+                Channels.plain().to("127.0.0.1:" + node.getPort()).build();
+        try {
+            assertThatThrownBy(() -> InspectionServiceGrpc.newBlockingStub(channel)
+                            .dumpNode(DumpNodeRequest.getDefaultInstance()))
+                    .isInstanceOfSatisfying(
+                            StatusRuntimeException.class,
+                            e -> assertThat(CallFailure.why(e, channel))
+                                    .isEqualTo("its release does not support this request"));
+        } finally {
+            channel.shutdownNow();
             node.shutdownNow().awaitTermination();
         }
     }
