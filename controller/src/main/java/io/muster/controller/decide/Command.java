@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * @param <R> what the asker gets when the decision is committed
  */
 public interface Command<R> {
-    /** Labels metrics and logs: {@code fence-broker} for {@code FenceBroker}. A class that is renamed must override it to keep its label. */
+    /** Labels metrics and logs: {@code fence-broker} for {@code FenceBroker}. So a released command keeps its class name. */
     default String name() {
         return CommandNames.BY_CLASS.get(getClass());
     }

@@ -2,6 +2,7 @@ package io.muster.controller.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.muster.controller.decide.request.AdminChange;
@@ -24,15 +25,17 @@ class CommandNamesTest {
 
     @Test
     void everyCommandKeepsItsLabel() {
-        List<String> names = new ClassFileImporter()
+        List<JavaClass> commands = new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
                         .importPackages("io.muster.controller.decide")
                         .stream()
                         .filter(type -> type.isRecord() && type.isTopLevelClass() && type.isAssignableTo(Command.class))
                         .filter(type -> !type.isEquivalentTo(AdminChange.class))
-                        .map(type -> CommandNames.BY_CLASS.get(type.reflect()))
                         .toList();
 
-        assertThat(names).containsExactlyInAnyOrder(LABELS.strip().split("\\s+"));
+        assertThat(commands).noneMatch(type -> type.tryGetMethod("name").isPresent());
+        assertThat(commands)
+                .map(type -> CommandNames.BY_CLASS.get(type.reflect()))
+                .containsExactlyInAnyOrder(LABELS.strip().split("\\s+"));
     }
 }

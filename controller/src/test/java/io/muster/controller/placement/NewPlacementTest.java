@@ -43,7 +43,8 @@ class NewPlacementTest {
         for (int b = 0; b < brokers.size(); b++) {
             assertThat(table.replicas(b)).isBetween(fairShares.floor(b), fairShares.ceil(b));
             // One off where the replica sets allow no better.
-            assertThat(table.firsts(b)).isBetween(bands.floor(b) - 1, bands.ceil(b) + 1);
+            assertThat(table.firsts(b))
+                    .isBetween(FairShares.floorOf(bands.share(b)) - 1, FairShares.ceilOf(bands.share(b)) + 1);
         }
         for (int p = 0; p < partitions; p++) {
             int[] ids = table.ids(p);

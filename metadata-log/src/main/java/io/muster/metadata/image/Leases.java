@@ -62,7 +62,7 @@ public final class Leases {
         if (offset != null) {
             return OptionalLong.of(offset);
         }
-        return isLive(broker) || !areRenewedByMajority() ? OptionalLong.empty() : OptionalLong.of(broker.epoch());
+        return broker.isLive() || !areRenewedByMajority() ? OptionalLong.empty() : OptionalLong.of(broker.epoch());
     }
 
     Leases withTerms(LeaseTermsRecord next, long offset) {
@@ -75,7 +75,7 @@ public final class Leases {
     }
 
     Leases withWithdrawal(Broker broker, boolean isWithdrawn, long offset) {
-        check(areRenewedByMajority() && isLive(broker), "the voters do not renew the lease of broker %d", broker.id());
+        check(areRenewedByMajority() && broker.isLive(), "the voters do not renew the lease of broker %d", broker.id());
         return isWithdrawn ? withdraw(broker.id(), offset) : clear(broker.id());
     }
 
@@ -86,10 +86,10 @@ public final class Leases {
         if (before == null || !areRenewedByMajority()) {
             return this;
         }
-        if (after == null || after.epoch() != before.epoch() || (isLive(after) && !isLive(before))) {
+        if (after == null || after.epoch() != before.epoch() || (after.isLive() && !before.isLive())) {
             return clear(before.id());
         }
-        return isLive(before) && !isLive(after) ? withdraw(after.id(), offset) : this;
+        return before.isLive() && !after.isLive() ? withdraw(after.id(), offset) : this;
     }
 
     private Leases withdraw(int broker, long offset) {
@@ -100,9 +100,5 @@ public final class Leases {
 
     private Leases clear(int broker) {
         return new Leases(terms, termsOffset, withdrawals.without(broker));
-    }
-
-    private static boolean isLive(Broker broker) {
-        return !broker.isFenced() && !broker.isFencing();
     }
 }
