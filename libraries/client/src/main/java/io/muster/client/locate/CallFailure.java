@@ -13,6 +13,7 @@ import io.muster.text.OneLine;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
@@ -58,6 +59,9 @@ final class CallFailure {
         return root instanceof UnknownHostException
                 || root instanceof ConnectException
                 || root instanceof NoRouteToHostException
+                // NIO has no exception class for ENETUNREACH.
+                || (root instanceof SocketException
+                        && String.valueOf(root.getMessage()).contains("Network is unreachable"))
                 || (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED && isUnreachable(e, channel));
     }
 

@@ -2,8 +2,11 @@ package io.muster.client.locate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.muster.client.transport.Channels;
+import java.net.SocketException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,5 +33,22 @@ class CallFailureTest {
                 .withDescription("io exception")
                 .withCause(new SSLHandshakeException(message))
                 .asRuntimeException();
+    }
+
+    @Test
+    void aMissingRouteIsAConnectFailureAndAResetIsNot() {
+        ManagedChannel channel = Channels.plain().to("127.0.0.1:1").build();
+        try {
+            assertThat(CallFailure.isConnectFailure(unavailable("Network is unreachable"), channel))
+                    .isTrue();
+            assertThat(CallFailure.isConnectFailure(unavailable("Connection reset"), channel))
+                    .isFalse();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static StatusRuntimeException unavailable(String socketError) {
+        return Status.UNAVAILABLE.withCause(new SocketException(socketError)).asRuntimeException();
     }
 }
