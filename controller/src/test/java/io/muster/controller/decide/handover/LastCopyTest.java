@@ -378,7 +378,7 @@ class LastCopyTest {
                 c.decider,
                 new ElectLeader(unclean(-1).addPartitions(0).addPartitions(8).build()),
                 ErrorCode.NOT_FOUND,
-                "no partition 8");
+                "no partition d/8");
         assertRefused(
                 c.decider, new ElectLeader(unclean(0).setTo(2).build()), ErrorCode.FAILED_PRECONDITION, "broker 2");
         assertRefused(c.decider, new ElectLeader(unclean(0).setTo(9).build()), ErrorCode.NOT_FOUND, "9");

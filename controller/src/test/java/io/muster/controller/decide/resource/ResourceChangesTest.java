@@ -156,7 +156,7 @@ class ResourceChangesTest {
         int stranger = 6 - s.replica(0) - s.replica(1);
         assertRefused(decider, move(0, stranger), ErrorCode.FAILED_PRECONDITION, "orders/0", "no replica");
         assertRefused(decider, move(0, 99), ErrorCode.NOT_FOUND, "no broker 99");
-        assertRefused(decider, move(7, 1), ErrorCode.NOT_FOUND, "partition 7");
+        assertRefused(decider, move(7, 1), ErrorCode.NOT_FOUND, "no partition orders/7");
         decider.fence(s.replica(1), CauseKind.PROOF_OF_DEATH);
         assertRefused(decider, move(0, s.replica(1)), ErrorCode.FAILED_PRECONDITION, "FENCED");
         decider.run(new UnfenceBroker(s.replica(1), decider.epoch(s.replica(1)), "back"));
