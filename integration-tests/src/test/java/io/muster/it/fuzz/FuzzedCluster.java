@@ -8,6 +8,7 @@ import io.muster.config.Settings;
 import io.muster.controller.decide.Command;
 import io.muster.controller.decide.Decision;
 import io.muster.controller.decide.DecisionContext;
+import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.balance.PauseBalance;
 import io.muster.controller.decide.cluster.Bootstrap;
 import io.muster.controller.decide.cluster.LiftHold;
@@ -178,7 +179,10 @@ final class FuzzedCluster {
                         .build(),
                 SetSettingsRequest.parser(),
                 request -> new SetSettings(request, Settings.DEFAULTS));
-        add(SetRevocationRequest.getDefaultInstance(), SetRevocationRequest.parser(), SetRevocation::new);
+        add(
+                SetRevocationRequest.getDefaultInstance(),
+                SetRevocationRequest.parser(),
+                request -> new SetRevocation(request, Voters.NONE));
         add(
                 ChangeVotersRequest.newBuilder().setAdd(4).setReason("why not").build(),
                 ChangeVotersRequest.parser(),
