@@ -113,8 +113,9 @@ public record StartOperation(StartOperationRequest request, Voters voters) imple
         }
         OperationRecord begun = record.setTotal(OperationProgress.stepsLeft(image, record.build()))
                 .build();
-        String why = begun.getReason().isEmpty() ? "" : ": " + begun.getReason();
-        String sentence = "The " + OperationNames.of(begun) + " started" + forHowLong() + why;
+
+        String sentence =
+                "The " + OperationNames.of(begun) + " started" + forHowLong() + Sentences.because(begun.getReason());
         if (begun.hasReplacement()
                 && image.broker(begun.getReplacement()).map(Broker::isCordoned).orElse(false)) {
             records.add(OwnDrain.cordon(begun.getReplacement(), false, false));

@@ -141,11 +141,10 @@ public final class Suspicions {
     }
 
     public List<Record> records() {
-        List<Record> records = new ArrayList<>();
-        for (Suspect suspect : changed.values()) {
-            records.add(Record.newBuilder().setSuspect(suspect.toRecord()).build());
-        }
-        return records;
+        return changed.values().stream()
+                .map(suspect ->
+                        Record.newBuilder().setSuspect(suspect.toRecord()).build())
+                .toList();
     }
 
     /** "orders/3 was parked because 3 owners in a row failed to lead it, …", for the log. */

@@ -177,9 +177,7 @@ final class HistoryFilter {
         long loads = loads(applied)
                 .filter(state -> state.resource().name().equals(name))
                 .count();
-        if (loads > 0) {
-            effects.add(Sentences.count((int) loads, "partition") + " changed load");
-        }
+        Sentences.addCount(effects, (int) loads, "partition", "changed load");
         int changed = 0;
         int leaders = 0;
         int created = 0;
@@ -206,9 +204,7 @@ final class HistoryFilter {
         if (deleted > 0) {
             effects.add("lost its last " + Sentences.count(deleted, "partition"));
         }
-        if (changed > 0) {
-            effects.add(Sentences.count(changed, "partition") + " changed, " + leaders + " of them the leader");
-        }
+        Sentences.addCount(effects, changed, "partition", "changed, " + leaders + " of them the leader");
         return concerns || loads + changed + created + deleted > 0;
     }
 
