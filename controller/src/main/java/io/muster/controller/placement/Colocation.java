@@ -84,7 +84,7 @@ public final class Colocation {
             IntStream keepable = Arrays.stream(state.replicas())
                     .filter(id -> !isAnchorAtRest || (stays(brokers, id, resource) && !brokers.isLost(state, id)));
             int own = leastCrowded(keepable, chosen, brokers, id -> 0);
-            boolean searches = own == NONE ? chosen.size() < enough : isAnchorAtRest && brokers.inRack(own, chosen) > 0;
+            boolean searches = own == NONE ? chosen.size() < enough : brokers.inRack(own, chosen) > 0;
             int other = searches
                     ? destination(
                             state,

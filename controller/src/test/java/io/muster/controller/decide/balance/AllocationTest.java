@@ -179,6 +179,26 @@ class AllocationTest {
     }
 
     @Test
+    void aColocatedPartitionGrowsIntoAnotherRackWhileItsAnchorMoves() {
+        join("a");
+        create("index", 1, 1, "");
+        join("a", "b", "b");
+        create("orders", 1, 2, "");
+        ReassignPartitionRequest.Builder anchor =
+                ReassignPartitionRequest.newBuilder().setResource("orders");
+        decider.run(new ReassignPartition(
+                anchor.clone().addReplicas(2).addReplicas(3).build()));
+        decider.settle();
+        decider.run(new ReassignPartition(anchor.addReplicas(2).addReplicas(4).build()));
+        cordon(4, true);
+
+        alter("index", request -> request.setColocateWith("orders").setReplicas(2));
+        decider.balance();
+
+        assertThat(FinalReplicas.of(decider.partition("index", 0))).containsExactlyInAnyOrder(2, 3);
+    }
+
+    @Test
     void aReplacementObeysTheLimitForEachBroker() {
         join("a", "a");
         create("orders", 40, 1, "");
