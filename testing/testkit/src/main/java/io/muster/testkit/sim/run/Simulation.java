@@ -312,12 +312,14 @@ public final class Simulation {
     }
 
     private Optional<String> missing() {
-        TreeSet<Integer> brokers = new TreeSet<>();
         for (SimNode node : cluster.nodes()) {
             if (!node.runs()) {
-                // It stopped cleanly just when the faults ended.
+                // It stopped cleanly just when the faults ended. The others may need its vote to register.
                 cluster.start(node.id());
             }
+        }
+        TreeSet<Integer> brokers = new TreeSet<>();
+        for (SimNode node : cluster.nodes()) {
             SimBroker broker = node.broker();
             if (broker != null && broker.isLeaving()) {
                 return Optional.of("broker " + node.id() + " is still leaving, to come back");
