@@ -6,6 +6,7 @@ import io.muster.controller.decide.handover.ExpiredLease;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.decide.handover.ReportReady;
 import io.muster.controller.decide.handover.ReportReleased;
+import io.muster.controller.placement.Handlers;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.Broker;
@@ -76,7 +77,7 @@ public record InstantBrokers(Supplier<MetadataImage> image, Consumer<Command<?>>
         for (int id : state.brokersIn(~state.readyMask())) {
             image.get()
                     .broker(id)
-                    .filter(Broker::isUnfenced)
+                    .filter(broker -> broker.isUnfenced() && Handlers.handles(image.get(), id, state.resource()))
                     .ifPresent(broker ->
                             change.addAdmittedBuilder().setBrokerId(id).setBrokerEpoch(broker.epoch()));
         }

@@ -84,8 +84,13 @@ final class MoveReview {
 
     private OptionalInt lostReplica(PartitionState state) {
         return Arrays.stream(state.replicas())
-                .filter(id -> state.keeps(id) && !state.isAdding(id) && !state.isReady(id) && brokers.isLost(state, id))
+                .filter(id -> state.keeps(id) && !state.isAdding(id) && !state.isReady(id) && isLost(state, id))
                 .findFirst();
+    }
+
+    /** A replica that its broker cannot run never catches up. */
+    private boolean isLost(PartitionState state, int id) {
+        return brokers.isLost(state, id) || (!state.isReady(id) && !brokers.handlesById(id, state.resource()));
     }
 
     /**
@@ -94,7 +99,7 @@ final class MoveReview {
      */
     private void repairInstead(PartitionState state) {
         OptionalInt running = Arrays.stream(state.brokersIn(state.removingMask()))
-                .filter(id -> Blocker.runs(image, id) && !brokers.isLost(state, id))
+                .filter(id -> Blocker.runs(image, id) && !isLost(state, id))
                 .findFirst();
         if (running.isEmpty()) {
             return;

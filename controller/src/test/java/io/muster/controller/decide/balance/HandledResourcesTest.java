@@ -7,15 +7,19 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.Voters;
 import io.muster.controller.decide.handover.LeaseOver;
 import io.muster.controller.decide.membership.RecordWorkload;
+import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.operation.StopCheck;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
 import io.muster.controller.explain.PartitionExplanation;
+import io.muster.controller.forecast.InstantBrokers;
 import io.muster.controller.placement.CopyReports;
 import io.muster.controller.placement.Evidence;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.ReplicaId;
 import io.muster.log.v1.CauseKind;
+import io.muster.log.v1.FailurePolicy;
+import io.muster.log.v1.OperationKind;
 import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.HandledResources;
@@ -23,6 +27,7 @@ import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.CreateResourceRequest;
 import io.muster.rpc.v1.NeverServed;
 import io.muster.rpc.v1.Registration;
+import io.muster.rpc.v1.StartOperationRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -268,6 +273,34 @@ class HandledResourcesTest {
 
         decider.settle();
         assertThat(decider.partition("orders", 0).leader()).isEqualTo(2);
+    }
+
+    @Test
+    void aDrainEndsAlthoughTheMinimumCountsAReplicaThatCannotCatchUp() {
+        join(1, ALL);
+        join(2, IDLE);
+        decider.run(new CreateResource(CreateResourceRequest.newBuilder()
+                .setName("log")
+                .setPartitions(1)
+                .setReplicas(2)
+                .setStateKind(StateKind.STATE_DURABLE)
+                .setFailures(FailurePolicy.newBuilder().setReplicated(true).setMinReady(2))
+                .build()));
+        decider.settle();
+        InstantBrokers brokers = new InstantBrokers(decider::image, decider::run);
+        assertThat(brokers.work()).as("a forecast has nothing left to do").isFalse();
+        join(3, ALL);
+        join(4, ALL);
+
+        decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN)
+                .addBrokers(1)
+                .build()));
+        do {
+            decider.settle();
+        } while (brokers.work());
+
+        assertThat(decider.partition("log", 0).replicas()).containsExactlyInAnyOrder(3, 4);
     }
 
     @Test
