@@ -6,6 +6,7 @@ import io.muster.controller.placement.Blocker;
 import io.muster.controller.placement.BrokerIndex;
 import io.muster.controller.placement.ClusterPlan;
 import io.muster.controller.placement.Colocation;
+import io.muster.controller.placement.FinalReplicas;
 import io.muster.controller.placement.MoveBudget;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.RecentFailures.Stall;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /** Cancels, redirects or repurposes moves in progress, as part of one {@link BalanceRound}. Not thread-safe. */
@@ -88,9 +90,17 @@ final class MoveReview {
                 .findFirst();
     }
 
-    /** A replica that its broker cannot run never catches up. */
+    /** A replica that its broker cannot run never catches up, so a move cannot end if the minimum needs that one. */
     private boolean isLost(PartitionState state, int id) {
-        return brokers.isLost(state, id) || (!state.isReady(id) && !brokers.handlesById(id, state.resource()));
+        IntPredicate handles = each -> brokers.indexOf(each) < 0 || brokers.handlesById(each, state.resource());
+        return brokers.isLost(state, id)
+                || (!state.isReady(id)
+                        && !handles.test(id)
+                        && Blocker.runs(image, id)
+                        && Arrays.stream(FinalReplicas.of(state))
+                                        .filter(handles)
+                                        .count()
+                                < state.resource().minReady());
     }
 
     /**

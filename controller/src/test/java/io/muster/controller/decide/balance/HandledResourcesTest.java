@@ -304,6 +304,25 @@ class HandledResourcesTest {
     }
 
     @Test
+    void aDrainKeepsItsOnlyDestinationIfTheMinimumDoesNotNeedAnotherReplica() {
+        join(1, ALL);
+        join(2, only("orders"));
+        create("store", 1, 2, StateKind.STATE_DURABLE);
+        decider.settle();
+        join(3, ALL);
+
+        decider.run(new StartOperation(StartOperationRequest.newBuilder()
+                .setKind(OperationKind.DRAIN)
+                .addBrokers(1)
+                .build()));
+        decider.balance();
+        decider.balance();
+        decider.settle();
+
+        assertThat(decider.partition("store", 0).replicas()).containsExactlyInAnyOrder(2, 3);
+    }
+
+    @Test
     void aMoveToABrokerThatRestartsWithoutTheResourceIsCancelled() {
         join(1, ALL);
         create("store", 2, 1, StateKind.STATE_DURABLE);
