@@ -210,7 +210,7 @@ final class QuorumVoter implements VoterRole {
                 quota::heaps, reply -> quota.learn(reply.getClusterId(), reply.getNodeId(), reply.getVoterHeapsMap()));
         controllerMetrics.watch(controller.runtime());
         this.ring = new FeedRing(log, Math.min(FeedRing.DEFAULT_MAX_BYTES, CACHE_BYTES_MAX));
-        this.feed = new FeedService(ring, clusterId);
+        this.feed = new FeedService(ring, clusterId, System::nanoTime);
         this.admin = new AdminService(controller.runtime(), System::nanoTime, others);
         StatusSummary summary = new StatusSummary(controller.runtime(), System::nanoTime);
         this.status = new StatusService(summary, admin);

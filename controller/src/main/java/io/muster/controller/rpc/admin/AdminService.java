@@ -1,7 +1,6 @@
 package io.muster.controller.rpc.admin;
 
 import io.grpc.stub.StreamObserver;
-import io.muster.config.Settings;
 import io.muster.controller.decide.balance.PauseBalance;
 import io.muster.controller.decide.cluster.FinalizeLevel;
 import io.muster.controller.decide.cluster.LiftHold;
@@ -249,8 +248,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void setSettings(SetSettingsRequest request, StreamObserver<ChangeReply> reply) {
-        Settings node = controller.settings().node();
-        changes.change(new SetSettings(request, node), request.getOptions(), reply);
+        changes.change(new SetSettings(request, controller.settings().node()), request.getOptions(), reply);
     }
 
     @Override

@@ -55,10 +55,6 @@ public final class FeedService extends FeedServiceGrpc.FeedServiceImplBase imple
     /** The watchers are looked at again soon. On the feed's thread. */
     private boolean comesBack;
 
-    public FeedService(FeedRing ring, String clusterId) {
-        this(ring, clusterId, System::nanoTime);
-    }
-
     public FeedService(FeedRing ring, String clusterId, LongSupplier nanoClock) {
         this.ring = ring;
         this.clusterId = clusterId;

@@ -17,10 +17,6 @@ final class NamedPartitions {
 
     private NamedPartitions() {}
 
-    static List<String> of(Applied applied) {
-        return of(applied, state -> true);
-    }
-
     /** Omits created and deleted partitions, because the sentence names their resource. */
     static List<String> of(Applied applied, Predicate<PartitionState> isWanted) {
         if (applied.delta().partitions().size() > NAMED_MAX) {

@@ -30,7 +30,7 @@ public final class RecentChanges {
     private final Map<Integer, HistoryChange> ofBrokers = new HashMap<>();
 
     public void add(Applied applied) {
-        HistoryChange change = HistoryFilter.change(applied, NamedPartitions.of(applied));
+        HistoryChange change = HistoryFilter.change(applied, NamedPartitions.of(applied, state -> true));
         keep(all, change, KEPT);
         if (!Causes.isRoutine(change.getCause())) {
             if (!isPieceInBetween(applied)) {
