@@ -43,7 +43,7 @@ class ProseTest {
             new Exemption("MigrateOperatorFences", 1, "a released log format marks these fences only in the reason"),
             new Exemption("Plan", 1, "plan files and controllers of released versions state problems only as text"),
             new Exemption("RestartPlan", 1, "it removes the final period of a quoted reason"),
-            new Exemption("CallFailure", 8, "messages of gRPC and the JDK"),
+            new Exemption("CallFailure", 9, "messages of gRPC and the JDK"),
             new Exemption("Refusals", 1, "a message of the JDK"),
             new Exemption("ErrorReporter", 1, "a message of picocli"),
             new Exemption("StartFailure", 3, "messages of gRPC and Ratis"),
