@@ -34,7 +34,7 @@ final class NewestCopy {
     /**
      * The best reported copy.
      *
-     * @param broker {@link PartitionState#NONE} if no replica responds
+     * @param broker {@link PartitionState#NONE} if no replica responds, or the best one cannot be run
      * @param basis why this one, a clause
      * @param doubt why a newer copy may exist, a clause; empty if the reports rule that out
      */
@@ -88,8 +88,9 @@ final class NewestCopy {
                                 .thenComparing(copy -> brokers.mayLead(state, copy.broker())))
                         .orElse(null);
         String doubt = missingReports(state, all);
-        if (best == null) {
-            return new Choice(NONE, "no replica responds", doubt.isEmpty() ? "no replica responds" : doubt);
+        if (best == null || !brokers.handlesById(best.broker(), state.resource())) {
+            String basis = best == null ? "no replica responds" : "broker " + best.broker() + " cannot run its copy";
+            return new Choice(NONE, basis, doubt.isEmpty() ? basis : doubt);
         }
         return new Choice(
                 best.broker(),

@@ -8,6 +8,7 @@ import io.muster.controller.decide.Decider;
 import io.muster.controller.decide.PieceLimits;
 import io.muster.controller.decide.request.AdminChange;
 import io.muster.controller.decide.resource.AlterResource;
+import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.broker.HandledResources;
 import io.muster.rpc.v1.AlterResourceRequest;
 import io.muster.rpc.v1.ChangeOptions;
@@ -105,6 +106,20 @@ class ResumeAfterRestoreTest {
         c.decider.run(new GrantLeaderless());
 
         assertThat(c.at(0).leader()).isEqualTo(2);
+    }
+
+    @Test
+    void anAcceptedLossLeavesTheChoiceOpenIfNoReplicaCanRunThePartition() {
+        DurableCluster c = restoredBesideAnotherApplication();
+        c.kill(2);
+        c.decider.join(Decider.record(2, "", 100, "other-2").toBuilder()
+                .setWorkload(HandledResources.only(Set.of("other")).toRecord())
+                .build());
+        new FakeReports(c).has(Presence.ABSENT, 1, 2);
+
+        c.alter(AlterResourceRequest.newBuilder().setPaused(false).setAcceptLoss(true));
+
+        assertThat(c.at(0).target()).isEqualTo(PartitionState.NONE);
     }
 
     @Test
