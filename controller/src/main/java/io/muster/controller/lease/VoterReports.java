@@ -81,6 +81,10 @@ public final class VoterReports {
                         >= majority;
     }
 
+    public long votersVersion() {
+        return own.report().getVotersVersion();
+    }
+
     public boolean hasMajority() {
         return reports.size() >= majority;
     }

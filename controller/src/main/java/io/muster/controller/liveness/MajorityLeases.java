@@ -22,8 +22,10 @@ final class MajorityLeases implements LeaseProtocol {
         /** The reports cover the time up to here. */
         private long asOfNs;
 
-        /** When it was unfenced in this term. It then gets a full session timeout. */
-        private OptionalLong unfencedNs = OptionalLong.empty();
+        /** It counts as heard at this time: it was unfenced, or heard by a voter set whose reports are no longer collected. */
+        private OptionalLong floorNs = OptionalLong.empty();
+
+        private long votersVersion;
 
         /** Since then it has been live and heard without a gap, but has had no lease although none was withdrawn. */
         private long refusedSinceNs;
@@ -31,7 +33,7 @@ final class MajorityLeases implements LeaseProtocol {
         private @Nullable Expiry expiry;
 
         void unfenced(long nowNs) {
-            unfencedNs = OptionalLong.of(nowNs);
+            floorNs = OptionalLong.of(nowNs);
             refusedSinceNs = nowNs;
         }
     }
@@ -44,6 +46,10 @@ final class MajorityLeases implements LeaseProtocol {
     boolean update(BrokerTrack track, VoterReports reports, LivenessSettings settings) {
         State state = track.majority;
         boolean isFirst = state.heardNs.isEmpty();
+        if (!isFirst && state.votersVersion != reports.votersVersion()) {
+            state.floorNs = OptionalLong.of(heardNs(track));
+        }
+        state.votersVersion = reports.votersVersion();
         long heardNs = reports.heardNs(track.id, track.epoch, track.knownSinceNs);
         boolean followsGap = !isFirst && heardNs - heardNs(track) > settings.lateRenewalNs();
         if (followsGap && track.isLive() && reports.isHeardByAny(track.id, track.epoch, settings.lateRenewalNs())) {
@@ -107,7 +113,7 @@ final class MajorityLeases implements LeaseProtocol {
     @Override
     public long heardNs(BrokerTrack track) {
         long heardNs = track.majority.heardNs.orElse(track.lastContactNs);
-        return BrokerTracks.later(heardNs, track.majority.unfencedNs.orElse(heardNs));
+        return BrokerTracks.later(heardNs, track.majority.floorNs.orElse(heardNs));
     }
 
     @Override

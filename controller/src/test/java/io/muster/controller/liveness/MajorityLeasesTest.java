@@ -19,6 +19,7 @@ import io.muster.controller.runtime.ControllerSettings;
 import io.muster.log.v1.Batch;
 import io.muster.log.v1.CauseKind;
 import io.muster.metadata.image.MetadataImage;
+import io.muster.metadata.log.VoterSeat;
 import io.muster.metadata.log.memory.InMemoryQuorum;
 import io.muster.metadata.log.memory.QuorumDriver;
 import io.muster.rpc.v1.CreateResourceRequest;
@@ -234,6 +235,23 @@ class MajorityLeasesTest {
         assertThat(renew(paused)).isEqualTo(3);
         pass(1000);
         assertThat(leader().batches(CauseKind.SESSION_TIMEOUT)).isEmpty();
+    }
+
+    @Test
+    void aRemovedVoterStillCountsForWhatItHasHeard() {
+        cut.addAll(List.of(new BrokenLink(2, 11), new BrokenLink(3, 11)));
+        pass(1900);
+        cut.remove(new BrokenLink(3, 11));
+        pass(580);
+
+        quorum.changeVoters(List.of(new VoterSeat("1", 1, "n1:1"), new VoterSeat("2", 2, "n2:1")));
+        cut.add(new BrokenLink(3, 11));
+        renewedMs.remove(11); // or the broker would tell voter 1 of its renewal
+        pass(1900);
+
+        assertThat(leader().batches(CauseKind.LEASE_WITHDRAWAL)).isEmpty();
+        pass(200);
+        assertThat(leader().batches(CauseKind.LEASE_WITHDRAWAL)).hasSize(1);
     }
 
     @Test
