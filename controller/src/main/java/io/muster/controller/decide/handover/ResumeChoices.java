@@ -105,6 +105,6 @@ public final class ResumeChoices {
                 : "the best reported copy was chosen for " + Sentences.count(transitions.size(), "partition");
         return Sentences.join(
                 Sentences.join(chosen, transitions.summary()),
-                waiting == 0 ? "" : "no replica responds for " + Sentences.count(waiting, "partition"));
+                waiting == 0 ? "" : "no usable copy was reported for " + Sentences.count(waiting, "partition"));
     }
 }

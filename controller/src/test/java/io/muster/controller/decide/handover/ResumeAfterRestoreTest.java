@@ -116,10 +116,12 @@ class ResumeAfterRestoreTest {
                 .setWorkload(HandledResources.only(Set.of("other")).toRecord())
                 .build());
         new FakeReports(c).has(Presence.ABSENT, 1, 2);
+        assertRefused(c, "cannot run its copy");
 
         c.alter(AlterResourceRequest.newBuilder().setPaused(false).setAcceptLoss(true));
 
         assertThat(c.at(0).target()).isEqualTo(PartitionState.NONE);
+        assertThat(c.decider.sentence()).contains("no usable copy was reported for 1 partition");
     }
 
     @Test
