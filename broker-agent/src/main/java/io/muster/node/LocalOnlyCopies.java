@@ -29,7 +29,7 @@ record LocalOnlyCopies(int nodeId) {
         return image.work(nodeId)
                 .replicaSlots()
                 .mapToObj(image::partitionAt)
-                .filter(state -> state.resource().stateKind() == StateKind.STATE_DURABLE)
+                .filter(state -> state.resource().isDurable())
                 .map(state ->
                         new Partition(state.resource().name(), state.resource().id(), state.partition()))
                 .toList();

@@ -1,7 +1,6 @@
 package io.muster.agent.core;
 
 import io.muster.agent.Partition;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.Applied;
 import io.muster.metadata.image.Generation;
 import io.muster.metadata.image.MetadataImage;
@@ -152,7 +151,7 @@ final class LocalReplicas {
             if (state != null && overlaps.check(replica.ownership(), state)) {
                 reports.vitals().overlapped(nowNs);
             }
-            if (state != null && state.resource().stateKind() == StateKind.STATE_DURABLE) {
+            if (state != null && state.resource().isDurable()) {
                 inventory.attach(replica);
             }
             replica.follow(assignment, me);

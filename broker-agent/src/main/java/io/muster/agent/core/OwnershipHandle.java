@@ -6,7 +6,6 @@ import io.muster.agent.Ownership.Hold;
 import io.muster.agent.Partition;
 import io.muster.agent.ReadySet;
 import io.muster.agent.ResourceDetails;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.MetadataImage;
 import io.muster.metadata.image.resource.Resource;
 import java.time.Duration;
@@ -112,7 +111,7 @@ public final class OwnershipHandle implements Ownership {
                         resource.name(),
                         resource.planned(),
                         resource.replicationFactor(),
-                        resource.stateKind() == StateKind.STATE_DURABLE,
+                        resource.isDurable(),
                         resource.requiredTags(),
                         resource.policy().properties());
     }

@@ -1,7 +1,6 @@
 package io.muster.agent.core;
 
 import io.muster.log.v1.OwnershipMode;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.PartitionState;
 import io.muster.metadata.image.resource.Resource;
 import java.time.Duration;
@@ -96,7 +95,7 @@ record ReplicaTarget(
     }
 
     boolean isDurable() {
-        return resource == null || resource.stateKind() == StateKind.STATE_DURABLE;
+        return resource == null || resource.isDurable();
     }
 
     boolean isReplicated() {

@@ -3,7 +3,6 @@ package io.muster.controller.decide;
 import io.muster.text.OneLine;
 import java.util.Collection;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Parts of the sentences that decisions write into the log. Stateless. */
 public final class Sentences {
@@ -50,8 +49,7 @@ public final class Sentences {
 
     /** "broker 4", "brokers 4, 5". */
     public static String brokers(Collection<Integer> ids) {
-        return (ids.size() == 1 ? "broker " : "brokers ")
-                + ids.stream().map(String::valueOf).collect(Collectors.joining(", "));
+        return first(ids.size(), "broker", ids);
     }
 
     /** "orders/3, orders/7 and 12 more": the first of {@code count} things. */

@@ -78,12 +78,11 @@ final class BrokerTracks {
         long longestNs = Math.max(ownNs, image.longestSessionTimeoutMs() * 1_000_000);
         long inheritedLeasesOverNs = nowNs + longestNs;
         for (Broker broker : image.brokers()) {
-            // What a predecessor granted is not known, only that it is over within the longest session timeout that one
-            // gave leases under, which the log shows; this controller's own may be shorter. A live broker need not
-            // catch up first: no leased partition was taken from it
-            // under an unbroken lease, and it uses a new lease only with a current image.
-            boolean isLive = broker.isLive();
-            BrokerTrack track = new BrokerTrack(broker, nowNs, inheritedLeasesOverNs, isLive ? 0 : image.nextOffset());
+            // A predecessor's leases expire within the longest session timeout in the log, which may exceed this
+            // controller's. A live broker need not catch up first: it lost no leased partition under an unbroken
+            // lease, and it uses a new lease only with a current image.
+            long requiredOffset = broker.isLive() ? 0 : image.nextOffset();
+            BrokerTrack track = new BrokerTrack(broker, nowNs, inheritedLeasesOverNs, requiredOffset);
             byId.put(broker.id(), track);
             if (track.isLive()) {
                 track.lacksSession = true;

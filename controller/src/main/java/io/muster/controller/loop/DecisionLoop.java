@@ -113,11 +113,6 @@ public final class DecisionLoop implements Submitter, DutyQueue {
         return queue.size();
     }
 
-    /** True while decisions pause, because the outcome of appends is unknown. */
-    public boolean isRecovering() {
-        return leadership != null && leadership.barrier().isAwaited();
-    }
-
     // ---- commands
 
     /** From any thread; decided at a later {@link #poll}. */

@@ -293,7 +293,6 @@ class DecisionLoopTest {
         assertThat(rig.log.image().answerTo("stray")).isPresent();
         assertThat(rig.ask(new Note("next"))).isEqualTo(2L);
         assertThat(rig.quorum.committed().stream().map(Slot::entry)).anyMatch(e -> e.getBarrierId() != 0);
-        assertThat(rig.controller.loop().isRecovering()).isFalse();
     }
 
     @Test

@@ -4,7 +4,6 @@ import io.muster.log.v1.Batch;
 import io.muster.log.v1.BrokerState;
 import io.muster.log.v1.BrokerStateRecord;
 import io.muster.log.v1.Record;
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Resource;
 import io.muster.metadata.record.Feature;
@@ -112,8 +111,7 @@ public final class Generation {
      * from a backup or from one surviving disk, and its data may have moved since, so they must decide nothing about that data.
      */
     public static boolean isUnconfirmed(PartitionState state, long offset) {
-        return state.resource().stateKind() == StateKind.STATE_DURABLE
-                && isUnconfirmed(state.resource().id(), state.leaderEpoch(), offset);
+        return state.resource().isDurable() && isUnconfirmed(state.resource().id(), state.leaderEpoch(), offset);
     }
 
     /** As {@link #isUnconfirmed(PartitionState, long)}, for a partition that is known to be durable. */
@@ -135,7 +133,7 @@ public final class Generation {
                 .setTimestampMs(image.timestampMs())
                 .setClockMs(image.clockMs());
         for (Resource resource : image.resources()) {
-            if (resource.stateKind() == StateKind.STATE_DURABLE && !resource.isPaused()) {
+            if (resource.isDurable() && !resource.isPaused()) {
                 batch.addRecords(Record.newBuilder()
                         .setResourcePolicy(resource.policy().toRecord(resource.id()).toBuilder()
                                 .setPaused(true)));
@@ -156,7 +154,7 @@ public final class Generation {
             edit.missing(id, false).unflushed(id, false);
         }
         // Durable state is where it was. Anything else has to be made ready again.
-        if (state.resource().stateKind() != StateKind.STATE_DURABLE) {
+        if (!state.resource().isDurable()) {
             for (int id : state.readyBrokers()) {
                 edit.ready(id, false);
             }

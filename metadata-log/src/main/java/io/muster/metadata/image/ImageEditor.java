@@ -16,7 +16,6 @@ import io.muster.log.v1.ResourceSizeRecord;
 import io.muster.log.v1.RevocationRecord;
 import io.muster.log.v1.SettingRecord;
 import io.muster.log.v1.SnapshotHeader;
-import io.muster.log.v1.StateKind;
 import io.muster.log.v1.SuspectRecord;
 import io.muster.metadata.image.broker.Broker;
 import io.muster.metadata.image.resource.Affinity;
@@ -490,8 +489,7 @@ final class ImageEditor {
             }
             checkPartition(state);
             partitions.replace(old, state);
-            if (old.sharedReplicas() != state.sharedReplicas()
-                    && old.resource().stateKind() == StateKind.STATE_DURABLE) {
+            if (old.sharedReplicas() != state.sharedReplicas() && old.resource().isDurable()) {
                 for (int id : old.sharedReplicas()) {
                     if (!state.hasReplica(id)) {
                         partitions.outdateReports(id, offset);

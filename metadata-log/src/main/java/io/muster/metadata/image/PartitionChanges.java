@@ -2,7 +2,6 @@ package io.muster.metadata.image;
 
 import com.google.protobuf.CodedOutputStream;
 import io.muster.log.v1.PartitionChangesRecord;
-import io.muster.log.v1.StateKind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -54,7 +53,7 @@ public final class PartitionChanges {
     private int bytes(Row row) {
         int replicas = row.after.replicaCount();
         // A mask has seven replicas in each byte.
-        int masks = (row.after.resource().stateKind() == StateKind.STATE_DURABLE ? 7 : 3) * (replicas / 7 + 1);
+        int masks = (row.after.resource().isDurable() ? 7 : 3) * (replicas / 7 + 1);
         int list = row.before.sharedReplicas() == row.after.sharedReplicas() ? 1 : 1 + replicas * idBytes;
         return SLOT_BYTES + 3 * idBytes + masks + list;
     }

@@ -1,6 +1,5 @@
 package io.muster.metadata.image;
 
-import io.muster.log.v1.StateKind;
 import io.muster.metadata.image.resource.Resource;
 import java.util.Arrays;
 import java.util.List;
@@ -189,12 +188,12 @@ public sealed class PartitionState {
 
     /** True if its state is durable and {@code broker} has the only ready replica, so that nobody else may lead it. */
     public boolean dependsOn(int broker) {
-        return resource.stateKind() == StateKind.STATE_DURABLE && readyCount() == 1 && isReady(broker);
+        return resource.isDurable() && readyCount() == 1 && isReady(broker);
     }
 
     /** True if its state is durable and no other broker has a ready replica: if anybody has its data, {@code broker} has. */
     public boolean mayOnlyBeOn(int broker) {
-        return resource.stateKind() == StateKind.STATE_DURABLE && (readyCount() == 0 || dependsOn(broker));
+        return resource.isDurable() && (readyCount() == 0 || dependsOn(broker));
     }
 
     /** The leading broker, or {@link #NONE}. */

@@ -111,11 +111,8 @@ final class LastCopy {
         return !hasCopy && before.readyCount() > 0 ? withReady(after, before.readyBrokers()) : after;
     }
 
-    /**
-     * Writes begin again, so replicas that stayed ready while their brokers were fenced leave the ready set.
-     */
+    /** Writes begin again, so replicas that stayed ready while their brokers were fenced leave the ready set. */
     private static PartitionState granted(MetadataImage image, PartitionState after) {
-
         PartitionEdit edit = after.edit();
         for (int id : after.readyBrokers()) {
             edit.ready(id, id == after.leader() || Blocker.runs(image, id));

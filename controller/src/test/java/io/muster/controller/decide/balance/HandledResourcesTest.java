@@ -296,9 +296,10 @@ class HandledResourcesTest {
                 .setKind(OperationKind.DRAIN)
                 .addBrokers(1)
                 .build()));
-        do {
+        for (int round = 0; round < 10; round++) {
             decider.settle();
-        } while (brokers.work());
+            brokers.work();
+        }
 
         assertThat(decider.partition("log", 0).replicas()).containsExactlyInAnyOrder(3, 4);
     }
