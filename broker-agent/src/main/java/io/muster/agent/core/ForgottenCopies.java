@@ -81,7 +81,7 @@ final class ForgottenCopies {
                 && !replica.target().isReady();
     }
 
-    /** True if a {@code prepare} of the replica could overwrite a forgotten copy. */
+    /** True if a {@code prepare} or {@code drop} of the replica could destroy a forgotten copy. */
     boolean blocks(LocalReplica replica) {
         return replica.target().isDurable()
                 && (contains(replica)

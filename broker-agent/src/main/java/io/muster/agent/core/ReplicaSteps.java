@@ -216,7 +216,7 @@ final class ReplicaSteps {
             calls.cancelPrepare(replica);
         }
         replica.resetIfFailed();
-        if (!replica.isAssigned() && inventory.forgotten().contains(replica)) {
+        if (!replica.isAssigned() && inventory.forgotten().blocks(replica)) {
             replica.distrustImage();
         }
         if (replica.forgetInsteadOfDrop()) {

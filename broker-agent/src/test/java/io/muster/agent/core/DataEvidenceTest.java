@@ -232,24 +232,25 @@ class DataEvidenceTest {
                 .matches(report -> report.getResource().equals("d"));
 
         rig.apply(rig.log.change("d", edit -> edit.leader(2), rig.log.state(2, BrokerState.UNFENCED)));
+        recordForgotten(rig, rig.log.at("d", 0).resource().id());
+        return rig;
+    }
+
+    private static void recordForgotten(AgentRig rig, long resourceId) {
+        Inventory.Builder inventory = Inventory.newBuilder()
+                .setGeneration(Generation.of(rig.log.image().nextOffset()))
+                .addForgotten(ResourceCopies.newBuilder()
+                        .setResource("d")
+                        .setResourceId(resourceId)
+                        .addPartitions(0));
         rig.apply(rig.log.append(
                 Record.newBuilder()
                         .setBrokerInventory(BrokerInventoryRecord.newBuilder()
                                 .setBrokerId(ME)
                                 .setBrokerEpoch(rig.log.epoch(ME))
-                                .setInventory(Inventory.newBuilder()
-                                        .setGeneration(
-                                                Generation.of(rig.log.image().nextOffset()))
-                                        .addForgotten(ResourceCopies.newBuilder()
-                                                .setResource("d")
-                                                .setResourceId(rig.log
-                                                        .at("d", 0)
-                                                        .resource()
-                                                        .id())
-                                                .addPartitions(0))))
+                                .setInventory(inventory))
                         .build(),
                 rig.log.state(ME, BrokerState.UNFENCED)));
-        return rig;
     }
 
     @Test
@@ -272,6 +273,22 @@ class DataEvidenceTest {
         rig.apply(rig.log.create("d", StateKind.STATE_DURABLE, 2, 2, 2, ME));
 
         assertThat(rig.calls).singleElement().matches(call -> call.partition().number() == 1);
+    }
+
+    @Test
+    void deletingAnotherResourceOfTheSameNameDoesNotDropAForgottenCopy() {
+        AgentRig rig = new AgentRig().active();
+        finalizeLevel(rig);
+        rig.apply(rig.log.register(2, "other"));
+        rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
+        rig.apply(rig.log.create("d", StateKind.STATE_DURABLE, 2, 2, 2, ME));
+        rig.finishCalls();
+        recordForgotten(rig, rig.log.at("d", 0).resource().id() + 1000);
+
+        rig.apply(rig.log.delete("d"));
+
+        assertThat(rig.callKinds()).containsExactly(CallbackKind.DROP);
+        assertThat(rig.call().partition().number()).isEqualTo(1);
     }
 
     @Test
