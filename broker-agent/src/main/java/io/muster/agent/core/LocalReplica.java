@@ -446,10 +446,10 @@ final class LocalReplica {
         return (hasFailed() || !phase.isPrepared()) && attempts.failures() > 0;
     }
 
-    /** The application has prepared the replica or declared it as stored, and has not failed to open it since. */
+    /** The application has prepared the replica or stores its durable data, and has not failed to open it since. */
     boolean hasCopy() {
         return isAssigned()
-                && phase.hasData()
+                && (target.isDurable() ? phase.hasData() : phase.isPrepared())
                 && validity == ReplicaValidity.CURRENT
                 && !failsToPrepare()
                 && !awaitsCorrection()

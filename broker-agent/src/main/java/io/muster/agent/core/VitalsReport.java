@@ -39,6 +39,12 @@ final class VitalsReport {
         add(lapsesNs, nowNs);
     }
 
+    /** The grace period of the last lapse has ended, and its partitions are released. It counts from now. */
+    void lapseExpired(long nowNs) {
+        lapsesNs.pollLast();
+        lapsed(nowNs);
+    }
+
     void overlapped(long nowNs) {
         add(overlapsNs, nowNs);
     }

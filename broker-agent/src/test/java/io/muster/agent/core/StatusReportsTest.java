@@ -194,6 +194,33 @@ class StatusReportsTest {
     }
 
     @Test
+    void aLapseCountsForFiveMinutesFromTheEndOfItsGracePeriod() {
+        rig = new AgentRig(Settings.DEFAULTS.with(BrokerKeys.LEASE_GRACE_MS, 20_000L)).leading(3, ME);
+        rig.pass(25_000);
+        rig.renewAfterReconnect();
+
+        rig.passWithLease(290_000);
+        assertThat(rig.vitals().getRecentLapses()).isEqualTo(1);
+        rig.passWithLease(10_000);
+        assertThat(rig.vitals().getRecentLapses()).isZero();
+    }
+
+    @Test
+    void aCancelledPrepareLeavesNoCopyOfAStatelessPartition() {
+        rig.active().apply(rig.log.register(2, "other"));
+        rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
+        rig.apply(rig.log.create("orders", StateKind.STATE_NONE, 1, 2, 2, ME));
+        Callback cancelled = rig.call();
+        rig.apply(rig.log.change("orders", edit -> edit.dropReplica(ME)));
+        rig.apply(rig.log.change("orders", edit -> edit.addReplica(ME)));
+
+        rig.returns(cancelled, null);
+
+        assertThat(rig.callKinds()).containsExactly(CallbackKind.PREPARE);
+        assertThat(reported().values()).singleElement().matches(ReplicaUpdate::getLacksCopy);
+    }
+
+    @Test
     void overlapsAndFreeSpaceAreReported() {
         rig.leading(3, ME, 2).apply(rig.log.change("orders", edit -> edit.leader(2)));
         rig.core.dataChecked(5, 100, "");
