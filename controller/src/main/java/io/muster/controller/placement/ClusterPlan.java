@@ -38,8 +38,8 @@ public final class ClusterPlan {
         /** False if no more moves may start. */
         boolean hasRoom();
 
-        /** @param source {@link PartitionState#NONE} if a replica is added */
-        void move(int slot, int source, int destination);
+        /** Adds a replica if {@code source} is {@link PartitionState#NONE}. False if the move must wait. */
+        boolean move(int slot, int source, int destination);
 
         void reorder(int slot, int[] replicas);
     }
@@ -135,12 +135,12 @@ public final class ClusterPlan {
             }
 
             @Override
-            public void move(ReplicaTable table, int partition, int from, int to) {
+            public boolean move(ReplicaTable table, int partition, int from, int to) {
                 if (!table.group().isPool()) {
                     freezeNeighbours(table.resource().id(), table.group().number(partition));
                 }
                 int source = from == ReplicaMoves.NOBODY ? PartitionState.NONE : brokers.id(from);
-                proposals.move(table.group().slot(partition), source, brokers.id(to));
+                return proposals.move(table.group().slot(partition), source, brokers.id(to));
             }
         };
     }

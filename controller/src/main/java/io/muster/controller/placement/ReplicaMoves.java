@@ -38,8 +38,8 @@ final class ReplicaMoves {
             return true;
         }
 
-        /** {@code to} takes the replica of {@code from}, or a missing one if that is {@link #NOBODY}. */
-        void move(ReplicaTable table, int partition, int from, int to);
+        /** {@code to} takes the replica of {@code from}, or a missing one for {@link #NOBODY}. False if the move must wait. */
+        boolean move(ReplicaTable table, int partition, int from, int to);
     }
 
     ReplicaMoves(ReplicaTable table, FairShares fairShares, MoveSink sink) {
@@ -278,8 +278,7 @@ final class ReplicaMoves {
     }
 
     void move(int p, int from, int to) {
-        sink.move(table, p, from, to);
-        table.move(p, from, to);
+        table.move(p, from, to, sink.move(table, p, from, to));
         table.freeze(p);
     }
 
@@ -343,7 +342,7 @@ final class ReplicaMoves {
     int redirect(int p, int target, IntPredicate isWanted) {
         int to = trusted(p, target, isWanted);
         if (to >= 0) {
-            table.move(p, target, to);
+            table.move(p, target, to, true);
         }
         return to;
     }

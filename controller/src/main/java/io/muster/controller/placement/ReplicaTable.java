@@ -242,15 +242,15 @@ public final class ReplicaTable {
         throw new IllegalArgumentException("the partition has no unassigned replica");
     }
 
-    /** Gives the replica of {@code from} to {@code to}. */
-    void move(int partition, int from, int to) {
+    /** Gives the replica of {@code from} to {@code to}. A move that waits shifts no leader: the next plan may choose another. */
+    void move(int partition, int from, int to, boolean hasStarted) {
         int start = partition * width;
         for (int i = start; i < start + width; i++) {
             if (assigned[i] == from) {
                 assigned[i] = to;
                 replicas[from]--;
                 replicas[to]++;
-                if (i == start) {
+                if (i == start && hasStarted) {
                     firsts[from]--;
                     firsts[to]++;
                 }

@@ -99,8 +99,8 @@ public final class Separation {
             }
 
             @Override
-            public void move(ReplicaTable moved, int partition, int from, int to) {
-                // The table is all that there is yet.
+            public boolean move(ReplicaTable moved, int partition, int from, int to) {
+                return true; // the table is all that there is yet
             }
         });
         for (int i = 0; i < table.width(); i++) {

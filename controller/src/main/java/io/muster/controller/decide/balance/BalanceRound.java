@@ -303,10 +303,10 @@ final class BalanceRound implements ClusterPlan.Proposals {
     }
 
     @Override
-    public void move(int slot, int source, int destination) {
+    public boolean move(int slot, int source, int destination) {
         PartitionState state = transitions.now(slot);
         if (!transitions.moves().start(budget, state, source, destination)) {
-            return;
+            return false;
         }
         if (source == NONE) {
             added++;
@@ -316,6 +316,7 @@ final class BalanceRound implements ClusterPlan.Proposals {
         } else {
             moved++;
         }
+        return true;
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.muster.controller.decide.handover.ReassignPartition;
 import io.muster.controller.decide.operation.AdvanceOperations;
 import io.muster.controller.decide.operation.OperationProgress;
 import io.muster.controller.decide.operation.SetCordon;
+import io.muster.controller.decide.operation.SetTraits;
 import io.muster.controller.decide.operation.StartOperation;
 import io.muster.controller.decide.resource.AlterResource;
 import io.muster.controller.decide.resource.CreateResource;
@@ -23,6 +24,7 @@ import io.muster.controller.placement.FinalReplicas;
 import io.muster.controller.placement.MovePriority;
 import io.muster.controller.placement.RecentFailures;
 import io.muster.controller.placement.ReplicaId;
+import io.muster.log.v1.BrokerTraitsRecord;
 import io.muster.log.v1.CauseKind;
 import io.muster.log.v1.FailurePolicy;
 import io.muster.log.v1.OperationKind;
@@ -35,6 +37,7 @@ import io.muster.rpc.v1.ForecastRequest;
 import io.muster.rpc.v1.PauseBalanceRequest;
 import io.muster.rpc.v1.ReassignPartitionRequest;
 import io.muster.rpc.v1.SetBrokerCordonRequest;
+import io.muster.rpc.v1.SetBrokerTraitsRequest;
 import io.muster.rpc.v1.StartOperationRequest;
 import java.util.Arrays;
 import java.util.List;
@@ -460,5 +463,27 @@ class AllocationTest {
                                 () -> false)
                         .getMoveCount())
                 .isZero();
+    }
+
+    @Test
+    void aMoveThatWaitsForTheLimitOfABrokerCountsForNoPreferredLeader() {
+        Decider cluster = Decider.cluster(3);
+        cluster.create("orders", 5, 2);
+        cluster.settle();
+        List<Integer> preferringLargest = cluster.partitions().stream()
+                .filter(state -> state.replica(0) == 3)
+                .map(PartitionState::partition)
+                .toList();
+        cluster.run(new SetTraits(SetBrokerTraitsRequest.newBuilder()
+                .setTraits(BrokerTraitsRecord.newBuilder().setBrokerId(3).setCapacity(300))
+                .build()));
+        cluster.limits(100, 1);
+
+        cluster.balance();
+        cluster.balance();
+
+        assertThat(preferringLargest)
+                .hasSize(2)
+                .allMatch(number -> cluster.partition("orders", number).replica(0) == 3);
     }
 }
