@@ -468,12 +468,9 @@ class AllocationTest {
     @Test
     void aMoveThatWaitsForTheLimitOfABrokerCountsForNoPreferredLeader() {
         Decider cluster = Decider.cluster(3);
-        cluster.create("orders", 5, 2);
+        cluster.create("r", 5, 2);
         cluster.settle();
-        List<Integer> preferringLargest = cluster.partitions().stream()
-                .filter(state -> state.replica(0) == 3)
-                .map(PartitionState::partition)
-                .toList();
+        assertThat(cluster.partitions()).map(state -> state.replica(0)).containsExactly(1, 3, 2, 1, 3);
         cluster.run(new SetTraits(SetBrokerTraitsRequest.newBuilder()
                 .setTraits(BrokerTraitsRecord.newBuilder().setBrokerId(3).setCapacity(300))
                 .build()));
@@ -482,8 +479,10 @@ class AllocationTest {
         cluster.balance();
         cluster.balance();
 
-        assertThat(preferringLargest)
-                .hasSize(2)
-                .allMatch(number -> cluster.partition("orders", number).replica(0) == 3);
+        assertThat(cluster.partitions()).filteredOn(PartitionState::isMoving).hasSize(1);
+        assertThat(cluster.partitions())
+                .map(state -> state.replica(0))
+                .as("the largest broker gives no leadership away")
+                .containsExactly(1, 3, 2, 1, 3);
     }
 }
