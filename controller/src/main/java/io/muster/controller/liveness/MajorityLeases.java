@@ -60,7 +60,7 @@ final class MajorityLeases implements LeaseProtocol {
                 || !track.isLive()
                 || isWithdrawn(track)
                 || reports.isRenewedSince(track.id, track.epoch, heardNs - settings.leaseNs() - 1)) {
-            state.refusedSinceNs = heardNs;
+            state.refusedSinceNs = BrokerTracks.later(heardNs, state.floorNs.orElse(heardNs));
         }
         state.heardNs = OptionalLong.of(heardNs);
         state.asOfNs = reports.asOfNs();

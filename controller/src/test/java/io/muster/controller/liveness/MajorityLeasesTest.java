@@ -237,6 +237,28 @@ class MajorityLeasesTest {
         assertThat(leader().batches(CauseKind.SESSION_TIMEOUT)).isEmpty();
     }
 
+    private void removeVoter3() {
+        quorum.changeVoters(List.of(new VoterSeat("1", 1, "n1:1"), new VoterSeat("2", 2, "n2:1")));
+        cut.add(new BrokenLink(3, 11));
+    }
+
+    @Test
+    void theSilenceBeforeAVoterChangeIsNoTimeWithoutALease() {
+        cut.addAll(List.of(new BrokenLink(2, 11), new BrokenLink(3, 11)));
+        withoutAnswers.add(11);
+        pass(1980);
+        cut.remove(new BrokenLink(3, 11));
+        pass(120);
+        removeVoter3();
+        pass(880);
+
+        cut.remove(new BrokenLink(2, 11));
+        withoutAnswers.clear();
+        pass(5000);
+
+        assertThat(leader().batches(CauseKind.GRAY_FAILURE)).isEmpty();
+    }
+
     @Test
     void aRemovedVoterStillCountsForWhatItHasHeard() {
         cut.addAll(List.of(new BrokenLink(2, 11), new BrokenLink(3, 11)));
@@ -244,8 +266,7 @@ class MajorityLeasesTest {
         cut.remove(new BrokenLink(3, 11));
         pass(580);
 
-        quorum.changeVoters(List.of(new VoterSeat("1", 1, "n1:1"), new VoterSeat("2", 2, "n2:1")));
-        cut.add(new BrokenLink(3, 11));
+        removeVoter3();
         renewedMs.remove(11); // or the broker would tell voter 1 of its renewal
         pass(1900);
 
