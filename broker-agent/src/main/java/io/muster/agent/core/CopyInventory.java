@@ -74,6 +74,9 @@ final class CopyInventory {
             LocalCopy kept = unlisted.remove(replica.partition());
             forgotten.removeUnlisted(replica.partition());
             copy = kept != null ? kept : new LocalCopy(isExhaustive ? Presence.ABSENT : Presence.UNDECLARED);
+            if (forgotten.blocks(replica)) {
+                copy.leftOpen(false); // an open log would follow its leader without a prepare, which is what is blocked
+            }
             replica.attach(copy);
         }
         return copy;

@@ -217,7 +217,10 @@ class DataEvidenceTest {
 
     /** This broker has got a copy of "d/0" after the backup. Broker 2 leads it since the restore. */
     private static AgentRig withForgottenCopy() {
-        AgentRig rig = new AgentRig().active();
+        return withForgottenCopy(new AgentRig().active());
+    }
+
+    private static AgentRig withForgottenCopy(AgentRig rig) {
         finalizeLevel(rig);
         rig.apply(rig.log.register(2, "other"));
         rig.apply(rig.log.setState(2, BrokerState.UNFENCED));
@@ -264,6 +267,25 @@ class DataEvidenceTest {
         rig.apply(rig.log.change("d", edit -> edit.dropReplica(ME)));
         assertThat(reports(rig)).allMatch(report -> report.getResource().equals("d"));
         assertThat(rig.calls).isEmpty();
+    }
+
+    @Test
+    void aForgottenLogThatIsStillOpenFollowsNoLeaderUntilItIsElected() {
+        AgentRig rig = new AgentRig().active();
+        rig.log.failures =
+                FailurePolicy.newBuilder().setReplicated(true).setMinReady(1).build();
+        withForgottenCopy(rig);
+
+        rig.apply(rig.log.change("d", edit -> edit.addReplica(ME)));
+
+        assertThat(rig.calls).isEmpty();
+        assertThat(rig.heartbeatsDuring(5000))
+                .as("it asks for another target")
+                .anyMatch(heartbeat -> heartbeat.getBecameUnreadyCount() == 1);
+
+        rig.apply(rig.log.change("d", edit -> edit.ready(ME, true).leader(ME)));
+        rig.finishCalls();
+        assertThat(rig.owned().partition().resource()).isEqualTo("d");
     }
 
     @Test
